@@ -26,12 +26,12 @@ public static class CanonicalJson
     internal static ContentHash Hash(Literal literal, Spelling spelling) => ContentHash.Of(WriteToScratch(literal, FormOf(spelling)));
 
     /// <summary>
-    /// Returns true if <paramref name="hash"/> is the hash of the literal's canonical JSON, in the form that <paramref name="spelling"/> selects.
+    /// Returns true if <paramref name="hash"/> is the hash of the literal's canonical JSON. <paramref name="spelling"/> selects the form of canonical JSON.
     /// </summary>
     /// <remarks>
-    /// If <paramref name="spelling"/> is null, a hash in any form matches. That suits entries that were already validated.
-    /// Old and new releases of the TypeScript implementation use different forms.
-    /// If the literal has characters that need escaping, asking for either of those two forms accepts both.
+    /// If <paramref name="spelling"/> is null, any form is accepted. Use that for entries that were already validated.
+    /// The TypeScript implementation has an old and a new form.
+    /// If the literal has characters that need escaping, these two forms are interchangeable: a hash in either form is accepted.
     /// </remarks>
     internal static bool IsHashOf(ContentHash hash, Literal literal, Spelling? spelling = null)
     {

@@ -2,14 +2,15 @@ namespace Hhs.Model.Json;
 
 /// <summary>
 /// The variants of canonical JSON, the text over which hashes are computed.
-/// The variants differ in whether control characters are escaped, and in the item order of arrays with more than ten items.
+/// They differ in whether control characters are escaped, and in the item order of arrays with more than ten items.
 /// </summary>
 /// <remarks>
-/// Old and new releases of the TypeScript implementation use different variants.
-/// An object that is shared with them accepts control characters both escaped and unescaped, because neither text can be mistaken for
-/// another value. Long arrays must use the order of the object's own variant.
-/// Otherwise two differently ordered arrays could have the same hash, and replicas could hold different data.
-/// Source: docs/protocol/canonical-text.md#the-two-spellings.
+/// <para>Old and new releases of the TypeScript implementation use different variants.
+/// So an object that is shared with them accepts both ways of writing control characters.
+/// That is safe, because both texts stand for the same value.</para>
+/// <para>The same tolerance would be unsafe for array order.
+/// Two different arrays could then have the same hash, and replicas could hold different data.
+/// So long arrays must use the order of the object's own variant. Source: docs/protocol/canonical-text.md#the-two-spellings.</para>
 /// </remarks>
 internal enum Spelling
 {
@@ -19,8 +20,9 @@ internal enum Spelling
     /// </summary>
     Ours,
     /// <summary>
-    /// The canonical JSON of the TypeScript implementation at commit d3c0937. The text is the same as for <see cref="Ours"/>.
-    /// The difference is that a received hash may also have been computed with escaped control characters.
+    /// The canonical JSON of the TypeScript implementation at commit d3c0937.
+    /// It writes the same text as <see cref="Ours"/>, but checks hashes more leniently.
+    /// A peer may also hash the text with escaped control characters.
     /// </summary>
     D3c0937,
     /// <summary>

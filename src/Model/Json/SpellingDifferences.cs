@@ -12,8 +12,9 @@ internal enum TextDifference
     /// </summary>
     Escapes = 1,
     /// <summary>
-    /// The value has an array of more than ten items, which the two forms of canonical JSON write in different orders.
-    /// Unless <see cref="Escapes"/> is set too, the text does not show which form was used, so it could stand for two different values.
+    /// The value has an array of more than ten items.
+    /// The two forms of canonical JSON write such items in different orders, so one text could stand for two different arrays.
+    /// The text shows which form was used only if <see cref="Escapes"/> is set too.
     /// </summary>
     Order = 2,
 }

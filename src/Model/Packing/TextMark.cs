@@ -16,8 +16,8 @@ internal enum TextMark : byte
     Hash,
 
     /// <summary>
-    /// Stands for a Base64 string whose decoded bytes come next in the uncompressed binary section of the packed data.
-    /// The marker is followed by the number of those bytes, as a varint.
+    /// Stands for a Base64 string. A varint with its decoded length follows the marker.
+    /// The decoded bytes come next in the uncompressed binary section of the packed data.
     /// </summary>
     Bytes,
 

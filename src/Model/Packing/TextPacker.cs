@@ -75,9 +75,9 @@ internal sealed class TextPacker(int expectedHashes = 0)
         return [.. packed.Written, .. _raw.Written, .. _lastPiece];
     }
 
-    // Packs a chunk of a file attachment directly from its bytes, without building its Base64 text.
-    // The output must equal that of the general path.
-    // So this returns false unless the start of the Base64 text looks random, the same test as in TryMark.
+    // A fast path that packs a chunk of a file attachment directly from its bytes, without building its Base64 text.
+    // The output must be the same as if the text had been packed.
+    // TryMark stores Base64 as binary only if its start looks random, so this method applies the same test. It returns false if the test fails.
     private bool TryAddPiece(byte[] ciphertext)
     {
         Span<byte> first = stackalloc byte[InspectedDigitsMax];

@@ -19,8 +19,9 @@ internal sealed class TextUnpacker
         (Count, _text, _raw, _textBytesMax, _hashes) = (count, text, raw, textBytesMax, new(Math.Min(count, InitialCapacityMax)));
 
     /// <summary>
-    /// An optional lookup that resolves back-references to hashes that precede the packed texts.
-    /// It takes the distance that <see cref="TextPacker.FindEarlier"/> gave the packer, and returns the hash, or null if there is none.
+    /// An optional lookup for hashes that come before the packed texts.
+    /// The packer refers to such a hash by a number, which it got from <see cref="TextPacker.FindEarlier"/>.
+    /// This function turns that number back into the hash, or returns null if there is none.
     /// </summary>
     public Func<int, ContentHash?>? FindEarlier { get; set; }
 
@@ -57,7 +58,10 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    /// <summary>Adds a hash that later texts may refer back to. Call it between the same two texts as the packer did when it registered that hash.</summary>
+    /// <summary>
+    /// Adds a hash that later texts may refer back to. The calls must mirror those on the packer.
+    /// If the packer registered a hash after its second text, call this method after reading the second text.
+    /// </summary>
     public void RegisterHash(ContentHash hash) => _hashes.Add(hash);
 
     /// <summary>Reads the next text. Returns false if the data is corrupt or over the limit, or if all <see cref="Count"/> texts have been read.</summary>

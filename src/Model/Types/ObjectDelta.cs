@@ -4,13 +4,16 @@ namespace Hhs.Model.Types;
 
 /// <summary>The changes to an object between a start version and an end version. Each data type has a subclass that lists its changes.</summary>
 /// <param name="RevisionBound">
-/// A version whose entries have the same effect at the start and at the end. Only later entries were compared.
-/// If start and end are equal, the bound includes all their entries.
+/// The earlier version at which the comparison began. Entries up to it have the same effect at the start and at the end.
+/// If start and end are equal, it includes all their entries.
 /// </param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind", UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
 public abstract partial record ObjectDelta(DagVersion RevisionBound)
 {
-    /// <summary>A version whose entries have the same effect at the delta's start and at its end. Only later entries need to be compared.</summary>
+    /// <summary>
+    /// The earlier version at which the comparison began.
+    /// Entries up to it have the same effect at the delta's start and at its end, so only later entries can differ.
+    /// </summary>
     /// <remarks>The value is meaningful only in the local log, so it is not serialized. After deserialization it is the empty version.</remarks>
     [JsonIgnore]
     public DagVersion RevisionBound { get; init; } = RevisionBound ?? DagVersion.Empty;
@@ -24,13 +27,13 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     public abstract bool IsEmpty { get; }
 
     /// <summary>
-    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>.
-    /// Only later entries need to be compared. Use it for an object that depends on no other object.
+    /// Returns the earlier version from which <paramref name="start"/> and <paramref name="end"/> must be compared.
+    /// Entries up to that version have the same effect in both. Use it for an object that depends on no other object.
     /// </summary>
     /// <remarks>
-    /// The result is the history common to all points at which the two versions branch apart.
-    /// Every entry that only one version has descends from that whole history.
-    /// Such an entry therefore cannot cancel anything in it, since an entry can cancel only concurrent entries.
+    /// The two versions may branch apart at several points. The result is the history that all those points share.
+    /// If only one version has an entry, that entry comes after this whole history.
+    /// An entry can cancel only concurrent entries, so it cannot cancel anything in the result.
     /// </remarks>
     public static DagVersion BoundOf(DagLog log, DagVersion start, DagVersion end)
     {
@@ -44,7 +47,8 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     {
         var fork = log.Fork(start, end);
         if (fork.ForkA.Count + fork.ForkB.Count == 0) return log.MinimalCover(start);
-        // If only one version has an entry without predecessors, that entry is concurrent with all shared entries. The whole history must then be compared.
+        // One version may have a root entry that the other lacks.
+        // That entry is concurrent with all shared entries, and could cancel any of them. So the whole history must be compared.
         foreach (int entry in fork.ForkA.Concat(fork.ForkB))
         {
             if (log.PrevOf(entry).Length == 0) return DagVersion.Empty;
@@ -53,12 +57,13 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     }
 
     /// <summary>
-    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>, even
-    /// if concurrent entries can cancel each other. Every later entry of the two versions descends from all entries of the result.
+    /// Returns the earlier version from which <paramref name="start"/> and <paramref name="end"/> must be compared, if cancellations can
+    /// cascade. Every later entry of the two versions descends from all entries of the result.
     /// </summary>
     /// <remarks>
-    /// A new entry can cancel an old concurrent entry. That can bring back a still older entry, which the old entry had cancelled.
-    /// Such a chain stops only at a version with which no entry is concurrent.
+    /// For example, a new revoke cancels an old concurrent revoke.
+    /// That brings back a still older grant, which the old revoke had cancelled.
+    /// Such a cascade stops only at a version that no entry is concurrent with.
     /// If branches overlap for a long time, the result may be the empty version.
     /// </remarks>
     internal static DagVersion StableBoundOf(DagLog log, DagVersion start, DagVersion end)
@@ -76,8 +81,8 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     }
 
     /// <summary>
-    /// The maximum number of steps back in history when searching for the version from which two versions must be compared.
-    /// If the search needs more steps, the whole history is compared.
+    /// Limits the search for the earlier version at which a comparison of two versions can begin.
+    /// Each round moves further back in the history. After this many rounds, the search gives up and the whole history is compared.
     /// </summary>
     internal const int LoweringRounds = 64;
 

@@ -97,8 +97,8 @@ public sealed class ObjectScope
     internal IPartialCopyExtent? PartialData { get; init; }
 
     /// <summary>
-    /// The real partial copy (a replica that holds only some of the data), if this scope is a stand-in that was built to compare two
-    /// snapshots of that copy. Otherwise null.
+    /// Normally null. Two snapshots of a partial copy (a replica that holds only some of the data) are compared in a temporary object.
+    /// In that object's scope, this property is the real partial copy.
     /// </summary>
     internal ReplicatedObject? ComparedCopy { get; init; }
 
@@ -143,8 +143,9 @@ public sealed class ObjectScope
     }
 
     /// <summary>
-    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>.
-    /// A permission change in this object or a containing object can affect old entries, and then moves the result further back.
+    /// Returns the earlier version from which <paramref name="start"/> and <paramref name="end"/> must be compared.
+    /// Entries up to that version have the same effect in both.
+    /// If permissions changed in this object or a containing object, old entries can be affected, so the result may lie further back.
     /// </summary>
     internal DagVersion RevisionBoundOf(ObjectAuthority? authority, DagVersion start, DagVersion end)
     {
@@ -168,8 +169,9 @@ public sealed class ObjectScope
     internal bool IsConcurrent(DagVersion version, int entry) => Log.IsConcurrent(version, entry, Rules.IsBesideVersionIfBesideATip);
 
     /// <summary>
-    /// Returns this object's entries that may have a different effect at the version <paramref name="at"/> than at the earlier version
-    /// <paramref name="before"/>. Only entries that the log indexes under <paramref name="key"/> are included.
+    /// Returns the entries to examine for changes between the versions <paramref name="before"/> and <paramref name="at"/>.
+    /// These are the new entries, and any old entries whose effect may have changed.
+    /// Only this object's entries with the index tag key <paramref name="key"/> are included.
     /// </summary>
     internal IReadOnlyList<int> EntriesSince(ObjectAuthority? authority, DagVersion before, DagVersion at, string key) =>
         Log.EntriesBetween(RevisionBoundOf(authority, before, at), at, TagFilter.OfKeys(_prefix + key));
@@ -196,8 +198,9 @@ public sealed class ObjectScope
     }
 
     /// <summary>
-    /// Returns the scope for an inner object that <paramref name="owner"/> uses to hold its data.
-    /// The inner object has the owner's id and nesting level, and the owner's permissions apply to it.
+    /// Some objects delegate the storage of their data to an inner object.
+    /// This method returns the scope for the inner object of <paramref name="owner"/>.
+    /// It has the same id and nesting level, and the permissions of the outer object apply to it.
     /// </summary>
     internal ObjectScope GovernedBy(GuardedObject owner) =>
         new(Id, Log, _payloads, Types, Foreign, _prefix, Parent)
@@ -279,8 +282,7 @@ public sealed class ObjectScope
     public static string ChildPrefix(string childId) => $"inner-{childId}-";
 
     /// <summary>
-    /// The key under which the log indexes entries that can change the permissions in <see cref="ExternalPermissions"/>, and so change
-    /// which operations are ignored.
+    /// The key of the index tag on entries that can change <see cref="ExternalPermissions"/>. Such an entry can change which operations are ignored.
     /// </summary>
     internal const string ExternalPermissionsKey = "outside";
 
@@ -297,8 +299,8 @@ internal interface IExternalPermissions
     Func<int, bool>? Counts(DagVersion from);
 
     /// <summary>
-    /// Returns a shared earlier version whose entries have the same effect under the permissions known at <paramref name="start"/> as under
-    /// those known at <paramref name="end"/>.
+    /// Returns the earlier version from which <paramref name="start"/> and <paramref name="end"/> must be compared.
+    /// Entries up to that version have the same effect under the permissions of both versions.
     /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
 }

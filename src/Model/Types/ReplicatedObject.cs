@@ -81,11 +81,11 @@ public abstract class ReplicatedObject(ObjectScope scope)
         UnwrapUpdate(payload, out var operation)?.RequiredAncestors(operation, at) ?? [];
 
     /// <summary>
-    /// Returns a harmless extra operation: writing it before the given operation does not change the final data. Returns null if there is none.
+    /// Returns a filler operation that can be written before the given operation without changing the final data. Returns null if there is none.
     /// </summary>
     /// <remarks>
     /// An entry may list only a limited number of predecessors.
-    /// If the log has more heads than that, the writer first writes such extra operations, each of which joins several heads into one.
+    /// If the log has more heads than that, the writer first writes such filler operations, each of which joins several heads into one.
     /// </remarks>
     internal virtual Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
         UnwrapUpdate(payload, out var operation)?.PreparatoryOperation(operation, at, author) is { } first
@@ -113,20 +113,20 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => null;
 
     /// <summary>
-    /// Returns the version of the protocol rules under which an operation must have been written. Returns null if the operation fits several versions.
+    /// Detects from an operation which version of the protocol rules the object follows. Returns null if the operation fits several versions.
     /// </summary>
     /// <remarks>
     /// Releases of the TypeScript implementation follow different rules.
     /// This method is called for their objects (types <c>hhs/*</c>) while the rules are still unknown.
-    /// The result is null unless the operation's author is entitled to decide the object's rules.
+    /// Outsiders must not influence the choice. So the result is also null unless the author may make that choice, as a creator may.
     /// </remarks>
     internal virtual RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes) =>
         UnwrapUpdate(payload, out var operation)?.RulesRevealedBy(operation, prevEntryHashes);
 
     /// <summary>
-    /// Returns true if the operation changes an object that different releases of the TypeScript implementation cannot share, such as an
-    /// unsigned set with remove-wins deletes. All writers of such an object use the same rules.
-    /// The form of canonical JSON in which the operation was hashed then shows which rules those are.
+    /// Returns true if the operation changes an object whose writers must all follow the same protocol rules.
+    /// An example is an unsigned set with remove-wins deletes, which different releases of the TypeScript implementation cannot share.
+    /// The operation's hash then reveals the object's rules, because it shows which form of canonical JSON the writer used.
     /// </summary>
     internal virtual bool IsVersionSpecific(Literal.Map payload) =>
         UnwrapUpdate(payload, out var operation)?.IsVersionSpecific(operation) ?? false;

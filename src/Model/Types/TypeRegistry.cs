@@ -40,11 +40,12 @@ public sealed partial class TypeRegistry
 
     /// <summary>
     /// Returns the version of the protocol rules for an object that is being created.
-    /// If the same create payload already has a local object under other rules, returns those rules.
+    /// If the object already exists locally under other rules, returns those rules.
     /// </summary>
     /// <remarks>
-    /// An object's id is the hash of its create entry, so an app reopens its object by creating it again with equal options.
-    /// The hash depends on the rules, and an earlier release may have used other rules.
+    /// An app reopens its object by creating it again with equal options, which must give the same id.
+    /// But the id is a hash that depends on the rules, and an earlier release may have used other rules.
+    /// So the method also looks for the ids that other rules would give.
     /// </remarks>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> existsLocally)
     {
@@ -64,9 +65,10 @@ public sealed partial class TypeRegistry
     /// Detects from a create entry's hash which protocol rules the object follows. Returns the assumed rules if the hash does not show that.
     /// </summary>
     /// <remarks>
-    /// The rules differ in their form of canonical JSON. If the payload has a control character, its hash fits only one form.
-    /// The forms also order long arrays differently, but that proves nothing: the same hash fits a reordered array in the other form.
-    /// Both orders are accepted, since array order has no meaning in a create payload.
+    /// Different rules use different forms of canonical JSON.
+    /// Only a control character in the payload reveals the form, because the forms escape it differently.
+    /// The forms also order long arrays differently, but that proves nothing: a reordered array has the same hash in the other form.
+    /// Array order has no meaning in a create payload, so both orders are accepted.
     /// </remarks>
     internal RuleSet RulesRevealedBy(Entry create, RuleSet? chosen = null)
     {

@@ -95,7 +95,7 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
     }
 
     // Returns true if members will answer this requester's key request. They answer only readers that are entitled to new keys.
-    // Any other request stays unanswered forever, so it must not keep this device from requesting the same key.
+    // This device must not wait for an answer to any other request, because none will come.
     private bool WillBeAnswered(string requester, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);

@@ -2,13 +2,15 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The part of an entry that distributes an encryption key. It holds one box (an encrypted copy of the key's seed) for each recipient.</summary>
+/// <summary>
+/// The part of an entry that distributes an encryption key. It holds one box for each recipient. A box is an encrypted copy of the key's seed.
+/// </summary>
 /// <remarks>An epoch is the period in which one key is used. Only the recipient of a box can check whether the box is valid.</remarks>
-/// <param name="Epoch">The epoch's name, a hash against which a recipient verifies the seed.</param>
-/// <param name="Carries">For a new epoch, the seeds of older epochs by name, each encrypted with the new seed. Null if the entry creates no epoch.</param>
-/// <param name="After">The earlier epoch whose key is needed to decrypt the short boxes. Null if there are no short boxes.</param>
-/// <param name="Short">The compact boxes for readers that have that earlier key, preceded by an ephemeral public key that these boxes share.</param>
-/// <param name="Long">The larger boxes, which can be decrypted without an earlier key.</param>
+/// <param name="Epoch">The name of the key's epoch. The name is a hash, so a recipient can use it to verify the seed.</param>
+/// <param name="Carries">The seeds of older keys, by epoch name. Each is encrypted with the new seed. Null unless the entry creates a new key.</param>
+/// <param name="After">The epoch of the earlier key that is needed to decrypt <c>Short</c>. Null if <c>Short</c> is empty.</param>
+/// <param name="Short">One ephemeral public key, followed by compact boxes. These boxes are for the readers that have the earlier key.</param>
+/// <param name="Long">Larger boxes, which can be decrypted without an earlier key.</param>
 internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentHash, ContentHash>? Carries, ContentHash? After, byte[] Short, byte[] Long)
 {
     /// <summary>

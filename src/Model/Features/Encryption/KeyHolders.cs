@@ -67,16 +67,17 @@ internal sealed class KeyHolders
         _ => false,
     };
 
-    // Returns true if the device has exactly one card (a signed statement of which person it belongs to), and never joined by an invitation
-    // link. A second card could name another person. The device would then lose its access, so adding that card is not a simple addition of a reader.
+    // Returns true if the device has exactly one card, and never joined by an invitation link.
+    // A card is a signed statement of which person the device belongs to.
+    // A second card could name another person, and would then take the device's access away. The incremental update cannot handle a loss of access.
     private bool IsFirstCard(string device, DagVersion at) =>
         _obj.EntriesTagged(at, SealedTags.Device, device).SelectMany(_obj.CardsIn).Count(card => card.Device.KeyId.ToString() == device) == 1
         && _obj.EntriesTagged(at, SealedTags.Guest, device).Count == 0;
 
     private bool TryAddDevicesOf(string person, List<KeyRecipient> newcomers, DagVersion at)
     {
-        // If this person has revoked any device, give up the incremental update, so that the caller recomputes from scratch.
-        // The revocations take effect once the person has read access, and may then require a new key.
+        // Give up the incremental update if this person has ever revoked a device.
+        // Once the person can read, such a revocation may require a new key. Only the computation from scratch checks that.
         if (_obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Any(tag => tag.Value.EndsWith(person, StringComparison.Ordinal))) return false;
         foreach (string device in _obj.DevicesNamedBy(person, at))
         {
@@ -96,7 +97,8 @@ internal sealed class KeyHolders
         foreach (var id in keys.Boxes.SelectMany(box => _obj.KeyIdsWithHint(box.Hint)).Where(id => !_holders.Contains(id)))
         {
             // Give up the incremental update if the key's recipient is not a reader, or has written entries.
-            // The recipient's entries may send keys to others. They were ignored while their author lacked the key, and must be examined now.
+            // Those entries may pass the key on to others. As long as the recipient lacked the key, its entries were skipped.
+            // Now they must be examined.
             if (!_readers.Contains(id) || _obj.EntriesTagged(at, SealedTags.Author, id.ToString()).Count > 0) return false;
             _holders.Add(id);
         }

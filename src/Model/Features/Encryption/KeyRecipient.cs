@@ -29,12 +29,13 @@ internal sealed record KeyRecipient(ContentHash Id, BoxKeys Boxes)
         return new(ContentHash.Parse(device), obj.CardOf(device, at)!.Boxes);
     }
 
-    /// <summary>Returns true if a person was removed, but has read access again only because the remover has lost the right to remove people.</summary>
+    /// <summary>Returns true if a person can read again only because their removal is ignored.</summary>
     /// <remarks>
-    /// Nobody has decided that such a person may read new contents, so the person gets no new keys.
-    /// This state ends when an owner undoes the removal, or when a manager grants access again.
-    /// One such grant also overrides removals that are concurrent with it.
-    /// Otherwise a removed manager could exclude the person again and again, by basing new removals on an old version.
+    /// For example, the manager Ann removes Bob, while an owner concurrently removes Ann.
+    /// Ann's entry is then ignored, so Bob has read access again.
+    /// But nobody has decided that Bob may read new contents, so he gets no new keys.
+    /// That ends when an owner undoes Ann's entry, or when a manager grants Bob access again.
+    /// Such a grant also overrides concurrent removals. Otherwise Ann could exclude Bob again and again, by basing new removals on an old version.
     /// </remarks>
     public static bool IsRemovalVoid(SealedObject obj, string person, DagVersion at)
     {

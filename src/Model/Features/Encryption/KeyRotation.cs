@@ -1,10 +1,10 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Key rotation: chooses or creates the key that a member encrypts with, so that exactly the current readers have that key.</summary>
+/// <summary>Key rotation: chooses or creates the key that a member encrypts with. Exactly the current readers should have that key.</summary>
 /// <remarks>
-/// An epoch is the period of one key. Entry validation does not enforce these steps, because nobody can check a key that is encrypted for
-/// another reader. A dishonest writer could therefore pass any such validation rule, and the rule would only add attack surface.
-/// Source: docs/protocol/private.md#whose-key.
+/// An epoch is the period of one key. Entry validation does not check whether a writer has rotated and distributed keys correctly.
+/// Only the recipient can check an encrypted key, so a dishonest writer could pass any such validation.
+/// The check would only add attack surface. Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret own)
 {
@@ -106,8 +106,8 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         // Collect the ids of all who may know the key.
         // Always include this device: it may be excluded from receiving new keys, but it still knows the keys that it creates itself.
         var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();
-        // Consider only keys that no newer key includes as an encrypted copy.
-        // Every holder of the newer key also has the older one, so the older key is never the safer choice.
+        // A new key can come with encrypted copies of older keys. Skip those older keys.
+        // Every holder of the new key has them too, so they are never safer than the new key.
         var uncarried = keys.UncarriedEpochs.ToHashSet();
         var made = uncarried.Count > UncarriedEpochsMax
             ? []
@@ -115,8 +115,9 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
             .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: PossibleHoldersOf(entry, at))).ToList();
         var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !HasRemovalSince(each.Entry, at));
         var (usable, holders) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
-        // Force a new key if several keys were created concurrently and some reader may lack one of the keys that were not chosen.
-        // The new key comes with encrypted copies of all of them, so that reader can then decrypt everything.
+        // Devices can create several keys concurrently, and only one of them (`usable`) stays in use.
+        // If a reader may lack one of the other keys, force a new key.
+        // The new key comes with encrypted copies of all these keys, so every reader can then decrypt everything.
         if (made.Exists(each => each.Epoch != usable && !CertainHoldersOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
             (usable, holders) = (null, [ContentHash.Parse(own.Id)]);
         return new(obj, from, usable, readers, holders);
@@ -131,9 +132,9 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         return new BoxChains(obj, keys, trusted).ReadersWithIntactChain(carriers.Append(epoch), PossibleHoldersOf(creationEntry, at, trusted), at);
     }
 
-    // Returns all who may have the key that `creationEntry` created, according to the log. The entry's author has it.
-    // So may everyone to whom a holder sent this key, or a newer key that includes a copy of it.
-    // If `authors` is given, only the keys sent by those authors are considered.
+    // Returns everyone who may have a key, according to the log. `creationEntry` is the entry that created the key.
+    // Its author is the first holder. Each holder can pass the key on, either directly or as an encrypted copy that comes with a newer key.
+    // If `authors` is given, only the entries of those authors pass the key on.
     private HashSet<ContentHash> PossibleHoldersOf(int creationEntry, DagVersion at, IReadOnlySet<ContentHash>? authors = null)
     {
         var epoch = EpochIn(creationEntry);
@@ -150,9 +151,9 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         return holders;
     }
 
-    // Returns true if a member, device, invitation link or right was removed since `creationEntry` created its key.
+    // Returns true if a member, device, invitation link or right was removed after a key was created in `creationEntry`.
     // The key must then be replaced, even if the log shows no outsider who has it.
-    // A peer that has not yet seen the removal may still hand out the old key, and so may a former manager.
+    // The key could still leak: a former manager could hand it out, or a peer that has not seen the removal yet.
     private bool HasRemovalSince(int creationEntry, DagVersion at)
     {
         var (log, judge, trustedByPerson) = (obj.Scope.Log, obj.JudgeFrom(at), new Dictionary<string, bool>(StringComparer.Ordinal));
@@ -162,10 +163,10 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         bool IsRemoval(Change change) => change is Change.Closes or Change.UndoEntry or Change.Takes || (change is Change.Strikes(var strike)
             && (obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true || AreRevocationsTrusted(strike.Person.KeyId.ToString())));
 
-        // Decides whether a person can force a new key by revoking a device that this log does not know.
-        // Such a device can have the key, if the entry that added it was lost with its author's disk.
-        // But anybody could invent devices to force endless key changes.
-        // So the person must be a reader, and the number of their revocations is limited.
+        // Returns true if a person can force a new key by revoking a device that is unknown to this log.
+        // An unknown device can really have the key: the entry that added the device may have been lost in a disk failure.
+        // But a person could also invent devices to force endless key changes.
+        // So only readers are trusted, and only up to a limited number of revocations.
         bool AreRevocationsTrusted(string person) =>
             trustedByPerson.TryGetValue(person, out bool isTrusted) ? isTrusted : trustedByPerson[person] = judge.OfPerson(person, at) >= Right.Read
             && obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Count(tag => tag.Value.EndsWith(person, StringComparison.Ordinal)) <= TrustedRevocationsMax;

@@ -25,7 +25,9 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     /// </summary>
     public int? CreationEntryOf(ContentHash epoch) => _creationEntries.TryGetValue(epoch, out int entry) ? entry : null;
 
-    /// <summary>The epochs (key periods) whose keys this device has, except those whose key is included in a newer known key as an encrypted copy.</summary>
+    /// <summary>
+    /// The epochs (key periods) whose keys this device has. An old key is left out if this device has a newer key that came with a copy of it.
+    /// </summary>
     public IEnumerable<ContentHash> UncarriedEpochs => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
 
     /// <summary>

@@ -18,7 +18,8 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     private readonly DagLog _log = obj.Scope.Log;
 
     /// <summary>
-    /// Plans the entries that restore the contents which were ignored because they were written concurrently with the given removals.
+    /// Plans the entries that make late texts visible again.
+    /// A late text is content that is ignored, because it was written concurrently with one of the removals.
     /// Returns one array of changes for each entry to write, or null if restoring is not possible.
     /// </summary>
     /// <remarks>The last entry undoes the removals. Earlier entries hold the changes that do not fit into it.</remarks>
@@ -61,24 +62,24 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         return _judge.Counts(entry) ? null : $"entry {removal} is void, so it hides no text";
     }
 
-    // Returns the change that takes away every right above the person's present right.
-    // It accompanies the undo of a removal, so that the undo gives no rights back.
+    // Undoing a removal would give the person's old rights back.
+    // This method returns the change that prevents that: it takes away every right that the person does not have now.
     private IEnumerable<Change> KeepPresentRight(string person) =>
         _judge.OfPerson(person, at) is < Right.Manage and var right ? [new Change.Takes(person, right + 1)] : [];
 
     private IEnumerable<Card> VoidJoins(string link) =>
         obj.EntriesTagged(at, SealedTags.Joined, link).Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!.Card);
 
-    // Returns the entries in which this person changed rights, but which are ignored because the person was removed concurrently.
-    // They must be cancelled before that removal is undone, because they could give access to anybody.
+    // Returns this person's ignored changes of rights. They are ignored because the person was removed concurrently.
+    // Undoing that removal would make them take effect, and they could give access to anybody. So they must be cancelled first.
     private IEnumerable<int> VoidDecisions(string person) => obj.EntriesTagged(at, SealedTags.CardPerson, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
         .SelectMany(device => obj.EntriesTagged(at, SealedTags.Author, device)).Intersect(obj.EntriesTagged(at, SealedTags.Plain.Key, SealedTags.Plain.Value))
         .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
-    // Checks a device whose join is ignored because its invitation link was closed concurrently.
-    // Returns an error if undoing that closing would give the device access.
-    // This happens if the device's person is a reader: rights are taken from people, so the plan cannot exclude just one device.
+    // Checks a device that joined too late: its invitation link was closed concurrently, so the join is ignored.
+    // Undoing the closing makes the join valid. Normally the plan then takes the new rights away from the device's person.
+    // That does not work if the person is already a reader, because the device would share the person's access. The method then returns an error.
     private string? ValidateLateGuest(Card card)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
@@ -88,15 +89,18 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         return $"the device {device} of the member {person} came too late by an invitation, and would read from then on: add that device first";
     }
 
-    // Returns an error if the entry `decision` is a former manager's removal of a person who still gets no new keys because of it.
-    // The plan would undo that entry, and the person would then receive keys again without anybody having decided so.
+    // Returns an error if undoing the entry `decision` would give new keys to a removed person.
+    // For example, a former manager removed Bob in that entry. The entry is ignored, but it still keeps Bob from getting new keys.
+    // After the undo he would get them, although nobody has decided so.
     private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, taking.Person, at))
         .Select(taking => $"{taking.Person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
 
     // Returns an error if undoing the removal would hide contents that are visible now.
-    // When a person revokes their device, the device's concurrent writes are ignored, but not if the person was removed concurrently.
-    // So a removed member could base a revocation on an old version, and it would hide those writes once the removal is undone.
+    // For example, Bob is removed, and concurrently revokes his laptop.
+    // Such a revocation normally hides the laptop's concurrent writes, but Bob's removal prevents that.
+    // Once the removal is undone, those writes would disappear.
+    // A removed member could cause this on purpose, by basing a revocation on an old version.
     private string? ValidateNoTextLost(int removal)
     {
         var persons = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person);

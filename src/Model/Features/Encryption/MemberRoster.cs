@@ -71,8 +71,8 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
     {
         if (Reads(key)) return key;
         if (_judge.DeviceOf(key, at) is var (person, _)) return person;
-        // The key is a person if a device names it as its person, or if it was granted a right.
-        // Having lost a right is no evidence, because a removal can name any key.
+        // The key id belongs to a person if a device names it as its owner, or if it was granted a right.
+        // A removal is no such evidence, because a removal can name any key id.
         if (HasTag(SealedTags.Person, key) || GrantsTo(key).Any()) return key;
         if (HasTag(SealedTags.Device, key)) return null;
         return JoinsOf(key).Select(join => join.Card.Person.KeyId.ToString()).Distinct().ToArray() is [var guest] ? guest : null;

@@ -14,7 +14,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<(int Entry, Right Right), bool> _counts = [];
 
-    /// <summary>The version whose entries are taken into account when rights are computed, including its concurrent removals.</summary>
+    /// <summary>The version that this instance knows. A removal in this version also cancels the changes that are concurrent with that removal.</summary>
     public DagVersion From { get; } = from;
 
     /// <summary>
@@ -73,18 +73,18 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         return IsDeviceRevoked(device, only.Key, at) ? null : (only.Key, only.Max(join => join.Right));
     }
 
-    // Returns true if the person's revocation of the device is in the history of `at`, or is concurrent with `at`.
-    // Anybody can copy a signed revocation into an entry based on an old version, to cancel the device's earlier writes.
-    // So a concurrent revocation applies only if the person's own key wrote its entry, and no owner concurrently took a right from that person.
+    // Returns true if the person has revoked the device as of `at`. A revocation in the history of `at` always applies.
+    // A concurrent revocation is riskier: anybody could copy it into an entry on an old version, and so cancel the device's earlier writes.
+    // It therefore applies only if the person's own key wrote its entry. It does not apply if an owner concurrently took a right from the person.
     private bool IsDeviceRevoked(string device, string person, DagVersion at)
     {
         string struck = SealedTags.RevokedDeviceValue(device, person);
         return obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0 || HasConcurrent(at, SealedTags.RevokedDevice, struck, IsByPerson);
 
         // Returns true if this revocation cancels the concurrent writes of the revoked device.
-        // A revocation written on a device that is months out of date would cancel months of honest writes.
-        // So an owner's personal key can undo it. The undo restores only the writes in its own history, because a thief of the revoked device
-        // may keep writing.
+        // If the revoking device was months out of date, months of honest writes are cancelled.
+        // So an owner's personal key can undo the revocation's entry. The undo restores only the writes in the undo's history.
+        // Other writes stay cancelled, because they may come from a thief.
         bool IsByPerson(int entry) => obj.AuthorOf(entry) == person
             && !UndoEntriesOf(entry).Any(undo => obj.Owners.ContainsKey(obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at))
             && !HasConcurrent(_log.VersionOf(entry), SealedTags.TakenOf(Right.Manage), person, taking => IsByOwner(taking) && !IsUndone(taking));
@@ -94,8 +94,9 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     public bool IsOpen(string link, DagVersion at) => OpeningOf(link, at) is not null;
 
     /// <summary>
-    /// Returns the change that opened an invitation link, with the link's settings, or null if the link is not open at the version.
-    /// An opening by a manager who was removed concurrently is skipped, because it may have different settings.
+    /// Returns the change that opened an invitation link, or null if the link is not open at the version.
+    /// The change holds the link's settings. A concurrently removed manager may have opened the same link with other settings.
+    /// That change is never returned.
     /// </summary>
     public Change.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? obj.OpeningIn(entry, link) : null;
 
@@ -109,8 +110,8 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     }
 
     // Returns true if a manager wrote the entry and no owner has undone it.
-    // The right is checked at the entry itself, not at its predecessors.
-    // That way a removal applies exactly if it is before or concurrent with the entry, however many predecessors the entry has.
+    // The right is checked at the entry's own version, not at its predecessors.
+    // So the number of predecessors does not matter: a removal of the manager applies if it is before the entry or concurrent with it.
     private bool IsByManager(int entry) => Manages(obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry);
 
     private bool IsJoinValid(int entry, Change.Joins join) => IsOpen(join.Link, _log.VersionOf(entry)) && !IsUndone(entry);

@@ -44,8 +44,8 @@ internal static class SealedTags
 
     /// <summary>
     /// Returns the index tag value for a device revocation.
-    /// The value includes the revoking person, because anybody can sign a revocation of any device, but only that of the device's own
-    /// person has an effect.
+    /// Anybody can sign a revocation of any device, but it takes effect only if the device belongs to the signer.
+    /// So the value names both the device and the signer.
     /// </summary>
     public static string RevokedDeviceValue(string device, string person) => $"{device} {person}";
 

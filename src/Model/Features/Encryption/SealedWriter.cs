@@ -58,8 +58,8 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
     {
         if (operation is null) return Seal(null, changes, at, random);
         var text = Literal.Map.Of(("do", operation));
-        // If this device could not decrypt some entries, the operation is based on fewer entries than its predecessors suggest.
-        // So state explicitly which decrypted entries it is based on.
+        // If this device could not decrypt some entries, the author has not seen their contents.
+        // The new entry's predecessors would suggest otherwise. So record in the "on" field which decrypted entries the operation is really based on.
         if (!contents.IsFullyDecrypted(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
         return Seal(text, changes, at, random);
     }

@@ -18,7 +18,7 @@ internal sealed class NonceGenerator(IRandomSource random)
     /// <summary>Sets the time and author name that the next operation's nonce will contain.</summary>
     /// <param name="stamp">The time and name, and optionally the nonce's random part if the writer has chosen it.</param>
     /// <param name="followsOwn">
-    /// True if the operation will be based on the last locally written entry, so that the previous random part can be reused.
+    /// True if the operation will be based on the last locally written entry. The nonce can then repeat that entry's random part, which compresses well.
     /// </param>
     public void Prepare(Stamp stamp, bool followsOwn) => (_stamp, _markOfRun) = (stamp, followsOwn ? _markOfRun : null);
 

@@ -53,8 +53,8 @@ internal sealed class Patch
     public bool IsRestore => _undone is null;
 
     /// <summary>
-    /// True if changes that do not support undo are skipped, as in a user's own undo and in a comparison of versions.
-    /// False if they cause an exception, as in a revert or restore. Only patches of the second kind may also be written by several users at once.
+    /// True if the patch skips changes that cannot be undone. A user's own undo and a comparison of versions do that.
+    /// False for a revert or restore, which throws an exception instead. Only a revert or restore may be written by several users at once.
     /// </summary>
     public bool IsLenient { get; private init; }
 
@@ -76,8 +76,11 @@ internal sealed class Patch
     public IEnumerable<Literal.Map> OperationsForNested(ReplicatedObject child, IEnumerable<int> changed) =>
         changed.Any(entry => _log.HashOf(entry) != child.Id) ? OperationsFor(child) : [];
 
-    /// <summary>Returns true if the write that determines a value is not among the undone entries. The patch must then leave that value alone.</summary>
-    /// <remarks>Without this check, undoing a write that had lost a conflict could bring back an older value, which might then replace the winner.</remarks>
+    /// <summary>Returns true if the patch must leave a value alone, because the value's winning write is not being undone.</summary>
+    /// <remarks>
+    /// For example, Ann's write lost a conflict against Bob's write.
+    /// Undoing Ann's write must not write the older value again, because that value could replace Bob's.
+    /// </remarks>
     public bool Preserves(ConflictCandidate? winner) => winner is not null && _log.TryIndex(winner.Entry, out int entry) && _undone?.Contains(entry) == false;
 
     /// <summary>Reports a change that cannot be undone. If <c>IsLenient</c> is true, the change is skipped. Otherwise the method throws.</summary>
@@ -89,12 +92,12 @@ internal sealed class Patch
     }
 
     /// <summary>
-    /// Returns the three versions of the merge for one object: the patch applies the difference between <c>From</c> and <c>To</c> on top of
-    /// <c>Now</c>. <c>To</c> always includes the object's creation.
+    /// Returns the three versions of the merge for one object.
+    /// The patch applies the difference between <c>From</c> and <c>To</c> on top of <c>Now</c>. <c>To</c> always includes the object's creation.
     /// </summary>
     /// <remarks>
-    /// An entry that is ignored by now, for example after a revoked permission, needs no undo.
-    /// But if a restore goes back to a version in which that entry took effect, the restore writes the entry's data again.
+    /// An entry can be ignored today, for example because its author's permission was revoked. Such an entry needs no undo.
+    /// A restore, however, uses the permissions of the restored version. If the entry took effect in that version, the restore writes its data again.
     /// </remarks>
     public (PatchVersion From, PatchVersion To, PatchVersion Now) VersionsFor(ObjectScope scope, ObjectAuthority? authority)
     {
@@ -109,8 +112,8 @@ internal sealed class Patch
     }
 
     /// <summary>
-    /// Returns the entries whose effect the patch changes: those that take effect in only one of its source and target versions.
-    /// Only the object's entries with the given index tag key are returned, in ascending order.
+    /// Returns the entries whose effect the patch removes or brings back, in ascending order.
+    /// Only the object's entries with the given index tag key are returned.
     /// </summary>
     public IEnumerable<int> ChangedEntries(ObjectScope scope, ObjectAuthority? authority, string key)
     {
@@ -120,8 +123,8 @@ internal sealed class Patch
     }
 
     /// <summary>
-    /// Returns the entries that the current version has in addition to the patch's source version.
-    /// Only the object's entries with the given index tag key are returned, in ascending order.
+    /// Returns the entries that were added after the version being undone, in ascending order. The result is empty for a restore.
+    /// Only the object's entries with the given index tag key are returned.
     /// </summary>
     public IReadOnlyList<int> LaterEntries(ObjectScope scope, string key) => _log.EntriesBetween(_from, Now, TagFilter.OfKeys(scope.Tag(key, "").Key));
 

@@ -3,8 +3,8 @@ using Hhs.Model.Parts;
 namespace Hhs.Model.Types;
 
 /// <summary>
-/// Tells which parts of an object a partial copy holds.
-/// Code checks it before reporting data as absent and before indexing an entry, because the data may only be outside the copy.
+/// Tells which parts of an object a partial copy holds. Data that is missing from the copy may still exist in the full object.
+/// So code checks this extent before it reports data as absent, and before it indexes an entry.
 /// </summary>
 internal interface IPartialCopyExtent
 {

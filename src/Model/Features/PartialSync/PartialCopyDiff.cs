@@ -110,14 +110,16 @@ internal sealed class PartialCopyDiff : IPayloadSource
         LogRecord[] old = RecordsOf(before, at), now = RecordsOf(after, after.Scope.Log.FrontierVersion);
         var oldHashes = old.Select(record => record.Entry).ToHashSet();
         var newHashes = now.Select(record => record.Entry).ToHashSet();
-        // Skip the old records before the first record that both copies have: they were not deleted, but only fell out of the copied range.
-        // Then skip the records that are equal in both copies. Neither kind is reported as a change.
+        // Old records can drop out at the start of the copied range.
+        // They were not deleted, so skip to the first record that both copies have.
+        // Then skip the following records as long as both copies agree. None of the skipped records is reported as a change.
         int next = Array.FindIndex(old, record => newHashes.Contains(record.Entry)), same = 0;
         if (next < 0) next = old.Length;
         while (next < old.Length && same < now.Length && old[next].Entry == now[same].Entry) (next, same) = (next + 1, same + 1);
         var change = new PartialCopyDiff(after, [newRanges[0] with { Items = [], Before = after.Scope.PartialData!.RecordsBefore + same }]);
-        // Records are sorted by their depth in the log, so the temporary log must give each record a greater depth than the one before.
-        // To do so, both versions share one chain of entries (`spine`), which grows by one entry for each record.
+        // The temporary log must keep the records in their order, and it sorts them by depth.
+        // So each record must be deeper than the one before, even across the old and new branches.
+        // Both branches therefore build on one shared chain of entries (`spine`), which grows by one entry for each record.
         ContentHash spine = after.Id, lastOld = spine, lastNew = spine;
         foreach (var record in now[same..])
         {
@@ -147,8 +149,9 @@ internal sealed class PartialCopyDiff : IPayloadSource
         return record.Author is { } author ? payload.With(SignedPayload.Author, author) : payload;
     }
 
-    // Appends a record that only one of the two compared versions has, on that version's own branch.
-    // Also adds an empty entry to the chain that both versions share (`spine`), so that later records are deeper in the log and sort after this one.
+    // Appends a record that is only in the old copy or only in the new copy. `last` is the head of that copy's branch.
+    // The method also extends `spine`, the chain that both branches build on, by an empty entry.
+    // Later records are then deeper in the log, so they sort after this record.
     private ContentHash AppendOnBranch(LogRecord record, ContentHash last, ref ContentHash spine)
     {
         var entry = Append(record.Entry, PayloadOf(record), Position.Of(last, spine));

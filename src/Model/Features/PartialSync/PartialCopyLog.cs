@@ -27,8 +27,9 @@ internal static class PartialCopyLog
     {
         var log = obj.Scope.Log;
         var synthetic = extent.Ranges.GroupBy(range => range.Collection).SelectMany(ranges => SyntheticEntry.Of(obj, MergeRanges([.. ranges]))).ToList();
-        // Index the create entry only under the fields that still have their initial values in the snapshot.
-        // Reads of all other fields must find the entries that are generated from the snapshot below.
+        // The create entry sets initial values for fields, but many of them have since been overwritten.
+        // Index it only under the fields that still have their initial values.
+        // For the other fields, a read must find the entries that the code below generates from the snapshot.
         var initialTags = synthetic.Where(entry => entry.Name == obj.Id).SelectMany(entry => obj.Describe(entry.Payload, obj.Id)).ToHashSet();
         log.Append(new(obj.Id, Position.Empty, obj.Id),
             [.. obj.TagsOfCreate().Where(tag => tag.Key == ReplicatedObject.ObservesKey || initialTags.Contains(tag))]);
@@ -49,7 +50,10 @@ internal static class PartialCopyLog
         }
     }
 
-    /// <summary>Appends entries in chains, so that entries that write the same field are concurrent. Returns the last entry of each chain.</summary>
+    /// <summary>
+    /// Appends the entries as parallel chains, and returns the last entry of each chain.
+    /// Two entries that write the same field go into different chains, so that neither overwrites the other.
+    /// </summary>
     /// <param name="entries">The entries.</param>
     /// <param name="on">The position at which every chain starts.</param>
     /// <param name="append">Appends one entry on top of a position, and returns the entry's hash.</param>

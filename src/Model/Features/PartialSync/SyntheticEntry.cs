@@ -62,7 +62,8 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
     private static Literal.String TextOf(StateItem item) =>
         ComponentOf(item, 2) is Literal.String { Value.Length: > 0 } run && run.Value.Length == item.Size ? run : throw InvalidItemError();
 
-    // The key must be the element's hash. Otherwise lookups would miss the element, or treat it as outside the partial copy.
+    // Returns the item's key, and throws unless it is the element's hash. Elements are looked up by hash.
+    // With any other key, a lookup would miss the element, or treat it as outside the partial copy.
     private static ContentHash HashOf(Literal element, StateItem item, Spelling spelling) =>
         HashIn(item.Key.Span) is var key && CanonicalJson.Hash(element, spelling) == key ? key : throw InvalidItemError();
 

@@ -1,14 +1,12 @@
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>
-/// Decides which ref-advances take effect. A ref-advance is an entry that makes an object use (import) a newer version of its permissions object.
-/// </summary>
+/// <summary>Decides which ref-advances take effect. A ref-advance is an entry that switches an object to a newer version of its permissions object.</summary>
 /// <remarks>
-/// Only rule sets under which a ref-advance can be ignored use this class.
 /// A ref-advance takes effect (is live) if its author has the right to write it.
-/// That right is checked at the imported version, merged with any newer versions that concurrent live ref-advances import.
-/// So each decision depends on the ref-advances that import newer versions, and those are decided first.
-/// Source: docs/protocol/capabilities.md#authority-of-other-objects.
+/// That right is checked at the permissions version that the ref-advance names.
+/// A concurrent live ref-advance may name a newer version, which is then included in the check.
+/// So the ref-advances with the newest versions are decided first.
+/// This class is used only if the protocol rules allow a ref-advance to be ignored. Source: docs/protocol/capabilities.md#authority-of-other-objects.
 /// </remarks>
 /// <param name="authority">The permission checks of the protected object.</param>
 /// <param name="caps">The permissions object.</param>
@@ -36,7 +34,8 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         if (_scope.IsLive?.Invoke(advance) == false) return false;
         if (_live.TryGetValue(advance, out bool known)) return known;
         if (IsAlwaysLive(advance)) return true;
-        // Fast path: decide this entry at once if no concurrent entry that applies newer permissions must be decided before it. That is the usual case.
+        // A concurrent entry that switches to even newer permissions may have to be decided first.
+        // Usually there is no such entry, so decide this entry at once.
         if (ConcurrentLaterAdvances(advance, _scope.IsLive).All(IsAlwaysLive)) return _live[advance] = Judge(advance);
         _undecided ??= new(_scope.Log.EntriesBetween(DagVersion.Empty, from, authority.AdvanceFilter).Where(each => !IsAlwaysLive(each))
             .OrderBy(each => Log.HistorySizeOf(ImportedBy(each))));
@@ -54,9 +53,9 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         return authority.Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, version, refFrom));
     }
 
-    // Returns the latest ref-advances (entries that apply a permissions version) that are concurrent with `advance`, apply a newer version
-    // than it does, and satisfy `passes`. The backward search stops at a ref-advance whose version is not newer, because its ancestors can
-    // only apply older versions.
+    // Finds the concurrent entries that switch to a newer permissions version than `advance` does.
+    // Returns the latest of them that satisfy `passes`. The search goes backward through the log.
+    // It stops at an entry whose permissions version is not newer, because permissions versions only move forward.
     private IEnumerable<int> ConcurrentLaterAdvances(int advance, Func<int, bool>? passes)
     {
         var imported = ImportedBy(advance);

@@ -66,8 +66,8 @@ internal static class CapabilityCollections
 
     private static ReadOnlyMemory<byte> KeyOfHolder((string CapName, string KeyId) pair) => CollectionItems.KeyOf($"{pair.CapName}\0{pair.KeyId}");
 
-    // Returns true if the grantee is a valid key id.
-    // The TypeScript implementation accepts a revoke from any text, and such grantees are left out of snapshots.
+    // Returns true if the grantee is a valid key id. In the TypeScript implementation, a revoke can name any text as its grantee.
+    // Snapshots leave such grantees out.
     private static bool IsPair((string CapName, string KeyId) pair) => KeyId.TryParse(pair.KeyId, out _);
 
     private static Literal.Array Texts(IEnumerable<string> texts) => new([.. texts.Select(text => (Literal)text)]);

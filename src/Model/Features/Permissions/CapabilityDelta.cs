@@ -26,11 +26,11 @@ public sealed record CapabilityDelta(
     /// Computes the difference between two versions. It reads only the entries after the revision bound, a version up to which nothing can differ.
     /// </summary>
     /// <remarks>
-    /// Whether an identity holds a capability can differ in two cases.
-    /// In the first, a grant or revoke for that identity is after the bound, because it is new or concurrent with a new operation.
-    /// In the second, the capability was created or deleted after the bound, and then all its past grantees are compared.
-    /// The TypeScript implementation omits the second case, so it does not report the holders that lose a deleted capability.
-    /// Under its newer rules, a new revoke can also cancel old concurrent operations: see <see cref="SlotRevisions"/>.
+    /// <para>A holder is compared if one of its grants or revokes is after the bound.
+    /// If a capability was created or deleted after the bound, all its past grantees are compared too.
+    /// The TypeScript implementation omits that second step, so it does not report who loses a deleted capability.</para>
+    /// <para>Under the
+    /// newer TypeScript rules, a new revoke can also cancel old concurrent operations: see <see cref="SlotRevisions"/>.</para>
     /// </remarks>
     public static CapabilityDelta Between(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -76,7 +76,9 @@ public sealed record CapabilityDelta(
         }
 
         // Splits the text "capability:grantee" before the fixed-length key id at its end, and adds that pair.
-        // The text is ambiguous: the TypeScript implementation accepts a revoke of "a" from "b:key", which then acts as a revoke of "a:b" from "key".
+        // This pair can differ from the pair that the operation names.
+        // For example, the TypeScript implementation accepts a revoke of the capability "a" from the grantee "b:key".
+        // Its text is "a:b:key", so it also revokes "a:b" from "key".
         void AddByKey(string pair)
         {
             int colon = pair.Length - ContentHash.TextLength - 1;

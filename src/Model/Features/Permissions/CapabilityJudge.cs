@@ -1,20 +1,23 @@
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>
-/// Decides which identity holds which capability, by the rules of this library's own capability type and of the TypeScript implementation at commit d3c0937.
+/// Decides which identity holds which capability.
+/// It follows the rules of this library's own capability type, and of the TypeScript implementation at commit d3c0937.
 /// </summary>
 /// <remarks>
-/// <para>A grant takes effect if its author held a managing capability when writing it, which in turn depends on other grants and revokes.
-/// The specification walks these dependencies as a tree of queries, each about one pair of identity and capability.
-/// A query about a pair that is already on the current path is answered with no, which cuts the cycle.</para>
-/// <para>That walk takes exponential time, so answers are cached.
-/// Each answer records the pairs on the path at which it cut a cycle (<see cref="CachedAnswer.CutBy"/>), and the pairs that it visited
-/// (<see cref="CachedAnswer.Within"/>). It is reused if the current path has all of the former and none of the latter, because the walk
-/// would then give the same answer. Without cycles, every entry is evaluated once.</para>
-/// <para>With cycles, each way into a cycle can give a different answer.
-/// To bound the work, a query is answered with no if it cuts cycles at more than <see cref="CutPairsMax"/> pairs, or follows a delegation
-/// deeper than <see cref="DepthMax"/>. Both limits are measured on the uncached tree, with entries visited in ordinal hash order.
-/// They depend neither on the cache nor on the order of arrival, so replicas agree. Source: docs/protocol/capabilities.md#rules.</para>
+/// <para>Bob holds a capability if Ann granted it and had the right to do so. So a query about Bob leads to a query about Ann, and so on.
+/// These queries form a tree. Each query is about one pair of identity and capability.
+/// If the same pair is already on the current path, the answer is no.
+/// That cuts the cycle.</para>
+/// <para>Walking the whole tree takes exponential time, so answers are cached.
+/// Without cycles, every entry is then evaluated once. With cycles, an answer depends on the path that led to the query.
+/// So a cached answer is reused only on a path that gives the same result.
+/// The path must contain every pair at which the answer cut a cycle (<see cref="CachedAnswer.CutBy"/>).
+/// It must contain no pair that the answer visited (<see cref="CachedAnswer.Within"/>).</para>
+/// <para>Two limits bound the work.
+/// The answer is no if a query cuts cycles at more than <see cref="CutPairsMax"/> pairs, or goes deeper than <see cref="DepthMax"/>.
+/// Both limits are measured on the uncached tree, with entries in ordinal hash order.
+/// So neither the cache nor the order of arrival affects them, and replicas agree. Source: docs/protocol/capabilities.md#rules.</para>
 /// </remarks>
 internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion from) : ICapabilityJudge
 {
@@ -25,7 +28,9 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     private readonly HashSet<int> _visiting = [];
     private bool _isExceeded;
 
-    /// <summary>The version whose entries are taken into account. Its revokes also cancel concurrent operations when an earlier version is queried.</summary>
+    /// <summary>
+    /// The version that this instance knows. A query may ask about an earlier version, but concurrent revokes in this version still apply to that query.
+    /// </summary>
     public DagVersion From { get; } = from;
 
     /// <summary>Returns true if the identity holds the capability at a version.</summary>
@@ -48,8 +53,8 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Returns every pair of identity and capability with a grant or revoke after the version that <c>BoundOf</c> returns.
-    /// Some of these may be unchanged, but filtering them out would cost as much as the caller's own comparison.
+    /// This implementation returns every pair with an existing grant or revoke after <c>BoundOf(before)</c>.
+    /// Some of these pairs may be unchanged. Filtering them out would cost as much as the caller's own comparison.
     /// </remarks>
     public IReadOnlyCollection<string> RevisedSince(DagVersion before) =>
         [.. _log.EntriesBetween(BoundOf(before), before, TagFilter.OfKeys(caps.Scope.Tag(CapabilityTags.Grants, "").Key))
@@ -189,7 +194,8 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
 
     /// <summary>
     /// A cached answer to whether an identity holds a capability at one entry.
-    /// The arrays list the pairs of identity and capability that the evaluation met, which decide when the answer can be reused.
+    /// Each number in the arrays stands for a pair of identity and capability.
+    /// The arrays record which pairs the answer depends on, to decide when it can be reused.
     /// </summary>
     private sealed record CachedAnswer(bool Holds, int[] CutBy, int[] Within, int[] Cut, int Height);
 

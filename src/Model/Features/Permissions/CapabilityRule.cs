@@ -30,9 +30,10 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return new(origins, managers ?? []);
     }
 
-    // Computes a capability's definition for this library's own type, from the creating entries that no deletion names.
-    // A deletion applies if it is in `at`, or if it is in `from` and concurrent with every head of `at`.
-    // Only the latest creating entries need checking, because a capability cannot be created again while it exists.
+    // Computes a capability's definition for this library's own type.
+    // It uses the entries that created the capability, unless a deletion names them.
+    // The deletion must be in `at`, or else be in `from` and concurrent with every head of `at`.
+    // An existing capability cannot be created again, so only the latest creating entries are checked.
     private static CapabilityRule OfOurs(ReplicatedCapabilities caps, string cap, Tag created, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;

@@ -7,11 +7,12 @@ namespace Hhs.Model.Types.Capabilities;
 /// The two types of capability (permissions) objects: <c>hhs/cap_v1</c> of the TypeScript implementation, and this library's own <c>hhs-actors/cap_v1</c>.
 /// </summary>
 /// <remarks>
-/// Both have the same payload fields, rules and views, but this library's type is stricter.
+/// <para>Both have the same payload fields, rules and views, but this library's type is stricter.
 /// Its signatures cover the object's id and the entry's predecessors, which prevents replays.
-/// Its revokes and deletions list the entries that created the capability.
-/// If several such entries are in effect, the managers of all of them apply. Keys and signatures must be canonically encoded.
-/// Source: docs/protocol/capabilities.md#the-two-types.
+/// Its keys and signatures must be canonically encoded.</para>
+/// <para>Several concurrent entries can create the same capability.
+/// In this library's type, the managers from all of those entries apply. A revoke or deletion lists the creating entries that it refers to.
+/// Source: docs/protocol/capabilities.md#the-two-types.</para>
 /// </remarks>
 public sealed class CapabilityType : IReplicatedType
 {

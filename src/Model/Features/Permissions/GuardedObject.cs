@@ -6,13 +6,15 @@ namespace Hhs.Model.Types.Authority;
 
 /// <summary>The base class of this library's own data types, whose objects can have permissions.</summary>
 /// <remarks>
-/// The log has one root entry, and no predecessor of an entry may be an ancestor of another of its predecessors.
-/// With permissions, the author signs every operation together with the object's id and the predecessors (<see cref="BoundSignature"/>).
-/// The operation must be allowed when it is written.
-/// A view still ignores it if the view includes a concurrent revoke of the author's right.
-/// An operation on a nested object is signed and checked as an operation of the container.
-/// A derived type implements the abstract members, and calls <see cref="Counts"/> to learn which entries take effect.
-/// Source: docs/protocol/views.md#operations, docs/protocol/capabilities.md#authority-of-other-objects.
+/// <para>A derived type implements the abstract members, and calls <see cref="Counts"/> to learn which entries take effect.</para>
+/// <para>With permissions, every operation is signed.
+/// The signature also covers the object's id and the predecessors (<see cref="BoundSignature"/>).
+/// The author must have the needed right when writing.
+/// If that right is revoked concurrently, views that include the revoke ignore the operation.
+/// An operation on a nested object is signed and checked as an operation of the container.</para>
+/// <para>The log has one root entry.
+/// An entry must not list redundant predecessors, such as both an entry and its ancestor.
+/// Source: docs/protocol/views.md#operations, docs/protocol/capabilities.md#authority-of-other-objects.</para>
 /// </remarks>
 public abstract class GuardedObject : ReplicatedObject
 {
@@ -115,16 +117,17 @@ public abstract class GuardedObject : ReplicatedObject
         Authority is null ? collections : collections.Prepend(AuthorityCollection.Of(Authority, at));
 
     /// <summary>
-    /// Returns the collections of items that make up a snapshot of this object and its nested objects.
-    /// <see cref="ReplicatedObject.StateAt"/> adds one more collection, which records the permissions version.
+    /// Returns the data of this object and its nested objects, as collections of snapshot items.
+    /// The permissions version is not included, because <see cref="ReplicatedObject.StateAt"/> adds it.
     /// </summary>
     internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Undescribed];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);
 
     /// <summary>
-    /// Returns a version up to which every entry has the same effect in <paramref name="start"/> and <paramref name="end"/>.
-    /// This is <see cref="ObjectDelta.BoundOf"/>, or an earlier version if changed permissions affect older entries.
+    /// Returns the version from which <paramref name="start"/> and <paramref name="end"/> must be compared.
+    /// All entries up to that version have the same effect in both. Normally the result is <see cref="ObjectDelta.BoundOf"/>.
+    /// It is earlier if a change of permissions affects older entries.
     /// </summary>
     protected DagVersion RevisionBoundOf(DagVersion start, DagVersion end) => Scope.RevisionBoundOf(Authority, start, end);
 

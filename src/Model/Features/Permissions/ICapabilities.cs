@@ -21,8 +21,8 @@ internal interface ICapabilities
     bool HasCapability(string keyId, string capability, DagVersion at, DagVersion from);
 
     /// <summary>
-    /// Returns a version up to which <paramref name="start"/> and <paramref name="end"/> agree on who holds each capability.
-    /// After that version, a revoke that only one of the two contains may change the answers.
+    /// Returns an earlier version up to which <paramref name="start"/> and <paramref name="end"/> give the same answers about who holds a
+    /// capability. Answers about later entries may differ, because one of the two versions may contain a revoke that the other lacks.
     /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
 }

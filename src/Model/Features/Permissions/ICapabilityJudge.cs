@@ -6,7 +6,9 @@ namespace Hhs.Model.Types.Capabilities;
 /// </summary>
 internal interface ICapabilityJudge
 {
-    /// <summary>The version whose entries are taken into account. Its revokes also cancel concurrent operations when an earlier version is queried.</summary>
+    /// <summary>
+    /// The version that this instance knows. A query may ask about an earlier version, but concurrent revokes in this version still apply to that query.
+    /// </summary>
     DagVersion From { get; }
 
     /// <summary>Returns true if the identity holds the capability at a version.</summary>
@@ -18,14 +20,15 @@ internal interface ICapabilityJudge
     CapabilityRule RuleOf(string cap, DagVersion at);
 
     /// <summary>
-    /// Returns the pairs of capability and identity whose existing grants and revokes may have a different effect at <see cref="From"/>
-    /// than they had at <paramref name="before"/>. A newly arrived concurrent revoke can cause that.
+    /// A new revoke can change the effect of old grants and revokes that are concurrent with it.
+    /// This method returns the pairs of capability and identity that may have been affected in this way between <paramref name="before"/>
+    /// and <see cref="From"/>.
     /// </summary>
     IReadOnlyCollection<string> RevisedSince(DagVersion before);
 
     /// <summary>
-    /// Returns a version up to which this evaluator, which knows the entries of <see cref="From"/>, gives the same answers as one that
-    /// knows the entries of <paramref name="before"/>.
+    /// Returns an earlier version whose answers are the same at <paramref name="before"/> and at <see cref="From"/>.
+    /// Answers about later entries may differ, for example because of a new concurrent revoke.
     /// </summary>
     DagVersion BoundOf(DagVersion before);
 

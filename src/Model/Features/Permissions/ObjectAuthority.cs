@@ -3,15 +3,16 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>The permission checks of one object. They decide which of its entries take effect, by the capabilities that their authors held.</summary>
+/// <summary>The permission checks of one object. An entry takes effect only if its author held the needed capability.</summary>
 /// <remarks>
-/// <para>If an author loses a right concurrently with a write, the write stays in the log. Views that include the loss ignore the write.</para>
-/// <para>Capabilities are kept in a separate capability object.
-/// A <c>ref-advance</c> entry in the protected object's log names the version of the capability object to use.
-/// It can only move that version forward, and it also applies to entries that are concurrent with it.</para>
-/// <para>A view of version V checks an entry E against the permissions named by the ref-advances in E's history, merged with those named by
-/// V's ref-advances that are concurrent with E. Concurrent revokes among all permissions that V has applied are taken into account.
-/// Before the first ref-advance, only the capability object's creators hold capabilities.
+/// <para>Suppose that Bob writes while Ann concurrently revokes his right.
+/// His write stays in the log, but views that include the revoke ignore it.</para>
+/// <para>Capabilities are kept in a separate capability
+/// object. The protected object chooses a version of it with a <c>ref-advance</c> entry. A ref-advance can only move that version forward.
+/// Before the first ref-advance, only the capability object's creators hold capabilities.</para>
+/// <para>A view checks each entry against the
+/// merged permissions of two sets of ref-advances: those in the entry's history, and those in the view that are concurrent with the entry.
+/// A concurrent revoke also applies if any ref-advance in the view includes it.
 /// Source: docs/protocol/capabilities.md#authority-of-other-objects.</para>
 /// </remarks>
 public sealed class ObjectAuthority
@@ -42,7 +43,7 @@ public sealed class ObjectAuthority
 
     /// <summary>
     /// Returns the version of the capability object that applies at this object's version <paramref name="at"/>.
-    /// It includes the permission updates in <paramref name="from"/> that are concurrent with <paramref name="at"/>.
+    /// A switch to newer permissions also applies to concurrent entries. Such switches are looked up in the later version <paramref name="from"/>.
     /// </summary>
     /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Position RefVersion(DagVersion at, DagVersion from)
@@ -190,12 +191,12 @@ public sealed class ObjectAuthority
     /// </summary>
     internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Native ? caps.Scope.Rules : null;
 
-    /// <summary>Returns the revision of the TypeScript implementation's rules that this object follows, or null if it cannot be determined yet.</summary>
+    /// <summary>Detects which revision of the TypeScript implementation's rules this object follows. Returns null if that cannot be determined yet.</summary>
     /// <remarks>
-    /// The capability object's revision is used if it is known.
-    /// Otherwise the revision is detected from the payload's signature format, provided that a creator signed it.
-    /// That suffices, because only creators can write until the revision is known.
-    /// For a nested object only the signature is used, because it follows the rules of its top-level object.
+    /// A top-level object follows the same revision as its capability object, if that revision is known.
+    /// In all other cases, the format of the payload's signature shows the revision. Only a creator's signature is trusted for that.
+    /// This suffices, because only creators can write until the revision is known.
+    /// A nested object follows its top-level object, so its own capability object tells nothing.
     /// </remarks>
     internal RuleSet? DetectRules(Literal.Map payload, Position prevEntryHashes)
     {
@@ -224,8 +225,8 @@ public sealed class ObjectAuthority
             return Invalid(RefAdvanceFormat.ErrorMessage(payload, "a ref-advance has a field missing or out of bounds"));
         if (payload.Text("refId") != Rules.CapabilityRef) return Invalid("the ref-advance is not about the object's capability object");
         // `refVersion` must map entry hashes to empty strings.
-        // The TypeScript implementation refuses other input too, but with different errors: it throws on a non-empty value, and reports an
-        // empty map or an invalid hash as "not monotonic".
+        // The TypeScript implementation refuses the same input, and only its errors differ. It throws for a non-empty value.
+        // It reports "not monotonic" for an empty map or an invalid hash.
         if (!Position.TryRead(payload["refVersion"], Limits.PrevEntryHashesMax, out var hashes, out var why)) return why;
         if (hashes.Count == 0) return Invalid("the ref-advance names no version");
         if (_owner.Scope.Rules.JudgesRefAdvances) return CheckImport(payload, hashes, at);
@@ -247,12 +248,13 @@ public sealed class ObjectAuthority
         Literal.Map.Of(("action", RefAdvance), ("refId", capabilityRef.ToString()), ("refVersion", version.ToLiteral()));
 
     /// <summary>
-    /// Moves <paramref name="bound"/> back until every entry up to it passes or fails the permission checks alike in
-    /// <paramref name="start"/> and <paramref name="end"/>.
+    /// Moves <paramref name="bound"/> back to before any entry that a change of permissions may affect.
+    /// Each entry up to the result passes the permission checks in both <paramref name="start"/> and <paramref name="end"/>, or in neither.
     /// </summary>
     /// <remarks>
-    /// Every entry that applies permissions to those entries is then also within the result.
-    /// It applies only a part of the capability object on which both versions agree.
+    /// An entry is checked against the permissions that ref-advance entries select.
+    /// The returned version includes all ref-advances that apply to its entries.
+    /// Both versions agree on the permissions that those ref-advances select.
     /// </remarks>
     internal DagVersion BoundOf(DagVersion bound, DagVersion start, DagVersion end)
     {
@@ -272,8 +274,9 @@ public sealed class ObjectAuthority
         return DagVersion.Empty;
     }
 
-    // Validates an entry that applies a newer permissions version, under the rules that check the author's right at that newer version.
-    // The entry must therefore wait until that version has arrived.
+    // Validates an entry that switches to a newer permissions version.
+    // Some protocol rules check the author's right at that newer version, and this method implements them.
+    // So the entry must wait until the newer version has arrived.
     private Verdict CheckImport(Literal.Map payload, Position hashes, DagVersion at)
     {
         var caps = Capabilities();
@@ -304,8 +307,8 @@ public sealed class ObjectAuthority
         return null;
     }
 
-    // Returns the earliest entries in `at` that apply permissions which are not included in the permissions version `stable`.
-    // Applied permissions only move forward, so every entry before these uses only permissions within `stable`.
+    // Returns the earliest entries in `at` that move the object's permissions past the permissions version `stable`.
+    // Permissions only move forward, so all earlier entries stay within `stable`.
     private List<int> EarliestAdvancesBeyond(ICapabilities caps, DagVersion stable, DagVersion at)
     {
         var lowest = new List<int>();
@@ -323,8 +326,9 @@ public sealed class ObjectAuthority
         bool IsAbove(int advance) => !RefTips(caps, advance).All(tip => caps.Scope.Log.Includes(stable, tip));
     }
 
-    // Removes the unknown fields from an operation that applies permissions, so that the format check tolerates them.
-    // The TypeScript implementation accepts such fields. This library's own types do not, and skip this step.
+    // Removes the unknown fields from a ref-advance, the operation that switches to newer permissions.
+    // The TypeScript implementation accepts unknown fields, so the format check must not see them.
+    // This library's own types refuse unknown fields, and skip this step.
     private static Literal.Map WithKnownFields(Literal.Map payload) =>
         Literal.Map.FromPairs([.. payload.Entries.ToArray().Where(e => RefAdvanceFields.Contains(e.Key))]);
 
@@ -366,9 +370,9 @@ public sealed class ObjectAuthority
     private DagVersion Resolve(ICapabilities caps, DagVersion at, DagVersion from) =>
         Resolve(caps, at, from, out var version) is { } missing ? throw new MissingDependencyException(missing) : version;
 
-    // Computes the permissions version that applies at `at`, and returns the missing dependency if that version has not arrived.
-    // It is the union of the versions applied in the history of `at`, and by entries of `from` that are concurrent with `at`.
-    // Some rule sets also require removing the entries that are ancestors of others from that union.
+    // Computes the permissions version that applies at `at`. Returns the missing dependency if that version has not arrived.
+    // Entries in the history of `at` select permissions versions, and so do concurrent entries in `from`.
+    // The result is the union of all these versions. Some protocol rules also drop redundant heads from the union.
     private Dependency? Resolve(ICapabilities caps, DagVersion at, DagVersion from, out DagVersion version)
     {
         var tips = new HashSet<int>();

@@ -24,9 +24,9 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal CapabilityIndex Index { get; } = new(scope);
 
-    // A concurrent revoke applies to a version only if it is concurrent with every entry that the version lists.
-    // So a writer could escape a revoke by also listing an old ancestor, which precedes the revoke.
-    // This library's own type prevents that by dropping listed ancestors. The TypeScript-compatible type does not.
+    // A concurrent revoke applies to a version only if it is concurrent with every head of that version.
+    // A writer could escape a revoke by adding an old ancestor as an extra head, because that ancestor precedes the revoke.
+    // This library's own type therefore drops such redundant heads. The TypeScript-compatible type does not.
     /// <summary>
     /// Returns a view of the capabilities at the version <paramref name="at"/>.
     /// Concurrent revokes and deletions in the later version <paramref name="from"/> are taken into account.
@@ -46,8 +46,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     DagVersion ICapabilities.BoundOf(DagVersion start, DagVersion end) => BoundOf(start, end);
 
     /// <summary>
-    /// Returns a version up to which <paramref name="start"/> and <paramref name="end"/> agree on who holds each capability.
-    /// After that version, a revoke that only one of the two contains may change the answers.
+    /// Returns an earlier version up to which <paramref name="start"/> and <paramref name="end"/> give the same answers about who holds a
+    /// capability. Answers about later entries may differ, because one of the two versions may contain a revoke that the other lacks.
     /// </summary>
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => JudgeFrom(end).BoundOf(start);
 
@@ -110,8 +110,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     /// <summary>
     /// Returns the entries that determine an identity's rights at a version.
-    /// For each capability ever granted to or revoked from the identity, these are the latest grants and revokes, and the latest creations
-    /// and deletions.
+    /// These are the identity's latest grants and revokes of each capability.
+    /// The latest creations and deletions of those capabilities are included too.
     /// </summary>
     internal IEnumerable<int> RightsOf(string keyId, DagVersion at) => IsCreator(keyId) ? []
         : Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Distinct().Where(cap => Index.GranteesOf(cap).Contains(keyId))
@@ -218,8 +218,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         {
             bool holds = View(at, from).HasCapability(keyId, capability);
             return (holds, holds);
-        // Any operation except an enrollment may make the condition false, unless it is about a creator.
-        // Even a grant may, because a capability query answers no once the delegations become too deep or have too many cycles.
+        // A creator never loses a capability. For anybody else, every operation except an enrollment may make the condition false.
+        // Even a grant may: a query answers no once the delegations become too deep or have too many cycles.
         }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");
     }
 

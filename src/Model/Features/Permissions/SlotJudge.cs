@@ -33,8 +33,8 @@ internal sealed class SlotJudge : ICapabilityJudge
         bool Find() => RuleOf(cap, at).Origins.Count > 0 && HasGrant(ReplicatedCapabilities.PairOf(keyId, cap), at);
     }
 
-    // Returns true if the identity and capability named by `pair` are granted at a version.
-    // Among the operations that take effect, the latest must all be grants, and no revoke may be concurrent with the version.
+    // Returns true if the identity in `pair` has a grant of the pair's capability at a version.
+    // The pair's latest operations must all be grants, and no revoke may be concurrent with the version. Ignored operations do not count.
     private bool HasGrant(string pair, DagVersion at)
     {
         var operations = TagFilter.Of(_caps.Scope.Tag(CapabilityTags.Grants, pair));

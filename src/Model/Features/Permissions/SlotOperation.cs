@@ -49,6 +49,9 @@ internal sealed class SlotPair(string name)
     /// <summary>The number of this pair's grants that were found to have no effect.</summary>
     public int VoidGrants { get; set; }
 
-    /// <summary>The undecided grants and revokes that take effect if their author, this pair's identity, holds this pair's capability.</summary>
+    /// <summary>
+    /// The undecided grants and revokes that depend on this pair.
+    /// For the pair of Ann and "admin", these are the operations that Ann may write if she holds "admin".
+    /// </summary>
     public List<SlotOperation> Dependents { get; } = [];
 }

@@ -19,9 +19,9 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
     // The positions in `Pair.LiveGrants` and `Pair.Grants` at which the search for a grant resumes.
     // The grants before them are outside the queried version, or have no effect.
     private int _liveGrantCursor, _possibleGrantCursor;
-    // `_mergedGrantCursor` is the number of `Pair.LiveGrants` already processed into `_grantHistory`.
-    // `_coveredRevokeCursor` is the number of leading `Pair.Revokes` known not to matter: each is overridden by a later grant, has no
-    // effect, or is outside the queried version.
+    // `_mergedGrantCursor` is the position of the next grant in `Pair.LiveGrants` to merge into `_grantHistory`.
+    // `_coveredRevokeCursor` is the position of the first revoke in `Pair.Revokes` that may still matter.
+    // Each earlier revoke is overridden by a later grant, has no effect, or is outside the queried version.
     private int _mergedGrantCursor, _coveredRevokeCursor;
     // The combined history of the effective grants that were processed so far. A revoke within this history is overridden by a later grant.
     private HistoryClock _grantHistory = HistoryClock.Empty;
@@ -70,7 +70,8 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
         return _concurrentRevokeCursor < Pair.Revokes.Count ? null : false;
     }
 
-    // Returns true if the version has a grant that takes effect, and every revoke that may take effect is followed by such a grant.
+    // Returns true if the version has an effective grant, and no revoke can still cancel the right.
+    // Each revoke must be known to have no effect, or be followed by an effective grant.
     // Returns null while the answer depends on undecided operations.
     private bool? IsGranted()
     {
@@ -86,7 +87,8 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
     }
 
     // Returns true if a revoke takes effect and no later grant can still override it.
-    // The search is skipped unless another grant was found ineffective or another revoke effective, because nothing else can make the answer true.
+    // The answer can become true only when a grant is found to be ignored, or a revoke is found to take effect.
+    // If neither has happened since the last call, the search is skipped.
     private bool IsRevokedPermanently()
     {
         if (_lastCheckedCounts == (Pair.VoidGrants, Pair.LiveRevokes.Count)) return false;

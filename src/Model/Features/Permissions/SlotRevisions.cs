@@ -9,7 +9,7 @@ internal static class SlotRevisions
 {
     /// <summary>
     /// Returns the pairs of identity and capability whose grants and revokes may take effect in only one of the two versions.
-    /// If an author's right is in doubt, every pair that the author changed with that right is included.
+    /// The search follows delegations. If Ann's right may differ, and she used it to grant a capability to Bob, then Bob's pair is included too.
     /// </summary>
     public static IReadOnlyCollection<string> PairsBetween(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -51,8 +51,8 @@ internal static class SlotRevisions
     }
 
     /// <summary>
-    /// Returns a version up to which both evaluators give the same answers.
-    /// It lies before the point where their versions diverge, and before every grant or revoke that takes effect for only one of them.
+    /// Returns an earlier version up to which <c>start</c> and <c>end</c> give the same answers about who holds a capability.
+    /// It lies before the point where their versions diverge. It also lies before every grant or revoke that only one of them ignores.
     /// </summary>
     public static DagVersion BoundOf(ReplicatedCapabilities caps, SlotJudge start, SlotJudge end)
     {

@@ -2,15 +2,19 @@ namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Decides which grants and revokes take effect (are live) and which are ignored (are void), given all entries of one version.</summary>
 /// <remarks>
-/// <para>An operation is live if its author holds a managing capability at the operation's version, and that depends on which other
-/// operations are live. The class starts with all operations undecided, and repeatedly decides those whose answer no undecided operation
-/// can change. Formally, this is the least fixed point in Kleene's three-valued logic.
-/// It equals the well-founded model of the rules (Van Gelder, Ross and Schlipf, 1991), because an operation relies only on grants in its
-/// history and so never supports itself.</para>
-/// <para>Operations that remain undecided depend on each other in a cycle, as when two managers revoke each other.
-/// Each strongly connected group of them that depends on no other group is made void, which may decide further operations.</para>
+/// <para>An operation is live if its author holds a managing capability at the operation's version.
+/// That depends on which other operations are live. So all operations start as undecided.
+/// An operation is decided as soon as no undecided operation can change its result.</para>
+/// <para>Some operations may remain undecided
+/// because they form a cycle, as when two managers revoke each other.
+/// The class then takes each strongly connected group that depends on no other group, and makes it void.
+/// That may decide further operations.</para>
 /// <para>Only the dependencies of a queried operation are evaluated, each once.
-/// Only managers can make that slow, at worst quadratic in the number of their concurrent operations.
+/// Only managers can make that slow: at worst, it is quadratic in the number of their concurrent operations.</para>
+/// <para>In formal terms,
+/// the first step computes the least fixed point in Kleene's three-valued logic.
+/// An operation relies only on grants in its history, so it never supports itself.
+/// The fixed point therefore equals the well-founded model (Van Gelder, Ross and Schlipf, 1991).
 /// Source: docs/protocol/capabilities.md#live-and-void.</para>
 /// </remarks>
 /// <param name="caps">The capability object.</param>
@@ -35,9 +39,9 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
         return _verdicts.TryGetValue(entry, out bool known) ? known : _verdicts[entry] = isLive;
     }
 
-    // Returns the author paired with each capability that manages `cap`.
-    // The author must hold one of these for a grant or revoke of `cap` to take effect.
-    // The list of managing capabilities is read at `at` alone, whereas the check of who holds them also considers concurrent revokes.
+    // To grant or revoke `cap`, the author must hold a capability that manages `cap`.
+    // This method returns each such capability, paired with the author. The list of managers comes from `at` alone.
+    // Concurrent revokes matter only later, when the caller checks whether the author holds one.
     private IEnumerable<string> RequiredPairs(string author, string cap, DagVersion at) => SlotJudge.RuleOf(caps, cap, at, at).Managers
         .Where(manager => manager != CapabilityType.CreatorManager && exists(manager, at)).Select(manager => ReplicatedCapabilities.PairOf(author, manager));
 

@@ -47,8 +47,8 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(LostAncestors(node, Touching(members))) };
     }
 
-    // Returns the entries that change the given objects (`members`) and whose effect the author of `node` did not see.
-    // Such an entry is either concurrent with `node`, or is in its history but was rolled back at that time.
+    // Returns the changes to `members` that the author of `node` did not see, as entry numbers. The author did not see concurrent entries.
+    // Nor did the author see the effect of earlier entries that were rolled back at that time.
     private IEnumerable<int> Rivals(Settled<SpaceState> node, MemberDefinition[] members)
     {
         var own = _log.VersionOf(node.Entry);

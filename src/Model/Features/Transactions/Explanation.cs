@@ -26,15 +26,16 @@ public sealed record Explanation(ContentHash Entry, string Action, string Author
 
     /// <summary>The conflicting entries that may have caused this entry to be rolled back.</summary>
     /// <remarks>
-    /// An entry is listed if it is applied earlier in the order, can make the failed condition false, and its effect was not visible to
-    /// this entry's author. That is, it is concurrent with this entry, or was rolled back when this entry was written.
+    /// A listed entry is applied before this entry, and can make the failed condition false.
+    /// This entry's author did not see its effect, because it was concurrent or was rolled back at that time.
     /// Concurrent entries that take away a needed capability are listed too.
     /// </remarks>
     public Named Winners { get; init; } = Named.None;
 
     /// <summary>
     /// The rolled-back entries that this entry may have relied on.
-    /// They are in its history, and they create or change an object on which its condition or operation failed.
+    /// For example, this entry's condition fails on a counter, and an earlier addition to that counter was rolled back.
+    /// Only entries in this entry's history are listed.
     /// </summary>
     public Named Lost { get; init; } = Named.None;
 }

@@ -48,12 +48,11 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes all entries in its history final.</summary>
     /// <remarks>
-    /// Only one identity may write seals, and concurrent seals mean that it has contradicted itself.
-    /// Entries that precede only such seals are not final.
-    /// The list is in ascending order, and has at most <see cref="Limits.WinnersMax"/> items.
-    /// It is normally empty, and becomes empty again once a new seal follows them all.
-    /// One machine never writes concurrent seals, because it bases each seal on all entries that it has.
-    /// So either the identity is also in use on another machine, or its store has lost earlier seals. Source: docs/protocol/spaces.md.
+    /// <para>The list is normally empty. Only one identity may write seals, and one machine bases each seal on all entries that it has.
+    /// So concurrent seals show a problem: either the identity is also in use on another machine, or its store has lost earlier
+    /// seals.</para>
+    /// <para>Concurrent seals make nothing final. The list becomes empty again once a new seal follows them all.
+    /// It is in ascending order, and has at most <see cref="Limits.WinnersMax"/> items. Source: docs/protocol/spaces.md.</para>
     /// </remarks>
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {

@@ -20,10 +20,9 @@ internal sealed record SealFinality(DagVersion FinalVersion, IReadOnlyList<(Cont
         for (int i = 1; i < seals.Count && isChain; i++) isChain = log.Precedes(seals[i - 1], seals[i]);
         if (isChain) return new(seals.Count == 0 ? DagVersion.Empty : log.VersionOf(seals[^1]), [], 0);
 
-        // Find the seals (entries that make their history final) that are concurrent with another seal.
-        // They are few, so comparing only them in pairs below is much cheaper than comparing all seals.
-        // A forward pass finds each seal that is concurrent with an earlier one, by comparing it with only the latest earlier seals.
-        // A backward pass finds those concurrent with a later one.
+        // Comparing all pairs of seals (entries that make their history final) would be slow.
+        // So first find the few seals that are concurrent with any other seal, and compare only those below.
+        // A forward pass finds the seals that are concurrent with an earlier seal. A backward pass finds those that are concurrent with a later seal.
         int[] unsound = [.. ConcurrentWithEarlier(seals, log.Precedes)
             .Union(ConcurrentWithEarlier(Enumerable.Reverse(seals), (one, other) => log.Precedes(other, one))).Order()];
         var first = new SortedSet<(ContentHash One, ContentHash Other)>();

@@ -2,14 +2,11 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>
-/// The permissions of a space (a group of objects with transactions).
-/// Grants and revokes are stored in the space's own log, so that each write is before, after or concurrent with each of them.
-/// </summary>
+/// <summary>The permissions of a space (a group of objects with transactions). Grants and revokes are stored in the space's own log.</summary>
 /// <remarks>
-/// Grants and revokes are never rolled back like transactions, so permissions do not depend on the order of transactions.
-/// A separate log for permissions would not work.
-/// The writes would have no position in that log, so a revoke would seem to come after every write, and would cancel none (decision 042).
+/// A revoke must cancel the writes that are concurrent with it, and the shared log shows which writes those are.
+/// In a separate permissions log, a revoke would seem to come after every write, and would cancel none (decision 042).
+/// Unlike transactions, grants and revokes are never rolled back. So permissions do not depend on the order of transactions.
 /// </remarks>
 internal sealed class SpaceAuthority : IPayloadSource
 {

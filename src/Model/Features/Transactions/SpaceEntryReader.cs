@@ -27,10 +27,13 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     }
 
     /// <summary>
-    /// Compares two orders of a space's entries, and returns the operations that follow their common prefix in either order.
-    /// Operations are grouped by their target object, which is identified by the number of the entry that added it.
+    /// Returns the operations that can make two orders of a space's entries give different states. Both orders start with the same entries.
+    /// All operations after that common start are returned.
     /// </summary>
-    /// <remarks>An object's creation counts as an operation. Only these operations can make an object's state differ between the two orders.</remarks>
+    /// <remarks>
+    /// The operations are grouped by target object. A group's key is the number of the entry that added the object.
+    /// An object's creation counts as an operation.
+    /// </remarks>
     public ILookup<int, Literal.Map> DivergingOperations(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         var entries = new HashSet<int>();

@@ -206,10 +206,10 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     }
 }
 
-/// <summary>Describes where an entry stands when it is decided whether to apply it or roll it back.</summary>
+/// <summary>The context that is needed to decide whether an entry is applied or rolled back.</summary>
 /// <param name="Number">The entry's number in the log, or the next free number if the entry is not in the log yet.</param>
 /// <param name="Hash">The entry's hash.</param>
 /// <param name="Place">The number of entries before it in the agreed total order.</param>
 /// <param name="At">The version at which the author's rights are checked: the entry with its history.</param>
-/// <param name="From">The later version whose concurrent revokes are taken into account in that check.</param>
+/// <param name="From">A later version. Concurrent revokes in it also apply to the check of the author's rights.</param>
 internal readonly record struct SpacePlace(int Number, ContentHash Hash, int Place, DagVersion At, DagVersion From);

@@ -12,8 +12,8 @@ internal static class SpaceStateCollections
     /// <param name="space">The space.</param>
     /// <param name="settled">The result of applying the entries of that version.</param>
     /// <param name="since">
-    /// Given an earlier version, returns the operations that can make the state differ from it.
-    /// They are grouped by the number of the entry that added their target object.
+    /// Returns the operations that may have changed the state since a given earlier version. They are grouped by target object.
+    /// A group's key is the number of the entry that added the object.
     /// </param>
     public static IEnumerable<StateCollection> Of(ReplicatedSpace space, Settlement settled, Func<DagVersion, ILookup<int, Literal.Map>> since)
     {

@@ -9,9 +9,9 @@ internal sealed class BouncyCastleProvider : ICurveProvider
     public string Name => "BouncyCastle";
 
     // Every signature that BouncyCastle accepts is also valid under ZIP-215, the Ed25519 validation rules that all replicas follow.
-    // BouncyCastle hashes R and A as received. It checks that [v]([S]B - [k]A - R) is a point of small order, for some v that is not a
-    // multiple of the group order L. ZIP-215 multiplies by 8, which turns such a point into zero.
-    // BouncyCastle's other checks only refuse more signatures.
+    // Both hash R and A as received, and both test the point P = [S]B - [k]A - R.
+    // BouncyCastle requires [v]P to have small order, where v is not a multiple of the group order L.
+    // Then P has small order too, so [8]P is zero, as ZIP-215 requires. BouncyCastle's other checks only refuse more signatures.
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         Curve.Verify(signature, publicKey, message);
 

@@ -19,7 +19,7 @@ public sealed class ReplicatedGrowSet : GuardedObject
 
     /// <summary>
     /// Returns the set's contents at the version <paramref name="at"/>.
-    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// An addition is left out if its author lacked permission, according to the later version <paramref name="from"/>.
     /// </summary>
     public GrowSetView View(DagVersion at, DagVersion from) => new(this, at, from);
 

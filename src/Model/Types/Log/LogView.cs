@@ -41,7 +41,8 @@ public sealed class LogView
         return MissingCount + (at < 0 ? ~at : at);
     }
 
-    // The entry numbers of this view's records, in order. A view of the latest version that ignores no entries shares the log's own list, to avoid a copy.
+    // The entry numbers of this view's records, in order.
+    // If the view is at the latest version and filters out no records, this is the log's own list instead of a copy.
     private List<int> Records
     {
         get

@@ -36,7 +36,7 @@ namespace Hhs.Model.Types.Opaque;
 /// <summary>The difference between two versions of an object whose payloads cannot be interpreted, as counts of entries.</summary>
 /// <param name="Added">The number of entries that only the end version has.</param>
 /// <param name="Removed">The number of entries that only the start version has.</param>
-/// <param name="RevisionBound">A version whose entries have the same effect at both versions.</param>
+/// <param name="RevisionBound">An earlier version that the start and the end share. Only later entries can differ.</param>
 [EditorBrowsable(Never)] public sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

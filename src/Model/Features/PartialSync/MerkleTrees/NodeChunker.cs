@@ -102,10 +102,9 @@ internal sealed record TreeNode(ContentHash Hash, ReadOnlyMemory<byte> LastKey, 
     public TreeChild AsChild => new(Hash, LastKey, Size);
 
     /// <summary>
-    /// The full values of this leaf's medium-sized items, concatenated (see <see cref="TreeItem.IsValueCached"/>).
-    /// Set only for a locally built leaf whose items have keys.
+    /// A cache of this leaf's medium-sized values, concatenated. The leaf itself holds only their digests: see <see cref="TreeItem.IsValueCached"/>.
     /// </summary>
-    /// <remarks>These values are not part of the node's bytes or hash.</remarks>
+    /// <remarks>Set only for a locally built leaf whose items have keys. The cache is not part of the node's bytes or hash.</remarks>
     public ReadOnlyMemory<byte> CachedValues { get; init; }
 
     /// <summary>The items of a locally built leaf.</summary>

@@ -11,14 +11,14 @@ namespace Hhs.Model.States;
 /// <remarks>Source: docs/protocol/states.md#proofs.</remarks>
 internal static class StateAnswer
 {
-    /// <summary>Writes the response for a range. If the range is too large, only its first leaves are written, but at least one.</summary>
-    /// <param name="obj">The object, whose log must contain the whole version.</param>
-    /// <param name="state">The object's snapshot at that version.</param>
+    /// <summary>Writes the response for a range. If the range is too large, only its first tree leaves are written, but at least one.</summary>
+    /// <param name="obj">The object. Its log must contain all entries of the snapshot's version.</param>
+    /// <param name="state">The object's snapshot.</param>
     /// <param name="collection">The collection's name.</param>
     /// <param name="range">The requested items.</param>
     /// <param name="bytesMax">
-    /// The response ends with the leaf that makes it exceed this size. The remaining long values of that leaf are omitted.
-    /// The first long value of the response is always sent.
+    /// A soft size limit. Once it is reached, the current leaf is finished with digests in place of long values, and no further leaf is
+    /// written. The first long value is always sent in full.
     /// </param>
     /// <param name="to">The output buffer.</param>
     public static void Write(ReplicatedObject obj, ObjectState state, string collection, StateRange range, int bytesMax, JsonBuffer to)

@@ -13,9 +13,11 @@ namespace Hhs.Model.States;
 /// </remarks>
 internal static class StateChanges
 {
-    /// <summary>Writes the changes of a range. Returns false if a full response must be sent instead.</summary>
-    /// <param name="obj">The object, whose log must contain the whole version.</param>
-    /// <param name="state">The object's snapshot at that version.</param>
+    /// <summary>
+    /// Writes the items of a range that may have changed since an earlier version. Returns false if the caller must send all items of the range instead.
+    /// </summary>
+    /// <param name="obj">The object. Its log must contain all entries of the snapshot's version.</param>
+    /// <param name="state">The object's snapshot.</param>
     /// <param name="collection">The name of a keyed collection.</param>
     /// <param name="range">A range of keys, or all items.</param>
     /// <param name="since">The earlier version.</param>
@@ -112,8 +114,8 @@ internal static class StateChanges
         (keys, find) = ([], static _ => null);
         var changed = obj.StateSince(since, state.Version);
         var now = changed is null ? obj.CollectionAt(state.Version, collection) : changed.FirstOrDefault(each => each.Name == collection);
-        // The collection was not found. If the type returned a list of changed collections, that means it is unchanged, so succeed with no
-        // keys. Otherwise fail.
+        // A collection that is missing from the list of changed collections is unchanged, so succeed with no keys.
+        // If there is no such list, the collection does not exist, so fail.
         if (now is null) return changed is not null;
         if (now is not { ChangedKeysSince: { } touched, Find: { } found }) return false;
         (keys, find) = (touched(since), found);

@@ -12,13 +12,13 @@ public sealed class Condition
 
     /// <summary>Creates a condition that is specific to a data type.</summary>
     /// <param name="look">
-    /// Evaluates the condition at its first argument, a version.
-    /// The second argument is a later version, whose concurrent entries (such as revokes) may cancel entries of the first.
-    /// Returns whether the condition holds, and the value that it saw. The result must depend only on the entries of those two versions.
+    /// A function <c>(at, from)</c> that returns whether the condition holds at the version <c>at</c>, and the value that it saw.
+    /// <c>from</c> is a later version. Its concurrent entries, such as revokes, may cancel writes in <c>at</c>.
+    /// The result must depend only on the entries of these two versions.
     /// </param>
     /// <param name="isFalsifiedBy">
-    /// Returns true if an operation on the object could turn the condition from true to false, on whichever version it is written.
-    /// Return true if in doubt. The answer matters only for valid operations, but the function must not throw for invalid ones.
+    /// Returns true if an operation could turn the condition from true to false, on any version of the object. Return true if in doubt.
+    /// For an invalid operation, any answer is fine, but the function must not throw.
     /// </param>
     public Condition(Func<DagVersion, DagVersion, (bool Holds, Literal Seen)> look, Func<Literal.Map, bool> isFalsifiedBy)
         : this((at, from) => ToOutcome(look(at, from)), isFalsifiedBy)
@@ -29,8 +29,9 @@ public sealed class Condition
         (_evaluate, _isFalsifiedBy) = (evaluate, isFalsifiedBy);
 
     /// <summary>
-    /// Evaluates the condition on the data at <paramref name="at"/>.
-    /// Concurrent entries in the later version <paramref name="from"/>, such as revokes, may cancel some of that data.
+    /// Evaluates the condition on the data at the version <paramref name="at"/>.
+    /// The later version <paramref name="from"/> decides which writes count.
+    /// For example, a write is ignored if that version contains a concurrent revoke of its author's right.
     /// </summary>
     /// <remarks>
     /// All replicas that have the needed data get the same result. If data is missing, the result is <see cref="ConditionOutcome.Waiting"/>.
@@ -41,9 +42,8 @@ public sealed class Condition
     /// Returns true if an operation could turn the condition from true to false. A result of true may be a false alarm, but a result of false is reliable.
     /// </summary>
     /// <remarks>
-    /// In terms of <c>Evaluate(at, from)</c>, the guarantee covers two cases.
-    /// In the first, <c>at</c> equals <c>from</c>, and the operation is added to both, as a successor or as a concurrent entry.
-    /// In the second, the operation is added only to <c>from</c>.
+    /// Suppose that this method returns false. If <c>Evaluate(v, v)</c> holds, it still holds after the operation is added to the version
+    /// <c>v</c>, even as a concurrent entry. If <c>Evaluate(at, from)</c> holds, it still holds after the operation is added to <c>from</c> alone.
     /// </remarks>
     public bool CanFalsify(Literal.Map operation) => _isFalsifiedBy(operation);
 
@@ -69,9 +69,9 @@ public sealed class Condition
         operation.Text("elementHash") == child.ToString() && operation["updatePayload"] is Literal.Map inner && CanFalsify(inner));
 
     /// <summary>
-    /// Wraps the condition for an object that has permissions, or whose container has them.
-    /// The new condition first checks that the permissions are available.
-    /// It can also be made false by an entry that applies newer permissions, which <paramref name="isFalsifiedBy"/> detects.
+    /// Adds permission checks to the condition, for an object that has permissions or is nested in such an object.
+    /// The new condition first checks that the permissions are available. A switch to newer permissions can also make it false.
+    /// <paramref name="isFalsifiedBy"/> detects such a switch.
     /// </summary>
     internal Condition WithAuthority(Func<DagVersion, Verdict?> checkReadable, Func<Literal.Map, bool> isFalsifiedBy) => new((at, from) =>
         (checkReadable(from) ?? checkReadable(at)) switch

@@ -9,7 +9,9 @@ internal static class ListConditions
     /// Creates the condition <c>{"length": {"min": n, "max": m}}</c>, whose observed value is the length. Returns null for an invalid argument.
     /// </summary>
     /// <param name="argument">A map with <c>min</c>, <c>max</c> or both.</param>
-    /// <param name="count">Returns the length at a version, as judged from a later version.</param>
+    /// <param name="count">
+    /// A function <c>(at, from)</c> that returns the list's length at the version <c>at</c>. It uses the permissions known at the later version <c>from</c>.
+    /// </param>
     /// <param name="canShrink">Returns true if an operation could make the list shorter.</param>
     /// <param name="canGrow">Returns true if an operation could make the list longer.</param>
     public static Condition? Length(

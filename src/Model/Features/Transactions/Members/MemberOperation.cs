@@ -6,8 +6,8 @@ namespace Hhs.Model.Types.Members;
 /// <param name="Author">The key id of the author.</param>
 /// <param name="Entry">The number of the space's entry that contains the operation.</param>
 /// <param name="IsBelow">
-/// Returns true if the entry with a given number is in this operation's history.
-/// Null for an operation of a transaction, which acts as if all earlier entries in the order were in its history.
+/// Takes an entry's number, and returns true if that entry is in this operation's history. Null if the operation is part of a transaction.
+/// A transaction acts as if its author had seen all earlier entries in the order.
 /// </param>
 public readonly record struct MemberOperation(ContentHash Id, Literal.Map Payload, string Author, int Entry, Func<int, bool>? IsBelow)
 {

@@ -19,7 +19,7 @@ internal sealed class MemberReplay : IPayloadSource
 
     public ReplicatedObject Object { get; }
 
-    /// <summary>The state whose operations were last replayed into this log.</summary>
+    /// <summary>The object state that this log currently represents. Its operations have all been replayed.</summary>
     public ReplayedState? At { get; set; }
 
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];

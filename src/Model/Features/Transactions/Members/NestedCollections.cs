@@ -19,8 +19,8 @@ internal static class NestedCollections
     {
         if (!existed) return exists ? Of(nested, at).Select(each => each.ForRebuild) : [];
         if (!exists) return Of(nested, before).Select(each => each.Emptied);
-        // If the type does not track changes (`StateSince` returns null), return all its current collections.
-        // That misses no deleted collection, because such a type has the same collections at every version.
+        // `StateSince` returns null if the type does not track changes. In that case, treat all current collections as changed.
+        // Such a type has the same collections at every version, so there are no deleted collections to report.
         return (nested.StateSince(before, at) ?? nested.StateAt(at)).Select(each => each.NestedIn(nested.Id.ToString()));
     }
 }

@@ -4,13 +4,14 @@ using Hhs.Model.Types.Conditions;
 namespace Hhs.Model.Types.Members;
 
 /// <summary>
-/// The state of an object inside a space, for any data type.
-/// It holds the object's operations in their agreed order, and replays them into a temporary log when the state is read.
+/// The state of an object inside a space, for any data type. It holds the object's operations in their agreed order.
+/// Reading the state replays them into a temporary log.
 /// </summary>
 /// <remarks>
-/// In that log, an operation of a transaction has all earlier operations as its history.
-/// Any other operation keeps the history that it had in the space.
-/// A state that only adds operations to the last replayed state reuses the log. Any other state replays from the start.
+/// <para>A transaction's operation is replayed on top of all earlier operations.
+/// Any other operation keeps the history that it had in the space.</para>
+/// <para>The states of one object share the temporary log.
+/// If a state only adds operations to the state that was read last, only those are replayed. Otherwise the replay starts from the beginning.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
@@ -36,8 +37,8 @@ namespace Hhs.Model.Types.Members;
     /// <inheritdoc/>
     public override IReadOnlyList<Conflict> Conflicts => Object is IConflictView view ? view.Conflicts(Version, Version) : [];
 
-    // Returns the snapshot collections without their functions that report changed keys.
-    // The functions take versions of the temporary replay log, which do not correspond to the versions of the space.
+    // Turn off change tracking in the snapshot collections.
+    // It works with versions of the temporary replay log, and those do not correspond to the versions of the space.
     internal override IEnumerable<StateCollection> Collections =>
         Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 

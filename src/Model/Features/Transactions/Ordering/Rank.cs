@@ -4,9 +4,10 @@ namespace Hhs.Model.Settling;
 
 /// <summary>The priority that decides which of several concurrent entries comes first in the total order of a space. The lowest rank comes first.</summary>
 /// <remarks>
-/// A rank depends only on the entry's own history, so later entries never change it: see docs/decisions.md. Two alternatives were rejected.
-/// Ranking by the position of the author's grant in the total order would be circular, and one late entry could reverse any part of the
-/// order. Letting an entry pass its rank on to its ancestors would make each late merge reorder entries that users have already seen (decision 040).
+/// A rank depends only on the entry's own history, so later entries never change it. That keeps the order stable.
+/// If ranks depended on where grants are in the total order, the definition would be circular, and one late entry could reverse any part of
+/// the order. If ancestors inherited the ranks of later entries, each late merge would reorder entries that users have already seen.
+/// See decision 040 in docs/decisions.md.
 /// </remarks>
 /// <param name="Seniority">How early the author was granted a capability: 0 for creators, and <see cref="NoSeniority"/> for an author without one.</param>
 /// <param name="High">The first 16 bytes of the hash that breaks ties between equal seniorities.</param>

@@ -31,7 +31,7 @@ namespace Hhs.Model.Settling;
     /// <summary>The last seal (an entry that makes its history final) at or before this position, or null if there is none.</summary>
     public Settled<TState>? Seal { get; }
 
-    /// <summary>The version whose revokes were taken into account when the rights of this entry's author were checked.</summary>
+    /// <summary>The version that was used to check the author's rights. The check took this version's revokes into account.</summary>
     internal DagVersion Authority { get; }
 
     /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>

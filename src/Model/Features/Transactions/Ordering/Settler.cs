@@ -2,11 +2,13 @@ namespace Hhs.Model.Settling;
 
 /// <summary>Settles a version of a log: puts its entries into one total order, and decides for each whether it is applied or rolled back.</summary>
 /// <remarks>
-/// The result depends only on the version's entries. It is computed from the nearest version that is already settled.
-/// That version's order is reused up to the first position that the new entries affect, and the rest is computed again.
-/// A seal is an entry that makes its history final.
-/// A new seal or a change of rights can affect everything after the last seal, and concurrent seals can affect earlier entries too.
-/// Not thread-safe. Source: docs/protocol/spaces.md.
+/// <para>The result depends only on the version's entries.
+/// To save work, the class starts from the order of a nearby version that is already settled.
+/// It recomputes only from the first position that the new entries affect.</para>
+/// <para>A seal is an entry that makes its history final, so
+/// recomputing normally goes back no further than the last seal. A new seal or a change of rights can affect everything after that seal.
+/// Only concurrent seals can affect earlier entries.</para>
+/// <para>Not thread-safe. Source: docs/protocol/spaces.md.</para>
 /// </remarks>
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
@@ -110,9 +112,8 @@ namespace Hhs.Model.Settling;
         int place = before is null ? 0 : before.Place + 1;
         var (verdict, after) = rules.Settle(entry, place, before is null ? null : StateOf(before), authority);
         var settled = new Settled<TState>(before, entry, rules.IsSeal(entry), authority, verdict, after);
-        // Cache this node as the order of the version that ends at this entry, if the two are equal.
-        // They are equal if the entries before the node are exactly the entry's history, and `authority` has no additional entry that takes
-        // a right away.
+        // The list built so far may also be the order of a smaller version: this entry with its history. If so, cache it for that version.
+        // The list must contain no other entries, and `authority` must contain no additional entry that takes a right away.
         if (_orderByEntry[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
             _orderByEntry[entry] = settled;
         if (settled.Checkpoint == settled) DropOldStates(settled);
@@ -128,9 +129,9 @@ namespace Hhs.Model.Settling;
             node.CachedState = null;
     }
 
-    // Returns the last node of the existing order that the `added` entries cannot displace.
-    // An added entry is always ordered after its predecessors and after the last seal (an entry that makes its history final).
-    // So the order is unchanged up to the earliest position that satisfies both for some added entry.
+    // Returns the last node of the existing order that keeps its position when the `added` entries are inserted.
+    // An added entry cannot go before its predecessors. Nor can it go before the last seal (an entry that makes its history final).
+    // So the order is unchanged up to the earliest position that any added entry could take.
     private Settled<TState>? LastUnmoved(Settled<TState>? last, IReadOnlyList<int> added)
     {
         var addedSet = added.Count > 1 ? added.ToHashSet() : null;
@@ -199,9 +200,9 @@ namespace Hhs.Model.Settling;
     }
 
     /// <summary>
-    /// Checks whether two versions can disagree on the rights of the authors of already ordered entries, because only one version contains some revoke.
+    /// Checks whether already ordered entries may need new permission checks. That can happen if only one of two versions contains a revoke.
     /// </summary>
-    /// <remarks>A revoke that has all of those entries in its history is not considered, because it affects only concurrent and later entries.</remarks>
+    /// <remarks>A revoke affects only concurrent and later entries. So a revoke is skipped if all ordered entries are in its history.</remarks>
     private sealed class AuthorityDifference(DagLog log, ISettlingRules<TState> rules, DagVersion settled)
     {
         private (DagVersion One, DagVersion Other, bool Answer)? _last;
