@@ -91,8 +91,9 @@ namespace Hhs.Actors.Journal;
         Receive<Probe>(_ => OnProbe((IMonitoredJournal)_journal));
     }
 
-    // Checks the store's health periodically, so that the log, health check and metrics show a failure even while nothing is written.
-    // The check also detects recovery. A node with a failed store reports itself as not ready and gets no writes, so no write would detect that.
+    // Checks the store's health periodically, so that a failure is reported even while nothing is written.
+    // This check is also needed to notice recovery.
+    // A node with a failed store reports itself as not ready, so it gets no writes that could show that the store works again.
     private void OnProbe(IMonitoredJournal store)
     {
         try

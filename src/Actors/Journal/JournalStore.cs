@@ -25,8 +25,9 @@ namespace Hhs.Actors.Journal;
     internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? log, CancellationToken cancel = default)
     {
         var journal = OpenProvider(settings, directory, log, cancel);
-        // Clean up the stored recovery phrase, which can move half of it into a key file. Do that only if the store has its own key file.
-        // A command can open a database from any folder, and the key file must not be created outside a node's folder.
+        // Recover can move half of the user's recovery phrase from the store into a key file.
+        // That file belongs in a node's folder, but a command can open a database from any folder.
+        // So call Recover only if the store already knows where its key file goes.
         if (journal is IRecoveryPhraseStore { RecoveryKey: not null }) new UserSetting(journal).Recover(log);
         return journal;
     }
@@ -62,8 +63,9 @@ namespace Hhs.Actors.Journal;
 
     /// <summary>Locks a data folder for this process. Returns null if there is no folder, or if the store is SQLite, which locks itself.</summary>
     /// <remarks>
-    /// With a shared database, a command-line command takes a separate lock that excludes only other commands, so a node can still start.
-    /// Two commands at once would take the write access to objects away from each other.
+    /// A command-line command may use a shared database while a node starts.
+    /// But two commands must not run at once, because they would take the write access to objects from each other.
+    /// So with a shared database, commands use a separate lock.
     /// </remarks>
     /// <exception cref="JournalException">Another process holds the lock.</exception>
     internal static IDisposable? Lock(JournalSettings settings, string? directory, bool isCommand)

@@ -140,8 +140,8 @@ namespace Hhs.Actors.Mesh;
         });
         Receive<VisitProtocol.Look>(poll =>
         {
-            // A peer can have several sessions. Always use the oldest, so that repeated polls of one transfer reach the same session.
-            // If it does not reply in time, return an empty transfer state, and the caller polls again.
+            // A peer can have several sessions, but all polls of one transfer must reach the same session. So always ask the oldest.
+            // After a timeout, the caller gets an empty transfer state and polls again.
             if (AttachmentSessionsOf(poll.Peer).MinBy(session => session.AdmissionNumber) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
             else AskAsync(oldest.Actor, poll, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
         });
@@ -416,8 +416,8 @@ namespace Hhs.Actors.Mesh;
         }
     }
 
-    // Handles the messages about presence (who is online in an object). The presence actor starts only with the first such message.
-    // Sessions are told which objects use presence, so that they report nothing for the others.
+    // Handles the messages about presence (who is online in an object). It starts the presence actor on first use.
+    // It also tells the sessions which objects use presence, so that they send no presence reports for other objects.
     private bool TryHandlePresence(object message)
     {
         switch (message)

@@ -110,7 +110,7 @@ public static class MeshProtocol
     /// <summary>Hides an object from all peers regardless of its allow list, or makes it visible again.</summary>
     internal sealed record SetDormant(ContentHash Topic, bool Dormant);
 
-    // Between the relay, the mesh and sessions
+    // Messages between the relay, the mesh and the sessions
 
     /// <summary>Sets the relay that new sessions ask when a peer requests a topic that this node does not have.</summary>
     internal sealed record SetRelay(RelayAccess Access);
@@ -125,7 +125,7 @@ public static class MeshProtocol
     /// <summary>Asks the mesh to check that the connections to a key still work, because the peer was seen at another address.</summary>
     internal sealed record ProbePeer(KeyId KeyId);
 
-    // Between discovery and the mesh
+    // Messages between peer discovery and the mesh
 
     /// <summary>
     /// Subscribes the sender to the list of objects that the node syncs: first the current list, then each change. Replaces any earlier subscriber.
@@ -159,7 +159,7 @@ public static class MeshProtocol
     /// <summary>Asks all connected peers to sync an object. This reveals to each peer that this node has or wants the object.</summary>
     internal sealed record OfferToPool(ContentHash Topic);
 
-    // Between sessions and discovery
+    // Messages between the sessions and peer discovery
 
     internal sealed record TopicJoined(string Topic, PeerId Peer, KeyId KeyId)
     {
@@ -228,7 +228,9 @@ public static class MeshProtocol
     /// </summary>
     internal sealed record TopicMessage(string Topic, PeerId Peer, ReadOnlyMemory<byte> Message, Action Release);
 
-    /// <summary>Tells the actor that syncs an object how many bytes of its messages to a peer have left the send queue, by being sent or discarded.</summary>
+    /// <summary>
+    /// Tells the actor that syncs an object that some of its bytes have left the peer's send queue. The bytes were either sent or discarded.
+    /// </summary>
     internal sealed record TopicDrained(PeerId Peer, int Bytes);
 
     // Messages from the actor that syncs an object (its channel) to a session
@@ -252,7 +254,7 @@ public static class MeshProtocol
         public string? IsMisfitIn { get; init; }
     }
 
-    // Between the mesh and its sessions
+    // Messages between the mesh and its sessions
 
     /// <summary>
     /// Tells the sessions all objects that the node syncs now.

@@ -41,8 +41,9 @@ internal sealed class PeerTopics : IOpenTopics
     }
 
     /// <summary>
-    /// The topic (object id) that was requested first from a dialled peer that runs the TypeScript implementation, or null if no topic was
-    /// left to request. It is reported as <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.
+    /// The first topic (object id) that this node requested, or null if none was left to request.
+    /// It is set only when this node dials a peer that runs the TypeScript implementation.
+    /// It is reported as <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.
     /// </summary>
     public string? FirstRequested { get; private set; }
 
@@ -51,7 +52,8 @@ internal sealed class PeerTopics : IOpenTopics
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
     // Returns whether the peer may access the attachment with the id `topic`.
-    // If no object on this node has an allow list, the answer is yes for an ordinary peer, and the store is not read.
+    // For a user who logged in to the host app, the connection decides.
+    // For other peers, the store is read only if some object on this node is restricted.
     public bool Shares(string topic, bool isVisited)
     {
         if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);

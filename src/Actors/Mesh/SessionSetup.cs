@@ -33,8 +33,8 @@ internal sealed record SessionSetup(
     public bool WantsAll { get; init; }
 
     /// <summary>
-    /// The topics (object ids) that a peer running the TypeScript implementation has recently declined.
-    /// Such a peer disconnects if it lacks the first topic requested, so the session starts with another.
+    /// The topics (object ids) that the peer has recently declined.
+    /// The session must not request one of these first, because the TypeScript implementation disconnects if it lacks the first topic.
     /// See <see cref="DialTarget.DeclinedTopics"/>.
     /// </summary>
     public HashSet<string> Declined { get; init; } = [];

@@ -37,7 +37,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         void Complete(Reject why) => changes.TryComplete(link.IsStopping ? NodeClient.StoppedException("") : new HhsException(why));
     }
 
-    // Ends the app's stream of changes with a "node stopped" error. If the app is still reading, this actor can only be stopping because the whole node is.
+    // This actor stops while the app is still reading only if the whole node stops. So end the app's stream of changes with a "node stopped" error.
     protected override void PostStop() => _changes.TryComplete(NodeClient.StoppedException(""));
 
     private sealed record ReplyTimeout

@@ -87,7 +87,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         link.Facade ??= this;
     }
 
-    // Starting and stopping
+    // The following members start and stop the node.
 
     /// <summary>Returns the props of a node, so that your app can start the node as a child of its own actor.</summary>
     /// <remarks>
@@ -219,7 +219,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Lets the node stop without waiting for calls in progress. In a cluster, such a call may have been lost and never complete.</summary>
     internal void AbandonCalls() => _client.AreCallsAbandoned = true;
 
-    // Identity, store and groups of operations
+    // The following members expose the node's keys, its store, and its groups of operations.
 
     /// <summary>The id of the node's key. Peers use it to verify that they are connected to this node.</summary>
     public KeyId KeyId => _ready.KeyId;
@@ -448,7 +448,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     private static T ApplyOptions<T>(T defaults, Func<T, T>? options) => options is null ? defaults : options(defaults);
 
-    // Objects by their ids
+    // The following methods open, follow and create objects by their ids.
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => OpenAsync(id, CancellationToken.None);
@@ -531,7 +531,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel) =>
         (await _client.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
 
-    // Invitations and private objects. Source: docs/protocol/private.md.
+    // The following members handle invitations and end-to-end encrypted objects. Source: docs/protocol/private.md.
 
     /// <summary>Joins a shared object with an invitation. The task completes when the object has arrived on this node.</summary>
     /// <remarks>
@@ -602,7 +602,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         await KeyUpkeep.CloseLinksAsync(PeerJoinTimeout).ConfigureAwait(false);
     }
 
-    // Addresses, discovery and relays. Source: docs/operations/connections.md.
+    // The following members handle the node's addresses, peer discovery and relays. Source: docs/operations/connections.md.
 
     /// <summary>Returns an address that you can give to a peer, so that the peer can connect to this node.</summary>
     /// <remarks>
@@ -672,7 +672,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
-    // Attachments. Source: docs/attachments.md and docs/attachments-storage.md.
+    // The following members store and transfer attached files. Source: docs/attachments.md and docs/attachments-storage.md.
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);
@@ -697,7 +697,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal AttachmentManager Kept => Device.Attachments;
 
     // Returns the node's rank as a holder of attachments. A full device deletes a file only if a peer of higher rank has a copy.
-    // A cluster node counts as listening even if it does not listen, because all nodes of a cluster share one store and so need the same rank.
+    // A relay ranks highest, and a node that accepts connections ranks second.
+    // The nodes of a cluster share one store and need the same rank, so they all count as accepting connections.
     internal static CopyRank RankOf(HhsSettings settings)
     {
         if (settings.Relay.Enabled) return CopyRank.Relay;
@@ -737,7 +738,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
-    // Partial copies. Source: docs/partial-sync.md.
+    // The following members handle partial copies and signed snapshots of objects. Source: docs/partial-sync.md.
 
     /// <summary>Fetches, lists and drops partial copies of large objects.</summary>
     public NodeParts Parts => field ??= new(_client, Journal);
@@ -856,7 +857,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         _client.Node.Tell(new RelayProtocol.Drop(id));
         await _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id)).ConfigureAwait(false);
         _client.Node.Tell(new PeerExchangeActor.Forget(id));
-        // Allowing everyone removes the object's allow list. Do this last, because the list must keep other peers out until the object is deleted.
+        // Delete the object's allow list too. The way to do that is to set it to Everyone.
+        // This step comes last, because the list must keep other peers out until the object is gone.
         await Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
     }
 

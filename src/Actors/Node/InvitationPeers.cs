@@ -33,9 +33,8 @@ internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddre
         return WaitForFullCopyAsync(read.Object, [.. others], client.FetchTimeout, cancel);
     }
 
-    // Waits until one of the given peers has all entries of the object, or until the timeout.
-    // Then returns the peers that sync the object, even if they are behind, because no peer ever catches up with an object that is written
-    // continuously.
+    // Waits until one of the given peers has all entries of the object, or until the timeout. Then returns the peers that sync the object.
+    // Peers that are behind are included, because no peer ever catches up while an object is written continuously.
     private async Task<PeerAddress[]> WaitForFullCopyAsync(ContentHash id, PeerAddress[] candidates, TimeSpan timeout, CancellationToken cancel)
     {
         if (candidates.Length == 0) return [];

@@ -64,7 +64,8 @@ namespace Hhs.Actors.Node;
     private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
     private IDisposable? _folderLock;
-    // The store's path, if this node has noted beside the store's lock that an app is using the store. The note is reset when the node stops. Null otherwise.
+    // A node inside an app marks its store as "used by an app", in a file beside the store's lock.
+    // This is the path of that store, so that the mark can be removed when the node stops. Null if no mark was written.
     private string? _appStorePath;
     private SecretKey _identity = null!;
     private IActorRef _mesh = ActorRefs.Nobody;
@@ -76,7 +77,8 @@ namespace Hhs.Actors.Node;
     private IActorRef _awaited = ActorRefs.Nobody;
     private IActorRef _lanDiscovery = ActorRefs.Nobody;
     private IActorRef _peerExchange = ActorRefs.Nobody;
-    // The actor that passes this node's addresses to the one cluster node that announces all addresses to trackers. Nobody outside a cluster.
+    // In a cluster, one node announces all addresses to the trackers. This actor sends this node's addresses to that node.
+    // Outside a cluster, the value is ActorRefs.Nobody.
     private IActorRef _announced = ActorRefs.Nobody;
     private string? _storeFailure;
     private readonly Dictionary<string, ITransport> _transports = new(StringComparer.Ordinal);
@@ -215,8 +217,9 @@ namespace Hhs.Actors.Node;
     // Stores and listeners call this method on their own threads, so it must not use Context.
     private void Warn(string message) => _log.Warning("{0}", message);
 
-    // If a command-line process is using the same store, starts an actor that waits for it to exit and then opens the objects that it
-    // changed. Call this before the node lists its objects at start-up, so that no write of that process is missed.
+    // A command-line process may still be using the same store.
+    // If so, this starts an actor that opens the changed objects once the process has exited.
+    // Call this before the node lists its objects at start-up, so that no write of that process is missed.
     private void WatchCommand(IJournal journal)
     {
         if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
@@ -240,9 +243,9 @@ namespace Hhs.Actors.Node;
         else if (!_settings.Introduce) new StoredPeers(journal).Clear();
     }
 
-    // Starts the blind relay, which forwards encrypted connections to peers that stay connected to it.
-    // Returns null if the node is no relay or is in a cluster.
-    // A cluster node could not forward to the peers that are connected to the other nodes, because it does not know them.
+    // Starts the blind relay, which forwards encrypted connections to the peers that are registered at it.
+    // Returns null if the node is not a relay. It also returns null in a cluster, because one node cannot forward to peers that are
+    // registered at another node.
     private Func<WebSocketRequest, Task?>? StartBlindRelay(ConnectionLimits limits)
     {
         var relay = _settings.Relay;
@@ -294,8 +297,8 @@ namespace Hhs.Actors.Node;
     private void OnBlockedRead(BlockedRead read)
     {
         _isReadingBlocked = false;
-        // The store has just answered, so have the allow lists reloaded too.
-        // If they were requested regardless, the requests would pile up in the mailbox of the _allowLists actor during a database outage.
+        // Reload the allow lists only now that the store has answered.
+        // During a database outage, reload requests would just pile up in the mailbox of the _allowLists actor.
         _allowLists.Tell(SharedSettings.Reload.Instance);
         bool isStale = read.Changes != _blockedChanges;   // A peer was blocked or unblocked on this node during the read.
         if (!isStale) ApplyBlocked(read.Stored);
@@ -451,8 +454,9 @@ namespace Hhs.Actors.Node;
         Receive<SharedSettings.Reload>(_ =>
         {
             ReadBlocked();
-            // Outside a cluster, Reload means that a command-line process has finished using the store, and may have written attachments.
-            // In a cluster, Reload arrives periodically and has no such meaning.
+            // A command-line process may have written attachments to the store.
+            // Outside a cluster, Reload arrives when such a process has finished, so notify the attachment manager.
+            // In a cluster, Reload is only a periodic refresh.
             if (!_settings.Singletons.IsShared) _attachmentEvents.CommandEnded();
         });
         Receive<BlockedRead>(OnBlockedRead);

@@ -122,8 +122,8 @@ internal sealed class NodeClient : IObjectHost
         // Check the token first, because Akka's Ask sends the message even if the token is already cancelled.
         cancel.ThrowIfCancellationRequested();
         using var linked = cancel.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, _stopped.Token) : null;
-        // At shutdown, the node waits for the calls counted in _pendingCalls.
-        // A call with its own time limit is waiting for other peers, which can take long, so it is not counted.
+        // At shutdown, the node waits for the calls counted in _pendingCalls. Calls with their own time limit are not counted.
+        // They wait for peers, and could delay the shutdown for a long time.
         int counted = timeLimit is null ? 1 : 0;
         Interlocked.Add(ref _pendingCalls, counted);
         try
@@ -134,8 +134,8 @@ internal sealed class NodeClient : IObjectHost
             object request = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, timeout) } : message;
             return Expect<T>(message, await AskWithRetryAsync(request, timeout, linked?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
-        // If an encrypted object refuses access, it can only say that this device is not a member.
-        // If the cause is a failed invitation, throw that more helpful error instead.
+        // An encrypted object refuses access with a generic "not a member" error.
+        // If the real cause is a failed invitation, throw an error that explains that instead.
         catch (HhsException refused) when (message is ObjectsProtocol.ToObject to && Facade?.Device.Entrance.Explain(refused, to.Id) is { } explained)
         {
             throw explained;

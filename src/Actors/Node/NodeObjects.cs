@@ -29,7 +29,7 @@ public sealed class NodeObjects
 
     /// <summary>
     /// Lists the stored objects. This overload remains only for programs that were compiled against earlier releases.
-    /// A JSON serializer that goes by the declared return type writes each tuple as an empty object.
+    /// Avoid it, because a JSON serializer can write its tuples as empty objects.
     /// </summary>
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
     public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
@@ -108,8 +108,9 @@ public sealed class NodeObjects
     public Task DropAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropAsync(id, cancel);
 
     /// <summary>Deletes an object like <see cref="DropAsync"/>, but only if connected peers have all its changes and attachments.</summary>
+    /// <remarks>If a relay lacks some of the attachments, this method uploads them first.</remarks>
     /// <param name="id">The object's id.</param>
-    /// <param name="cancel">Cancels the call, as long as nothing has been deleted. The call first sends a relay the attachments that it lacks.</param>
+    /// <param name="cancel">Cancels the call, as long as nothing has been deleted.</param>
     /// <exception cref="HhsException">This node may have the last copy of a change or an attachment. The message names such attachments.</exception>
     public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropIfSyncedAsync(id, cancel);
 }

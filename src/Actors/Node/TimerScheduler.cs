@@ -25,8 +25,8 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
 
     /// <summary>
-    /// Stops the scheduler. Like Akka's own scheduler, it first runs the one-time actions that are not due yet, because dispatchers
-    /// schedule such an action to stop their threads.
+    /// Stops the scheduler, and runs all pending one-time actions early, as Akka's own scheduler does.
+    /// Dispatchers rely on that, because they stop their threads through such an action.
     /// </summary>
     public void Dispose()
     {

@@ -50,7 +50,7 @@ internal sealed class ActiveObjects
     }
 
     /// <summary>
-    /// Marks an object that was being passivated as active again. The object counts as just used, so it is the last to be asked to passivate again.
+    /// Marks an object as active again after a cancelled passivation. The object counts as just used, so other objects are passivated before it.
     /// </summary>
     public void CancelPassivation(ActiveObject active, TimeSpan now)
     {
@@ -81,7 +81,10 @@ internal sealed class ActiveObject
 
     public TimeSpan LastUsed { get; set; }
 
-    /// <summary>Messages queued while the actor is being passivated or replaced, or has failed, for this actor or the next. Null at other times.</summary>
+    /// <summary>
+    /// The messages that wait while the actor is being passivated or replaced, or after it has failed.
+    /// They later go to this actor or its successor. Null at all other times.
+    /// </summary>
     public Queue<(object Message, IActorRef Sender)>? QueuedMessages { get; set; }
 
     /// <summary>

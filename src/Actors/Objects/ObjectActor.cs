@@ -59,8 +59,8 @@ namespace Hhs.Actors.Objects;
     private readonly EntryIntake _intake;
     private IReadOnlyList<JournalEntry>? _storing;
     private readonly HashSet<IActorRef> _followers = [];
-    // This object depends on other objects, for example for its permissions.
-    // Maps each of their ids to the actor that has confirmed that it will report new entries.
+    // This object subscribes to the objects that it depends on, such as its permissions object.
+    // This maps the id of each such object to its actor, once that actor has confirmed the subscription.
     private readonly Dictionary<ContentHash, IActorRef> _following = [];
     // The Stopwatch timestamp at which this object last began to look for another object that it depends on. It is used to time out that search.
     private long _searchStarted;
@@ -95,14 +95,12 @@ namespace Hhs.Actors.Objects;
 
     private DurablePrefix Durable => _machine.Local.Durable;
 
-    // Lifecycle
-
     /// <inheritdoc/>
     protected override void PreStart() => StartLoading();
 
-    // Handles a restart after a failed write. If the failure is temporary, such as a full disk, the object tries again later.
-    // If the store has failed permanently, it refuses all writes until the node restarts.
-    // The object then becomes read-only, because every further write would fail and reload the object again.
+    // Handles a restart after a failed write. After a temporary failure, such as a full disk, the object tries again later.
+    // After a permanent failure of the store, the object becomes read-only until the node restarts.
+    // Otherwise every further write would fail and reload the object again.
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
@@ -175,8 +173,6 @@ namespace Hhs.Actors.Objects;
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
 
-    // Loading the object
-
     private void StartLoading()
     {
         _outageReason = null;
@@ -200,8 +196,8 @@ namespace Hhs.Actors.Objects;
         Receive<Opened>(OnOpened);
         Receive<OpenFailed>(failed => OnOpenFailed(failed.Cause));
         Receive<OpenAgain>(_ => StartLoading());
-        // Handle Release only between two attempts to load, which is when _outageReason is set.
-        // A load that is still running could take ownership of the object again after the actor has stopped.
+        // A running load could take ownership of the object after the actor has stopped.
+        // So handle Release only while no load is running, which is when _outageReason is set.
         Receive<Release>(_ => Context.Stop(Self), _ => _outageReason is not null);
         ReceiveAny(message =>
         {
@@ -408,8 +404,7 @@ namespace Hhs.Actors.Objects;
         }
         bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
         _stopReason = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
-        // IsBatchRefused means that certainly nothing was stored.
-        // That is unknown after corruption or an I/O error, where part of the batch may have been written.
+        // Set IsBatchRefused only if it is certain that nothing was stored. After corruption or an I/O error, part of the batch may have been written.
         _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);
         _traced.NotStored(failed.Reason);
         throw new NotStoredException(failed);
@@ -427,8 +422,8 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.FollowLost>(_ => OnObservedEnded(Sender));
     }
 
-    // Validating this object's entries needs the logs of the objects that it refers to.
-    // Keeps an in-memory copy of each such object, and has it fetched from peers if it is missing.
+    // This object needs the objects that it refers to, in order to validate its entries.
+    // So this method keeps an in-memory copy of each, and has missing ones fetched from peers.
     private void ObserveReferences()
     {
         if (_observed.Observe(Replica.References)) StartFollowing();
@@ -446,8 +441,8 @@ namespace Hhs.Actors.Objects;
         ScheduleFollowRetry();
     }
 
-    // This actor asks each object that it depends on to report new entries.
-    // Schedules a repeat of that request until all have answered, because a request is lost if a cluster node fails.
+    // This actor subscribes to each object that it depends on. A subscription request is lost if a cluster node fails.
+    // So this method schedules a retry until all those objects have answered.
     private void ScheduleFollowRetry()
     {
         if (_observed.Ids.All(_following.ContainsKey)) Timers.Cancel(nameof(FollowAgain));
@@ -459,8 +454,9 @@ namespace Hhs.Actors.Objects;
         FollowObserved();
         var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
         if (missing == default) return;
-        // Calls are waiting for a missing object that this object depends on. Refuse all of them once the search has lasted FetchTimeout.
-        // Before that, refuse only the calls that would expire before the next check, so that their callers learn the reason.
+        // This object depends on a missing object, and calls may be waiting for it.
+        // When the search has lasted FetchTimeout, refuse all those calls.
+        // A call that is about to expire is refused earlier, so that its caller gets the reason instead of a bare timeout.
         bool isTimedOut = Stopwatch.GetElapsedTime(_searchStarted) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
             new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
@@ -492,10 +488,9 @@ namespace Hhs.Actors.Objects;
         else if (Replica.Log.Count == 0) _gossip.Tell(GossipActor.Fetch.Instance);
     }
 
-    // Handles the user's choice of which version of the TypeScript implementation this object must be compatible with.
-    // The choice matters if the object's log does not show the version.
-    // The actor then restarts. That reloads the object with the validation rules of that version, and lets peers send entries again that
-    // the old rules refused.
+    // Versions of the TypeScript implementation have different validation rules.
+    // If the object's log does not show its version, the user can choose one. This method saves that choice and restarts the actor.
+    // The restart reloads the object with the new rules, and lets peers resend entries that the old rules refused.
 
     private void ReceiveRuleChanges()
     {
@@ -524,8 +519,8 @@ namespace Hhs.Actors.Objects;
         if (_mustReload && IsAllStored) throw new ReloadException();
     }
 
-    // Handles requests to stop. The actor passivates when its parent asks for that and the object is idle.
-    // First, its child that syncs with peers must have handed those peers over to the PassivationActor.
+    // Handles requests to stop. Passivation has two steps, and happens only if the object is idle.
+    // First the child actor that syncs with peers hands them over to the PassivationActor. Then this actor stops.
 
     private void ReceivePassivation()
     {
@@ -559,8 +554,7 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // Whether the actor must stay active and decline passivation.
-    // That includes the case that other objects depend on this one, and have subscribed to its new entries (_followers).
+    // Whether the actor must decline passivation. One reason is _followers: other objects depend on this one, and have subscribed to its new entries.
     private bool IsNeeded => _machine.MustStayLoaded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
 
     private void StopIfReleased()
@@ -577,15 +571,11 @@ namespace Hhs.Actors.Objects;
         _services.Passivation.Tell(new PassivationProtocol.Grew(_id));
     }
 
-    // Helpers
-
     /// <summary>Returns a callback that logs a call's exception, including the stack trace that the caller does not get.</summary>
     internal static Action<Exception> CallFailureLogger(ILoggingAdapter log, ContentHash id) =>
         failure => log.Error(failure, "A call to object {0} failed", id);
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
-
-    // Messages and exceptions
 
     /// <summary>Asks the actor to passivate if it has been idle for the given time.</summary>
     /// <remarks>The actor either replies <see cref="ObjectsProtocol.FellAsleep"/> and stops, or replies <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>

@@ -35,8 +35,7 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
     }
 
     /// <summary>
-    /// Continues a request to own the object, and clears the waiting period that applies after another node has taken the object.
-    /// Returns false if the object was released while the request waited.
+    /// Resumes a request to own the object after its wait, and clears the object's waiting period. Returns false if the object was released during the wait.
     /// </summary>
     public bool TryContinueAcquire(ContentHash id)
     {

@@ -76,8 +76,8 @@ public sealed record ObjectServices(
     }
 
     /// <summary>
-    /// Sends an error reply to a caller after a short delay. An offline node uses this when a call needs another object that is missing.
-    /// The delay lets a local write in progress supply that object, in which case the real reply arrives first.
+    /// Sends an error reply to a caller after a short delay. An offline node uses this when a call needs a missing object.
+    /// A local write may be creating that object right now. The delay then lets the call finish, and its real reply arrives before the error.
     /// </summary>
     internal static void RefuseSoon(IActorContext context, IActorRef caller, ObjectProtocol.Refused refusal) =>
         context.System.Scheduler.ScheduleTellOnce(RefusalDelay, caller, refusal, context.Self);

@@ -71,8 +71,6 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // Lifecycle and supervision
-
     /// <inheritdoc/>
     protected override void PreStart()
     {
@@ -119,7 +117,7 @@ namespace Hhs.Actors.Objects;
         var cause = failure is ActorInitializationException ? failure.InnerException : failure;
         if (cause is not (JournalException or ObjectActor.NotStoredException))
         {
-            // The failed actor is about to stop. BeginPassivation makes further messages wait in a queue, from which the object's next actor gets them.
+            // The failed actor is about to stop. BeginPassivation queues further messages for the object's next actor.
             if (_active.Find(Sender) is { QueuedMessages: null } broken) _active.BeginPassivation(broken);
             return Directive.Stop;
         }
@@ -129,12 +127,13 @@ namespace Hhs.Actors.Objects;
             _ownership.OnFenced(lost.Id, Now, _services.FencedDelay);
             return Directive.Stop;
         }
-        // The restarted actor will not answer an earlier request to passivate. So treat such a request as declined, which delivers the queued messages.
+        // If the actor was asked to passivate, its messages are being queued until it answers. After the restart, it never will.
+        // So send the answer StaysAwake for it, which delivers the queued messages.
         if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));
         return Directive.Restart;
     });
 
-    // Creating, dropping and routing
+    // The following methods list, create and delete objects, and route messages to them.
 
     // Lists the objects on a store thread, so that active objects keep working during a database outage.
     private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, () => journal.Objects).PipeTo(
@@ -198,7 +197,8 @@ namespace Hhs.Actors.Objects;
         {
             AttachmentIndex.Remove(_services.Journal, id);
         }
-        // The id may stay in the index of attachments. That is harmless, because the same id is still an attachment if it is ever fetched again.
+        // If this fails, the index still lists the deleted object as an attachment.
+        // That is harmless: if the object is ever fetched again, it is still an attachment.
         catch (JournalException)
         {
         }
@@ -331,8 +331,9 @@ namespace Hhs.Actors.Objects;
         EnforceActiveLimit();
     }
 
-    // Returns how many objects may be active when one more is activated for this cause. A quarter of the limit is reserved for answering requests from peers.
-    // Otherwise two nodes could both fill up with objects that wait for the other node's reply, and neither could activate an object to send that reply.
+    // Returns the limit of active objects that applies to an activation with this cause.
+    // The last quarter of the limit is reserved for answering requests from peers.
+    // That prevents a deadlock: two full nodes could each wait for the other's reply, with no room to activate the object that would send it.
     private int ActiveLimitFor(WakeCause cause) =>
         cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
 
@@ -367,8 +368,8 @@ namespace Hhs.Actors.Objects;
     }
 
     // Asks an object's actor to stop if it has been idle for `idleFor`.
-    // The actor sees each message slightly later than this parent does, so it measures a shorter idle time.
-    // The requested time is reduced by that margin, or an idle actor would decline.
+    // The actor gets each message slightly later than this parent, so it measures a shorter idle time and could decline.
+    // So the request names a slightly shorter time.
     private void RequestPassivation(ActiveObject active, TimeSpan idleFor)
     {
         _active.BeginPassivation(active);
@@ -379,7 +380,7 @@ namespace Hhs.Actors.Objects;
     // Calls that arrive meanwhile are queued for a new actor, which asks the peers again.
     private void OnGaveUp(ContentHash id)
     {
-        // Do nothing if the actor is gone, or if it was already asked to passivate. It will decline that request and stay active.
+        // Do nothing if the actor is gone. Also do nothing if a request to passivate is pending, because the actor will decline it and stay active.
         if (_active.Find(id) is not { QueuedMessages: null } active) return;
         _active.BeginPassivation(active);
         active.IsBeingReplaced = true;
@@ -418,9 +419,9 @@ namespace Hhs.Actors.Objects;
         if (_services.IsShared) return;
         foreach (var id in StoredPart.All(_services.Journal))
         {
-            // If the store has log entries of the object, it normally is a full copy, so skip it.
-            // The exception is a partial copy that is still downloading the full history (ThenWhole).
-            // Its snapshot and local writes are stored outside the log, so it must resume as a partial copy.
+            // An object with stored log entries is normally a full copy, and is skipped here.
+            // But a partial copy also has log entries while it downloads the full history (ThenWhole).
+            // That copy must resume as a partial copy, because its snapshot and local writes are stored outside the log.
             if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_passivated.Contains(id) && !terms.ThenWhole)) continue;
             _parts.Add(id, terms);
             Activate(id);
@@ -520,8 +521,7 @@ namespace Hhs.Actors.Objects;
     private void OnRelease(ContentHash id)
     {
         _ownership.BeginRelease(id, Sender);
-        // Ask the object's actor to stop. If it is being passivated, Deliver queues the request.
-        // The request later goes to the same actor if that stays active, or else to a new actor.
+        // Ask the object's actor to stop. During passivation, Deliver queues this request, and later passes it to whichever actor then runs the object.
         if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
         else
         {
@@ -542,8 +542,6 @@ namespace Hhs.Actors.Objects;
         Context.Parent.Forward(follow);
         return true;
     }
-
-    // Nested types
 
     // Limits restarts to three a minute. Temporary store failures, such as a full disk, and deliberate reloads do not count.
     private sealed class ObjectStrategy(Func<Exception, Directive> decide) : OneForOneStrategy(3, TimeSpan.FromMinutes(1), decide)

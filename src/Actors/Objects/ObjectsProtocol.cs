@@ -14,8 +14,8 @@ public static class ObjectsProtocol
     public sealed record Create(Model.Json.Literal.Map Payload)
     {
         /// <summary>
-        /// For a data type that comes from the TypeScript implementation: the validation rules of the version to be compatible with.
-        /// Null selects this node's default.
+        /// The validation rules for the new object, or null for this node's default.
+        /// They matter for data types from the TypeScript implementation, whose versions have different rules.
         /// </summary>
         internal RuleSet? Rules { get; init; }
 
@@ -57,9 +57,7 @@ public static class ObjectsProtocol
 
     /// <summary>Opens or fetches an object, and subscribes the sender to its newly stored entries.</summary>
     /// <param name="Id">The object to subscribe to.</param>
-    /// <param name="By">
-    /// The object that depends on <c>Id</c>. On a relay, the fetch then needs the relay actor's approval. Null if no approval is needed.
-    /// </param>
+    /// <param name="By">The object that depends on <c>Id</c>, or null. If it is set, a relay checks its quotas before it fetches <c>Id</c>.</param>
     internal sealed record Follow(ContentHash Id, ContentHash? By = null);
 
     /// <summary>Stops an object, and deletes it from the store. The reply is <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
@@ -84,7 +82,7 @@ public static class ObjectsProtocol
     internal sealed record Lost(ContentHash Id);
 
     /// <summary>
-    /// Tells the actor that sent <c>Acquire</c> that this node may give up the object. The object has long been passivated or missing, and no peer syncs it.
+    /// Tells the sender of <c>Acquire</c> that this node may give up the object. The object has been inactive for a long time, and no peer syncs it.
     /// </summary>
     internal sealed record Unused(ContentHash Id);
 

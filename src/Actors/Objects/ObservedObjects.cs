@@ -50,8 +50,8 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
     }
 
     /// <summary>
-    /// Asks <paramref name="registry"/> to open every object of which this instance keeps a copy.
-    /// Their new entries are then reported to the actor of <paramref name="observer"/>, the object that depends on them.
+    /// Subscribes the calling actor to the new entries of every copied object.
+    /// The requests go to <paramref name="registry"/>, which opens those objects. <paramref name="observer"/> is the id of the caller's own object.
     /// </summary>
     public void Follow(ContentHash observer, IActorRef registry)
     {
@@ -67,8 +67,8 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         if (!_copies.TryGetValue(id, out var copy) || copy.Log.Count >= count) return false;
         if (copy.Object is null || copy.Log.Count < count - newEntries.Count)
         {
-            // Reload the in-memory copy, because it lacks entries that are not in this notification.
-            // They were stored after the copy was loaded and before notifications began.
+            // The copy has missed entries that were stored after it was loaded, but before the subscription began.
+            // `newEntries` does not include those, so reload the copy from the store.
             Load(id);
             return true;
         }
@@ -81,7 +81,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
             copy.Log.Append(entry.Header, tags);
             namesRules |= RuleSetResolver.FindInTags(tags) is not null;
         }
-        // A new entry shows which version's validation rules the object uses. Reload the copy, because it may have been built with other rules.
+        // One of the new entries names the validation rules that the object uses. The copy may have been built with other rules, so reload it.
         if (namesRules) Load(id);
         return true;
     }

@@ -6,10 +6,10 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Remembers which peers are in sync with a passivated object, that is, last announced the same frontier as the object has.</summary>
+/// <summary>Remembers which peers are in sync with a passivated object. A peer is in sync if its last announced frontier equals the object's.</summary>
 /// <remarks>
-/// Such a peer will not announce its frontier again, but the object's actor needs it after activation.
-/// So this class recreates the announcement then. Nearly all peers are in sync, so only those that are not are stored.
+/// After activation, the object's actor needs each peer's frontier, but a peer that is in sync will not announce it again.
+/// So this class recreates that announcement. It stores only the peers that may be out of sync, because they are few.
 /// </remarks>
 internal sealed class AgreeingPeers
 {
@@ -34,9 +34,8 @@ internal sealed class AgreeingPeers
     public void OnActivated(ContentHash id, Position frontier) => _activatedFrontiers[id] = frontier;
 
     /// <summary>
-    /// Forgets a peer that no longer syncs the object through the passivation actor.
-    /// If the object has been activated and the peer was in sync with it, returns a message that repeats the peer's frontier for the
-    /// object's actor. Otherwise returns no message.
+    /// Forgets a peer that has left the passivation actor. A newly activated object needs the peer's frontier.
+    /// So if the object was activated and the peer was in sync, this returns a recreated frontier announcement. Otherwise it returns no message.
     /// </summary>
     public ReadOnlyMemory<byte>[] OnPeerLeft(ContentHash id, PeerId peer) =>
         !Remove(id, peer) && _activatedFrontiers.TryGetValue(id, out var frontier) ? [EncodeFrontier(id, frontier)] : [];

@@ -25,12 +25,12 @@ internal sealed class HandOver
         public List<MeshProtocol.TopicMessage> Later { get; } = [];
     }
 
-    /// <summary>Whether any peer is still being transferred from an object's previous actor, so that its messages are being held back.</summary>
+    /// <summary>Whether any hand-over between two actors is unfinished. A peer's messages are held back until its hand-over is complete.</summary>
     public bool HasPending => _pending.Count > 0;
 
     /// <summary>
-    /// Records that a peer's session has switched to this actor from the object's previous actor.
-    /// Returns the peer's messages that can be processed now. There are none until the previous actor's <c>HandedOver</c> message has arrived too.
+    /// Records one half of a hand-over: the peer's session now sends to this actor.
+    /// If the other half (<c>HandedOver</c>) has already arrived, returns the peer's held messages. Otherwise returns none.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Joined(string topic, PeerId peer, TimeSpan now)
     {
@@ -39,8 +39,8 @@ internal sealed class HandOver
     }
 
     /// <summary>
-    /// Records the unprocessed messages that an object's previous actor has passed on.
-    /// Returns the peer's messages that can be processed now. There are none until the peer's session has switched to this actor too.
+    /// Records one half of a hand-over: the previous actor has passed on the peer's unprocessed messages.
+    /// If the other half (<c>PeerJoined</c>) has already arrived, returns the peer's held messages. Otherwise returns none.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> OnHandedOver(PassivationProtocol.HandedOver handed, TimeSpan now)
     {
@@ -50,8 +50,7 @@ internal sealed class HandOver
     }
 
     /// <summary>
-    /// Holds the message and returns true if its peer is still being transferred from the object's previous actor.
-    /// Otherwise returns false, and the caller can process the message.
+    /// Holds the message back and returns true if the hand-over for its peer is unfinished. Otherwise returns false, and the caller can process the message.
     /// </summary>
     public bool TryHold(MeshProtocol.TopicMessage message)
     {
@@ -65,8 +64,7 @@ internal sealed class HandOver
         _pending.Remove((topic, peer), out var pending) ? ReleaseMessages(pending) : [];
 
     /// <summary>
-    /// Removes and returns the transfers of peers that have not completed in time, each with its held messages.
-    /// A transfer times out if the object's previous actor has failed.
+    /// Ends the hand-overs that have timed out, and returns each with its held messages. A hand-over times out if the object's previous actor has failed.
     /// </summary>
     public IReadOnlyList<(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)> TakeOverdue(TimeSpan now) =>
         [.. _pending.Where(w => now - w.Value.Since >= HandOverTimeout).ToArray().Select(w =>

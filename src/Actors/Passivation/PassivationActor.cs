@@ -110,8 +110,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // After each message, starts the timer if there is work for it: a queued activation, or a peer whose transfer from another actor may
-    // time out. An idle actor has no timer.
+    // The timer runs only while it has work, so that an idle actor never wakes up.
+    // After each message, this starts the timer if an activation is queued, or if a hand-over between actors may time out.
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool isHandled = base.AroundReceive(receive, message);
@@ -143,7 +143,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (_setup.IsShared) _participants.Joined(id, joined.Peer);
         if (joined.Before is not null)
         {
-            // The peer comes from the object's previous actor, which has already sent it the object's frontier. So only process the peer's held messages.
+            // The object's previous actor was already syncing with this peer, and has sent it the frontier.
+            // So only the peer's held messages remain to be processed.
             ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
@@ -212,8 +213,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
     }
 
-    // Decodes a sync message. A message in which the peer sends entries unasked is decoded as an announcement of the peer's frontier.
-    // `isFrontier` is true only for an announcement without entries, because only such a message may be replaced by a later announcement.
+    // Decodes a sync message. A peer can push entries without being asked, and such a push is decoded as an announcement of its frontier.
+    // `isFrontier` tells the caller that a later announcement may replace this message. So it is false for a push that contains entries.
     private static bool TryDecode(ContentHash id, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out SyncMessage? message, out bool isFrontier, out Reject why)
     {
         isFrontier = false;
@@ -234,10 +235,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void OnDifferentFrontier(ContentHash id, PeerId peer, PassivatedObject passivated, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
-        // If the peer is merely behind, send it this node's frontier and leave the object passivated.
-        // The peer will then request the entries, which activates the object.
-        // A peer that runs the TypeScript implementation always activates the object.
-        // It may have missed the announcement, and it needs pauses between messages, which only an active object provides.
+        // A peer that is merely behind needs only this node's frontier, so the object can stay passivated until the peer requests entries.
+        // That shortcut does not work for the TypeScript implementation.
+        // Such a peer may have missed the announcement, and needs pauses between messages that only an active object provides.
         bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
         bool canAnnounce = isNative && passivated is { IsLarge: false, Frontier: not null };
         bool behind = canAnnounce && IsKnown(id, theirs);
@@ -254,7 +254,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
         catch (JournalException)
         {
-            // Treat the peer's entries as unknown, which activates the object. The object then hits the same store error, and reports it.
+            // This actor does not report store errors. Returning false activates the object, which then hits the same error and reports it.
             return false;
         }
     }

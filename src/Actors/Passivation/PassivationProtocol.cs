@@ -9,7 +9,7 @@ internal static class PassivationProtocol
 {
     /// <summary>
     /// Tells the passivation actor to answer peers for these objects from now on.
-    /// It does not ask the connections to route the objects' sync messages to it; another actor must do that.
+    /// This message does not change where the connections send the objects' sync messages. Another actor must redirect them.
     /// </summary>
     internal sealed record Asleep(IReadOnlyList<ObjectSummary> Objects);
 
@@ -35,8 +35,6 @@ internal static class PassivationProtocol
     /// <summary>Asks the registry to activate an object, because a peer needs it or has new entries for it.</summary>
     internal sealed record Wake(ContentHash Id, WakeCause Cause);
 
-    /// <summary>
-    /// Sent when another actor takes over syncing an object with a peer. The previous actor passes the peer's unprocessed messages to the new actor in it.
-    /// </summary>
+    /// <summary>Carries a peer's unprocessed messages from an object's previous actor to the actor that takes over the syncing.</summary>
     internal sealed record HandedOver(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages);
 }

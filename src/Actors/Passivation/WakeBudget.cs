@@ -11,19 +11,17 @@ internal enum WakeCause
     /// <summary>The peer sent a request.</summary>
     Asked,
     /// <summary>
-    /// The peer has begun to sync the object, and the object must be active to announce its frontier to that peer.
-    /// This applies to large objects, for example.
+    /// The peer has begun to sync the object, and only the active object can send it the frontier.
+    /// For example, a large object must announce its entries in several steps.
     /// </summary>
     Joined,
 }
 
-/// <summary>
-/// Limits how many passivated objects one peer can cause to be activated at a time without supplying entries. Further activations are queued.
-/// </summary>
+/// <summary>Keeps one peer from activating too many passivated objects at once. Each activation takes one of the peer's slots, or waits in a queue.</summary>
 /// <remarks>
-/// Each peer has two pools of slots. An activation because the peer requests data takes a slot from one pool, and that slot expires after a
-/// moment. Any other activation takes a slot from the second pool, until the object stores new entries or is passivated again.
-/// The pools are separate so that two nodes can still answer each other's requests when both have filled the second pool.
+/// <para>Each peer has two pools of slots. The first pool is for the peer's requests, and its slots expire after a moment.
+/// The second pool is for all other activations. Such a slot stays taken until the object stores new entries or is passivated again.</para>
+/// <para>With only one pool, two nodes could both run out of slots, and neither could answer the other's requests.</para>
 /// </remarks>
 /// <param name="slotsMax">The number of slots in each of a peer's two pools.</param>
 /// <param name="waitingMax">The maximum number of queued activations of all peers. Further activations are dropped.</param>
@@ -96,8 +94,8 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
     }
 
     /// <summary>
-    /// Reports that the object has stored new entries, which frees the slot that its activation took from the peer's quota.
-    /// A slot taken for a peer's request is not freed here, because it expires by time.
+    /// Frees the object's activation slot, because the object has stored new entries.
+    /// If a peer's request caused the activation, this does nothing. Such a slot expires by itself.
     /// </summary>
     public void Grew(ContentHash id)
     {

@@ -106,15 +106,15 @@ public sealed record HhsSettings
     public TypeRegistry Types { get; init; } = TypeRegistry.BuiltIn;
 
     /// <summary>
-    /// The version of the TypeScript implementation to be compatible with, for the data types that come from it.
-    /// It applies to an object unless a version was chosen for that object or its log shows one.
+    /// The default version of the TypeScript implementation to be compatible with.
+    /// It affects only the data types that come from that implementation.
+    /// An object overrides this default if its log shows a version, or if a version was chosen for it.
     /// </summary>
     /// <remarks><see cref="OriginalVersion"/> lists the known versions.</remarks>
     public string Original { get; init; } = OriginalVersion.Newest;
 
     /// <summary>
-    /// The data types in <see cref="Types"/>, set to use by default the validation rules of the TypeScript implementation's version named
-    /// in <see cref="Original"/>.
+    /// The data types in <see cref="Types"/>, with default validation rules. The defaults are the rules of the TypeScript version in <see cref="Original"/>.
     /// </summary>
     internal TypeRegistry TypesWithRules => Types.WithAssumedRules(OriginalVersion.Find(Original));
 

@@ -71,10 +71,11 @@ public sealed class NodeParts
     public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
         OpenPartAsync(id, new([PartSelection.All], ArgumentChecks.CopyNotNull(trusted)) { ThenWhole = true }, cancel);
 
-    /// <summary>
-    /// Returns, in order, the local changes that were rejected because they built on a peer's snapshot that turned out not to match the object's history.
-    /// </summary>
-    /// <remarks>Such changes can only arise after <see cref="OpenByStateAsync"/>. They are kept until the object is deleted.</remarks>
+    /// <summary>Returns, in order, the local changes that were rejected because they relied on a false snapshot.</summary>
+    /// <remarks>
+    /// A peer's snapshot is false if it does not match the object's history. That can happen only after <see cref="OpenByStateAsync"/>.
+    /// The rejected changes are kept until the object is deleted.
+    /// </remarks>
     /// <param name="id">The object's id.</param>
     public IReadOnlyList<Literal> ChangesSetAside(ContentHash id) => new SetAsideChanges(_journal, id).All;
 

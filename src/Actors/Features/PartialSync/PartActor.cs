@@ -226,16 +226,16 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         }
     }
 
-    // Starts to replace this partial copy, which was opened from a snapshot, with a full copy.
-    // The partial copy serves reads and writes meanwhile. A child ObjectActor fetches and validates the object's history.
-    // Once the child has reached the snapshot's version, its state is compared with the snapshot.
-    // The child then takes over the local writes and the subscribers, and this actor forwards every later message to the child.
+    // Starts to replace this partial copy with a full copy.
+    // A child ObjectActor fetches and validates the history, while this actor keeps serving calls.
+    // When the child has caught up, the partial copy's snapshot is checked against the child's state.
+    // The child then takes over the local writes and the subscribers. From then on, this actor only forwards messages.
 
     private void FetchFullCopy()
     {
         if (_fullCopy is not null) return;
-        // Tell the peers that this node no longer holds a partial copy.
-        // Peers never request entries from the holder of a partial copy, but they must do so from the full copy.
+        // Peers never request entries from a partial copy, but they must request them from the coming full copy.
+        // So tell them that this node no longer holds a partial copy.
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
         foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
@@ -250,8 +250,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         Receive<PollResult>(OnPolled);
         Receive<TakenOver>(OnTakenOver);
         Receive<TakeOverFailed>(OnTakeOverFailed);
-        // The child actor of the full copy treats this actor as the object registry.
-        // Forward its messages to the real registry, but drop those about passivation and stopping.
+        // The full copy runs in a child actor, which expects its parent to be the object registry.
+        // So forward the child's messages to the real registry. Drop only the messages about passivation and stopping.
         Receive<ObjectsProtocol.StaysAwake>(_ => { });
         Receive<ObjectsProtocol.GaveUp>(_ => { });
         Receive<ObjectsProtocol.Follow>(Context.Parent.Forward);
@@ -314,8 +314,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private void OnTakenOver(TakenOver taken)
     {
         _machine.AreWritesPaused = false;
-        // If the peer's snapshot did not match the real history, the full copy may refuse local changes that built on it.
-        // Save those changes separately for the user, and log a warning.
+        // A local change can be valid in a peer's false snapshot, but invalid in the object's real state. Such changes were just refused.
+        // Save them separately for the user, and log a warning.
         if (taken.Refused.Count > 0)
         {
             new SetAsideChanges(_services.Journal, _id).Store(taken.Refused.Select(entry => entry.Payload));
@@ -349,8 +349,6 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             else _fullCopy.Forward(message);
         });
     }
-
-    // Messages
 
     /// <summary>Asks why the partial copy has not arrived. The reply is <see cref="Trouble"/>.</summary>
     internal sealed record GetTrouble

@@ -43,7 +43,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _incarnation = Stopwatch.GetTimestamp();
-    // The RelayDeskActor of each node, with the number of hosting changes that this relay had sent when that actor's last heartbeat (Hello) arrived.
+    // The keys are the RelayDeskActors, one for each node. Each value is what _changeNumber was at that node's last heartbeat (Hello).
     private readonly Dictionary<IActorRef, long> _desks = [];
     private readonly Dictionary<ContentHash, Fetch> _fetches = [];
     private readonly Dictionary<ContentHash, Dictionary<IActorRef, int>> _users = [];
@@ -135,7 +135,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private new DateTimeOffset Now => _setup.Clock.GetUtcNow();
 
-    // Connections to the nodes
+    // The following methods keep each node of the cluster informed about the hosted objects.
 
     private void OnHello(RelayDeskProtocol.Hello hello)
     {
@@ -145,8 +145,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             sentChanges = long.MaxValue;
         }
         Sender.Tell(new RelayDeskProtocol.Welcome(_incarnation));
-        // Send the full list of hosted objects if the sender is new or has missed a change.
-        // Only changes sent before its previous heartbeat count as missed, because later ones may still be in transit.
+        // A node needs the full list of hosted objects if it is new or has missed a change. Recent changes may still be in transit.
+        // So a change counts as missed only if it was sent before the node's previous heartbeat.
         if (hello.Known < sentChanges)
         {
             var modes = _book.Hosted
@@ -170,7 +170,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void PublishMode(ContentHash id, TopicMode mode) => SendToDesks(new RelayDeskProtocol.Hosts(id, mode, ++_changeNumber));
 
-    // Requests and fetches
+    // The following methods handle requests to host an object, and fetch the object.
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
@@ -280,7 +280,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _reportedTotals = now;
     }
 
-    // Usage, quotas and retention
+    // The following methods track the use of hosted objects, enforce quotas, and drop expired objects.
 
     private void OnUsers(RelayDeskProtocol.Users users)
     {
@@ -430,11 +430,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         PublishMode(id, TopicMode.Active);
     }
 
-    // Attachments
-
-    // Before expired attachments are dropped, starts a scan of the objects that may refer to attachments.
-    // Each object's last use then counts as a use of its attachments.
-    // This is needed because a device that connects only briefly may sync an object without touching its attachments, which would then expire.
+    // A device that connects only briefly may sync an object without touching the object's attachments. Those attachments must not expire.
+    // So before expired attachments are dropped, this method starts a scan of the objects that may refer to them.
+    // The scan counts each object's last use as a use of its attachments.
     private void StartAttachmentScan(DateTimeOffset now)
     {
         if (_objectsToScan is not null || (now - _book.ReferencesScannedAt).Duration() <= _book.RetentionGrace || !_book.HasExpiredAttachments(now)) return;
@@ -460,15 +458,15 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         // The hosting state of the scanned object. Null if the object belongs to the relay's operator, and then it counts as in use now.
         var by = _book.Find(scanned.By);
-        // If the scanned object did not reply, assume that it refers to every attachment of the same owner.
-        // Attachments of other owners are left out, so that an unresponsive object cannot keep them from expiring.
+        // If the scanned object did not reply, its attachments are unknown. Then assume that it uses all attachments of its owner.
+        // The assumption stops at that owner, so that one unresponsive object cannot keep everybody's attachments from expiring.
         var ids = scanned.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
         foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? scanned.StartedAt);
         ScanNextObject(scanned.StartedAt);
     }
 
-    // Stops syncing an attachment that exceeds a quota, and keeps it for now, so that the peers which sync it are told the reason.
-    // Once those peers have left, the incomplete attachment is useless and is dropped.
+    // Stops syncing an attachment that exceeds a quota. The attachment is not dropped yet, because its peers must first be told the reason.
+    // After those peers have left, it is dropped if it is incomplete.
     private void Decline(HostedObject attachment, RelayStop quota)
     {
         _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
@@ -480,8 +478,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private bool IsDeclined(ContentHash id) => _book.Find(id) is { Pieces: not null, Stopped: not null, Users: 0 };
 
-    // If an attachment was stopped for exceeding a quota and no peer syncs it any more, asks how much of it is stored.
-    // The reply decides whether it is dropped. Without a reply, the next periodic sweep asks again.
+    // Checks an attachment that has exceeded a quota and has no peers left.
+    // It asks how much of the attachment is stored, and OnDeclinedStatus then keeps or drops it.
+    // If no reply arrives, the next periodic sweep asks again.
     private void CheckDeclined(ContentHash id)
     {
         if (!IsDeclined(id)) return;
@@ -489,8 +488,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             .PipeTo(Self, success: answer => new DeclinedStatus(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedStatus(id, 0));
     }
 
-    // Drops an attachment that was stopped for exceeding a quota, unless all of it had arrived before the stop took effect.
-    // A complete attachment is kept, because its sender may have received a confirmation and may rely on this copy.
+    // Decides what happens to an attachment that has exceeded a quota. An incomplete attachment is dropped.
+    // A complete one is kept, because its sender may have received a confirmation and may rely on this copy.
     private void OnDeclinedStatus(DeclinedStatus status)
     {
         if (status.Entries == 0 || !IsDeclined(status.Id)) return;

@@ -11,17 +11,15 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>
-/// A node's local agent, called its desk, for the cluster's single relay actor.
-/// Forwards peers' requests to host an object to the relay, and counts the peers that sync each object.
-/// </summary>
+/// <summary>Connects one node to the relay actor, which runs only once in a cluster. This local agent is called the node's desk.</summary>
 /// <remarks>
-/// <para>The desk applies the relay's decisions to the node's connection manager and peer discovery.</para>
-/// <para>Objects register for syncing through the desk, so that none is synced before its allow list is known.
-/// The relay's notice that it hosts an object may be late or lost.
-/// So the desk also checks the store, where the relay writes a hosting record before the object itself.</para>
-/// <para>The relay may run in another process. If it restarts, the desk sends it the peer counts and pending requests again.
-/// If the desk misses a change, the relay sends it the full list of hosted objects.</para>
+/// <para>The desk tells the relay which objects peers want hosted, and how many peers sync each object.
+/// It passes the relay's decisions to the node's connection manager and peer discovery.</para>
+/// <para>A hosted object must not be synced before its allow list is known. So objects register for syncing through the desk.
+/// The relay's notice about a newly hosted object may be late or lost, so the desk also looks for a hosting record in the store.
+/// The relay writes that record before the object itself.</para>
+/// <para>The relay may run in another process. If the relay restarts, the desk sends the peer counts and pending requests again.
+/// If the desk misses a change, the relay sends the full list of hosted objects.</para>
 /// </remarks>
 internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 {
@@ -172,8 +170,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private void OnHosts(RelayDeskProtocol.Hosts hosts)
     {
         if (!Sender.Equals(_relay)) return;   // Ignore messages from a relay that has been replaced.
-        // Advance the number only if no change was missed.
-        // Otherwise the next heartbeats (Hello) carry the old number, which makes the relay send the full list of hosted objects.
+        // After a missed change, the number stays where it is.
+        // The next heartbeats (Hello) then report the old number, and the relay responds with the full list of hosted objects.
         if (hosts.Number == _lastChangeNumber + 1) _lastChangeNumber++;
         if (hosts.Mode == TopicMode.Active) Release(hosts.Id);
         else Host(hosts.Id, hosts.Mode);

@@ -18,11 +18,10 @@ internal sealed class SealWatcher(LocalObject local)
     private IReadOnlyList<ContentHash> _known = ContradictingSealsOf(local);
 
     /// <summary>
-    /// Returns true if the space has seals (entries that make the transaction order final) that contradict each other, and this set of
-    /// seals has changed since the previous call.
+    /// Returns true if the space's seals contradict each other in a new way. A seal is an entry that makes the order of transactions final.
     /// </summary>
-    /// <param name="authority">The key that is entitled to sign the space's seals, and that signed these.</param>
-    /// <param name="seals">The seals that contradict each other.</param>
+    /// <param name="authority">The key that signed the seals. It is the key that is entitled to seal this space.</param>
+    /// <param name="seals">The seals that contradict each other. They count as new if the previous call found a different list.</param>
     public bool TryFindNewContradiction([NotNullWhen(true)] out string? authority, out IReadOnlyList<ContentHash> seals)
     {
         seals = ContradictingSealsOf(local);

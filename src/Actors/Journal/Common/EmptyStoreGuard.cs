@@ -10,7 +10,10 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal static class EmptyStoreGuard
 {
-    /// <summary>Creates the marker file if the store does not exist yet. The caller holds the store's lock.</summary>
+    /// <summary>
+    /// Refuses a store file that has lost its data. If the store does not exist yet, creates a marker file that means "still being created".
+    /// </summary>
+    /// <remarks>The caller holds the store's lock.</remarks>
     /// <exception cref="JournalException">The store file is empty and has no marker, so its data was lost.</exception>
     public static void BeforeOpening(string path)
     {

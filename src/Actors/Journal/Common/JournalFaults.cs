@@ -60,9 +60,9 @@ internal static class JournalFaults
     {
         try
         {
-            // Test the disk with the small .holder file beside the store.
-            // Opening and closing the store's own file would release SQLite's locks on it.
-            // Flush instead of reading, because a read could be served from the cache.
+            // Test the disk by flushing a file, because a read could be served from the cache.
+            // Use the small .holder file beside the store for that.
+            // The store's own file is unsuitable, because closing it would release SQLite's locks.
             using var holderFile = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             FileFlush.Flush(holderFile, path);
             return false;

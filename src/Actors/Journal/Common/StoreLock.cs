@@ -10,15 +10,15 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal static class StoreLock
 {
-    // The locks that this process has taken in advance, by the full path of their store.
+    // The locks that Reserve has taken and Take has not claimed yet. The key is the store's full path.
     private static readonly ConcurrentDictionary<string, FileStream> Reserved = new(StringComparer.Ordinal);
 
     /// <summary>Locks the store, or returns the lock that this process has reserved for it. Dispose the stream to release the lock.</summary>
     internal static FileStream Take(string storePath) => Reserved.TryRemove(Path.GetFullPath(storePath), out var lockFile) ? lockFile : TakeNew(storePath);
 
     /// <summary>
-    /// Locks the store in advance, and keeps the lock for this process's next call of <see cref="Take"/>.
-    /// Disposing the result releases the lock, unless that call has already claimed it.
+    /// Locks the store before it is opened. The next call of <see cref="Take"/> in this process claims the lock.
+    /// Until then, disposing the result releases the lock.
     /// </summary>
     internal static IDisposable Reserve(string storePath)
     {

@@ -12,8 +12,8 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static partial class PostgresAddressParser
 {
     /// <summary>Parses an address into Npgsql's connection settings.</summary>
-    /// <param name="address">The address, in any of the three forms.</param>
-    /// <param name="mayQuoteOptions">Whether an error message may quote an unknown option. It is false for a store, whose address is never shown.</param>
+    /// <param name="address">A libpq URI, a libpq keyword string, or an Npgsql connection string.</param>
+    /// <param name="mayQuoteOptions">Whether an error message may quote an unknown option. Pass false if no part of the address may be shown.</param>
     /// <param name="environment">The defaults for omitted options, or null for the environment of this process.</param>
     /// <exception cref="ArgumentException">The address is malformed or has an unknown option.</exception>
     public static NpgsqlConnectionStringBuilder Read(string address, bool mayQuoteOptions = false, LibpqEnvironment? environment = null)

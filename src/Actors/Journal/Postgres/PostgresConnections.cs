@@ -98,7 +98,10 @@ internal sealed class PostgresConnections : IDisposable
         }
     }
 
-    /// <summary>Writes an empty message to the write-ahead log, so that its commit waits until the synchronous standbys have all earlier commits.</summary>
+    /// <summary>
+    /// Waits until the synchronous standbys have all earlier commits.
+    /// PostgreSQL waits only when a transaction has written something, so this writes an empty message to the write-ahead log.
+    /// </summary>
     internal static int WaitForStandbys(NpgsqlConnection connection) => connection.Execute("SELECT pg_logical_emit_message(true, 'hhs', '')");
 
     // Runs the work, and ensures that its commit has reached the synchronous standbys.

@@ -33,8 +33,6 @@ namespace Hhs.Actors.Journal.Postgres;
         Opening = new(PostgresSchema.Version, migratedFrom, Quarantine);
     }
 
-    // Opening and closing
-
     /// <summary>Opens the store, and creates its tables if they do not exist.</summary>
     /// <exception cref="JournalException">The store cannot be used. The fault gives the reason.</exception>
     /// <exception cref="ArgumentException">The settings are invalid.</exception>
@@ -50,9 +48,8 @@ namespace Hhs.Actors.Journal.Postgres;
         try
         {
             int? migratedFrom = connections.Write(connection => PostgresSchema.Migrate(connection, settings.Schema, connections.StoreName));
-            // Delete the rows of objects that were opened over a day ago but never written.
-            // This is safe even if a node still has such an object open: its first write is refused as outdated, and it then acquires the
-            // object again.
+            // Delete the rows of objects that were opened over a day ago but never written. A node may still have such an object open.
+            // That is safe: the database refuses the node's first write, and the node then acquires the object again.
             connections.Write(connection => connection.Execute("DELETE FROM object WHERE next = 0 AND acquired < now() - interval '1 day'"));
             connections.MarkOpened();
             cancellation.Dispose();   // After this line, a cancellation can no longer close the connections.
@@ -88,7 +85,7 @@ namespace Hhs.Actors.Journal.Postgres;
         }
     }
 
-    // Writing
+    // The following methods acquire, write and delete objects.
 
     /// <inheritdoc/>
     public Epoch Acquire(ContentHash objectId)
@@ -138,7 +135,7 @@ namespace Hhs.Actors.Journal.Postgres;
         }
     }
 
-    // Reading
+    // The following members read objects and their entries.
 
     /// <inheritdoc/>
     public IReadOnlyList<ObjectSummary> Objects
@@ -207,7 +204,7 @@ namespace Hhs.Actors.Journal.Postgres;
         throw PostgresFaults.Of(JournalFault.DamagedRecord, _connections.StoreName, $"entry {entry} of object {objectId}: {damage}");
     }
 
-    // Verification and quarantine
+    // The following members verify stored entries, and manage the quarantine of damaged ones.
 
     /// <inheritdoc/>
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
@@ -264,7 +261,7 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public void ForgetQuarantine() => Read(connection => connection.Execute("DELETE FROM quarantine"));
 
-    // Settings and the recovery phrase
+    // The following members store named settings, including the user's recovery phrase.
 
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
@@ -302,7 +299,7 @@ namespace Hhs.Actors.Journal.Postgres;
         if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
     }
 
-    // Helpers for opening and writing
+    // The following helpers open the connections and write to the database.
 
     private static PostgresConnections OpenConnections(PostgresSettings settings)
     {
@@ -444,14 +441,14 @@ namespace Hhs.Actors.Journal.Postgres;
             connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCodec.Place(o.Id, 0), RecordCodec.Place(o.Id + 1, 0));
         connection.Execute("DELETE FROM quarantine WHERE object = $1", hash);
         connection.Execute("DELETE FROM object WHERE hash = $1", hash);
-        // Force the commit to wait for the standby servers.
-        // If an earlier attempt already deleted the rows, this transaction writes nothing, and PostgreSQL would not wait.
+        // The commit must wait for the standby servers, but PostgreSQL waits only if the transaction has written something.
+        // A retry writes nothing if the first attempt already deleted the rows. So force the wait.
         PostgresConnections.WaitForStandbys(connection);
         transaction.Commit();
         return 0;
     }
 
-    // Helpers for reading
+    // The following helpers read from the database.
 
     private List<(long Number, ObjectSummary Summary, bool IsTrusted)> ReadObjects() => Read(connection =>
     {

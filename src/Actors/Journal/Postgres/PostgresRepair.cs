@@ -55,8 +55,9 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredO
     }
 
     // Updates the object's stored counts after damaged records were removed.
-    // If another process is the object's writer, it still has those records in memory, so its epoch (fencing token) is invalidated and its
-    // next write is refused. A writer in this process notices the damage through its own reads.
+    // The object's writer may be another process, which still has those records in memory.
+    // In that case the object gets a new epoch (fencing token), so that the next write of that process is refused.
+    // A writer in this process notices the damage through its own reads.
     private void Recount(NpgsqlConnection connection, ContentHash objectId, long number, Epoch epoch, IndexScan scan, IndexCounts counts, bool anyQuarantined)
     {
         bool isAcquiredLocally = acquiredObjects.TryGetValue(objectId, out var acquired) && acquired.Epoch == epoch;
@@ -71,8 +72,8 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredO
         connection.Execute("UPDATE object SET epoch = $2, entries = $3, next = $4, frontier = $5, bytes = $6 WHERE id = $1",
             number, epoch.Number, scan.Intact, next, FrontierCodec.Write(objectId, scan.Intact, scan.Frontier), bytes);
         if (!isAcquiredLocally) return;
-        // Update the cache, although the transaction has not committed yet.
-        // If the commit fails and leaves the cached next sequence number wrong, the server refuses this journal's next write as outdated.
+        // It is safe to update the cache before the transaction commits. A failed commit can leave a wrong sequence number in the cache.
+        // But the server checks that number, and would refuse the next write.
         acquiredObjects.TryUpdate(objectId,
             new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, acquired!.AnyQuarantined || anyQuarantined), acquired);
     }

@@ -123,6 +123,7 @@ internal sealed class SqliteAppender(
 
     private const int CachedAttachmentBytesMax = 4 << 20;
 
-    // A commit counts as fast below this time. Only after a fast commit may the next one run directly on the caller's thread, which other actors share.
+    // A commit counts as fast if it takes less than this. After a fast commit, the next one may run directly on the caller's thread.
+    // Slow commits must not run there, because other actors share that thread.
     private static readonly TimeSpan FastCommit = TimeSpan.FromMilliseconds(10);
 }

@@ -134,7 +134,8 @@ internal static class SqliteBackup
     {
         try
         {
-            // Open the copy as a store. If the file was empty, that creates a new store and reports a migration from version 0, so such a backup is rejected.
+            // Open the copy as a store. Opening an empty file does not fail, but creates a new store.
+            // So an empty backup is recognized by its migration from version 0.
             using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Log = log }))
             {
                 if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
@@ -146,8 +147,8 @@ internal static class SqliteBackup
         catch (JournalException e) when (e.Fault is JournalFault.NewerSchema) { return (e.Fault, "is from a newer release"); }
     }
 
-    // Renames a write-ahead log that lies beside the store but belongs to another database, because SQLite would apply it to this store.
-    // SqliteJournal.Open does this too, but is avoided here: it would also migrate the store, and an older release could then not read the backup.
+    // The write-ahead log beside the store may belong to another database. SQLite would still apply it, so this method renames such a log.
+    // It avoids SqliteJournal.Open, because that would also migrate the store. An older release could then not read the backup.
     private static void SetAsideForeignLog(string storePath)
     {
         try

@@ -176,8 +176,8 @@ internal sealed class SqliteBlock
         Reject why = default;
         if (!TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
         else texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
-        // If the payloads are intact, limit the entry count to theirs.
-        // Count comes from the list of hashes, and a damaged list that is too long would yield entries that overlap the next block.
+        // Count comes from the list of hashes, which may be damaged and too long. The extra entries would overlap the next block.
+        // So if the payloads are intact, return at most one entry for each payload.
         int count = _payloadsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;
         for (int i = 0; i < count; i++)
         {

@@ -42,8 +42,9 @@ internal sealed class SqliteBlockIndex
         return FindInBlock(session, objectNumber, place, entry, place) is not null;
     }
 
-    // Looks for the entry in one block: the last block that begins at or before the storage key `from`.
-    // If `place` is given, only that key is checked. Returns the entry's sequence number, or null.
+    // Returns the entry's sequence number, or null if the entry is not found.
+    // It searches one block only: the last one that begins at or before the storage key `from`.
+    // If `place` is given, the entry must have exactly that storage key.
     private static long? FindInBlock(SqliteSession session, long objectNumber, long from, ContentHash entry, long? place)
     {
         var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
@@ -122,8 +123,9 @@ internal sealed class SqliteBlockIndex
 
         internal long Bytes => _slots.LongLength * sizeof(ulong);
 
-        // Adds the entries of the blocks that are not indexed yet.
-        // Uncompacted entries between those blocks are added too, because they may move into a block later, and this range is not scanned again.
+        // Indexes the blocks that were added since the last call.
+        // Uncompacted entries can lie between those blocks, and may move into a block later.
+        // They are indexed now too, because this range is never scanned again.
         internal void Extend(SqliteSession session, long below)
         {
             if (below <= _covered) return;

@@ -22,7 +22,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
 
     /// <summary>
     /// Enumerates all objects without taking the dictionary's locks, so the result is not a snapshot.
-    /// Use it at start-up, where taking those locks would initialize .NET's lock tracing.
+    /// Use it at start-up, where taking those locks would make .NET set up its diagnostic events for locks.
     /// </summary>
     internal IEnumerable<KeyValuePair<ContentHash, SqliteObject>> AllWithoutLocking => _objects;
 

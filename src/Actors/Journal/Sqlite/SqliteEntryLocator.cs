@@ -55,7 +55,8 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
     internal bool TryAddNew(SqliteObject o, ContentHash entry, long lastPredecessor)
     {
         if (!_recent.TryAdd((o.Id, entry), o.Next)) return false;
-        // Usually one predecessor is the last stored entry. Then this entry cannot be stored yet, because it would have to come after that predecessor.
+        // An entry is always stored after its predecessors. Usually one predecessor is the last stored entry.
+        // Nothing is stored after that one, so this entry must be new.
         if (lastPredecessor == o.Next - 1) return true;
         long? found = FindInRows(connections.Writer, o.Id, entry);
         bool mayBeInBlock = lastPredecessor < o.CompactedBelow - 1;

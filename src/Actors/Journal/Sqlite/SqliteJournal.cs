@@ -59,8 +59,6 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         connections.MarkOpened();
     }
 
-    // Opening and closing
-
     /// <summary>Opens the store at a path, or creates a new one there.</summary>
     /// <param name="path">The database file. Its directory is created if needed.</param>
     /// <param name="bytesMax">The size limit of the file in bytes. An append beyond it fails with <see cref="JournalFault.Full"/>.</param>
@@ -123,7 +121,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Objects
+    // The following members list, measure and delete objects.
 
     /// <inheritdoc/>
     public IReadOnlyList<ObjectSummary> Objects =>
@@ -153,7 +151,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Writing entries
+    // The following methods write entries.
 
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
@@ -194,7 +192,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
 
     bool IInlineAppender.TryAppendInline(ObjectBatch batch) => TryAppendInline(batch);
 
-    // Reading entries
+    // The following methods read entries.
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
@@ -250,7 +248,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         return _catalog.TryGet(objectId, out var o) && _payloads.TryRead(o, entry, number, out payload);
     }
 
-    // Verification and quarantine
+    // The following members verify stored entries, and manage the quarantine of damaged ones.
 
     /// <inheritdoc/>
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
@@ -307,7 +305,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Settings and the recovery phrase
+    // The following members store named settings, including the user's recovery phrase.
 
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
@@ -355,7 +353,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Maintenance
+    // The following members compact the store, and report its free space and health.
 
     /// <summary>Compacts one block. Returns false if no object is waiting for compaction.</summary>
     internal bool CompactOneBlock()
@@ -402,16 +400,14 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Helpers
-
     private static SqliteJournal OpenReadOnly(string path, FileStream lockFile, SqliteOptions options)
     {
         SqliteSession? reader = null;
         try
         {
             reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
-            // A read-only store cannot be migrated. If it has the last schema version before compressed blocks were added, temporary tables
-            // make it look like a current store.
+            // A read-only store cannot be migrated. But one old schema version can still be read, because it lacks only the compressed
+            // blocks. Temporary tables make such a store look current.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
             if (predatesBlocks) SqliteSchema.Overlay(reader);
             int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);

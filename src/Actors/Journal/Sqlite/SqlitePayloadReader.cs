@@ -35,8 +35,8 @@ internal sealed class SqlitePayloadReader(
             return true;
         }
         // The hint missed, so try the position after the previous read.
-        // Once damaged entries have been removed, the caller's hints are too low, because the stored numbers have gaps.
-        // This keeps sequential reads in the cache anyway.
+        // Removing damaged entries leaves gaps in the stored numbers, and the caller's hints are then too low.
+        // This second guess lets sequential reads still hit the cache.
         long next = NextNumber;
         if (!cache.TryRead(o.Id, next, entry, out payload) && !TryReadStored(o, entry, hint, out next, out payload)) return false;
         NextNumber = next + 1;
@@ -69,8 +69,8 @@ internal sealed class SqlitePayloadReader(
             number = RecordCodec.Number(place);
             if (damage is null) return true;
             payload = default;
-            // Repair the object. For a damaged block, the repair must find out itself which entries are affected.
-            // If it removes no entry, the loop tries the read once more.
+            // Repair the object. If a whole block is damaged, the affected entries are unknown, so the repair must find them.
+            // A repair may succeed without removing any entry. The loop then tries the read once more.
             var damaged = damage == BlockDamage ? SqliteRepair.NoKnownDamage : new Dictionary<long, string> { [place] = damage };
             if (repair(o, damaged).Count > 0 || isRetry)
                 throw JournalFaults.Of(JournalFault.DamagedRecord, connections.Path, $"entry {entry} of object {o.Hash}: {damage}");

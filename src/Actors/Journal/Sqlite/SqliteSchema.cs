@@ -74,8 +74,8 @@ internal static class SqliteSchema
     }
 
     /// <summary>
-    /// Makes a read-only store with the last schema before compressed blocks look like a current store to this connection.
-    /// It adds an empty temporary <c>block</c> table and a temporary view.
+    /// Lets this connection read an old, read-only store as if it had the current schema.
+    /// The store must be exactly one version too old for compressed blocks. This adds an empty temporary <c>block</c> table and a temporary view.
     /// </summary>
     internal static void Overlay(SqliteSession session) => session.Execute(
         $"""

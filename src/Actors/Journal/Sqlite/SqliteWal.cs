@@ -56,8 +56,8 @@ internal static class SqliteWal
         return $"{path}-{number}";
     }
 
-    // Returns whether the database header says WAL mode.
-    // If it does not, as in a fresh backup, a write-ahead log beside it cannot be its own, because a store sets that mode before it writes a log.
+    // Returns whether the database header says WAL mode. A store sets that mode before it writes a write-ahead log.
+    // So if the mode is not set, as in a fresh backup, any log beside the file belongs to another database.
     private static bool IsInWalMode(string path)
     {
         Span<byte> header = stackalloc byte[WriteVersionAt + 1];

@@ -64,10 +64,12 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
     internal sealed record Answer(string Ticket)
     {
         /// <summary>
-        /// Completes when the relay has matched a node's answer to the peer that called the node.
-        /// <c>Caller</c> is the peer's pending result. <c>Answered</c> is a token to send in <see cref="RelayedConnectionEnded"/> when the
-        /// connection ends. The result is null if no peer is waiting or the node has disconnected.
+        /// Completes when the relay has found the calling peer. The result is null if that peer has left or the answering node has disconnected.
         /// </summary>
+        /// <remarks>
+        /// <c>Caller</c> is the pending result of the peer's call.
+        /// Send the token <c>Answered</c> in <see cref="RelayedConnectionEnded"/> when the connection ends.
+        /// </remarks>
         public TaskCompletionSource<(TaskCompletionSource<CallOutcome> Caller, object Answered)?> Caller { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -72,8 +72,8 @@ internal sealed class BlindRelayRequests(IActorRef relay, DoorSettings settings,
         }
         finally
         {
-            // The calling peer's request has ended, so the called node must not wait for it.
-            // Cancel the call if it is still unanswered, and otherwise let the node's connection close.
+            // The caller is gone, so the called node must not wait for it. If the node has not answered yet, cancel the call.
+            // If it has answered, let its connection close.
             bool wasCancelled = call.Outcome.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
             if (wasCancelled) relay.Tell(new BlindRelayActor.CallerLeft(call));
             else if (await outcome.ConfigureAwait(false) is CallOutcome.Answered node) node.Done.SetResult();
@@ -84,8 +84,9 @@ internal sealed class BlindRelayRequests(IActorRef relay, DoorSettings settings,
     {
         var answer = new BlindRelayActor.Answer(ticket);
         relay.Tell(answer);
-        // If the answering node disconnects, the relay must free its connection slot.
-        // If this callback sets the result first, the relay actor notices and frees the slot. Otherwise the finally block below does.
+        // The answering node can disconnect at any time, and its connection slot must then be freed.
+        // If it disconnects before the caller is found, the relay actor sees the null result and frees the slot.
+        // After that point, the finally block below frees the slot.
         using var abortRegistration = request.Aborted.Register(() => answer.Caller.TrySetResult(null));
         if (await answer.Caller.Task.ConfigureAwait(false) is not var (caller, answered))
         {

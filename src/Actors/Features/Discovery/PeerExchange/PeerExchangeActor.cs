@@ -197,8 +197,9 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         int asked = 0;
         foreach (var (id, hasOthers) in pending.Where(one => isPrivate.GetValueOrDefault(one.Object)))
         {
-            // The member list is needed if other peers of this object are to be introduced.
-            // To introduce only this node itself, one object in common is enough, so further lists are not requested.
+            // Fetching a member list can reactivate the object, so fetch as few as possible.
+            // Introducing other peers of the object always needs its list.
+            // Introducing this node itself needs only one shared object, so the first object is enough for that.
             bool needsMembers = _setup.IsMember && (hasOthers || members.Count == 0);
             if (needsMembers && ++asked > PrivateObjectsMax) break;
             members.Add(id, needsMembers ? await MembersOfAsync(id).ConfigureAwait(false) : NoMembers);

@@ -31,8 +31,9 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
 
     protected override void PostStop()
     {
-        // Log a fault if the connection ended before its request, unless the client closed it without sending anything.
-        // Peers that run the TypeScript implementation do that to test whether a tracker is reachable.
+        // A connection that ends before its request is logged as a fault.
+        // The exception is a client that disconnects without sending anything.
+        // That is how the TypeScript implementation tests whether a tracker is reachable.
         if (!_hasRequest && (HasReceived || CloseReason is not null))
         {
             TrackerMetrics.Fault(CloseReason?.Code.ToString() ?? "Remote");
