@@ -497,8 +497,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
         part is null ? FollowAsync(id) : FollowPartialCopyAsync(id, part);
 
-    // Returns the addresses to put into an invitation: the connected peers that have the object, and this peer's own addresses at relays
-    // that forward connections.
+    // Returns the addresses to put into an invitation: the permanent peers that are connected and sync the object,
+    // and this peer's own addresses at relays that forward connections. Both lists are cut to the limits of an invitation.
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);

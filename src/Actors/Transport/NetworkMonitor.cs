@@ -54,7 +54,7 @@ internal sealed class NetworkMonitor : IDisposable
                 where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
                 let properties = card.GetIPProperties()
                 from unicast in properties.UnicastAddresses
-                // Ignore link-local addresses. Every interface gets one when it comes up, so they do not show a real change of network.
+                // Ignore IPv6 link-local addresses. An interface gets one when it comes up, so they do not show a real change of network.
                 where !unicast.Address.IsIPv6LinkLocal
                 select $"{unicast.Address} {string.Join(' ', properties.GatewayAddresses.Select(gateway => gateway.Address))}");
         }

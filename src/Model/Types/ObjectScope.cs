@@ -76,6 +76,7 @@ public sealed class ObjectScope
     /// <summary>
     /// While an entry is being validated, the form of canonical JSON in which its author hashed it.
     /// Null if the entry does not show which form was used, or if no entry is being validated.
+    /// Always null under <see cref="RuleSet.Native"/>, which allows only one form.
     /// </summary>
     internal Spelling? ValidatingSpelling
     {

@@ -176,13 +176,13 @@ internal sealed class SyncResponder(SyncContext context)
     {
         var entries = new List<int>(request.Hashes.Count);
         foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
-        // Tell a TypeScript peer to expect every payload that it requested, even if this node lacks some.
-        // It then waits for the missing ones until its timeout. Any other count would make it reject the response and retry in a tight loop.
         if (request.Packed)
         {
             BeginEntries(peer, request.RequestId, [.. entries], []);
             return;
         }
+        // Tell a TypeScript peer to expect every payload that it requested, even if this node lacks some.
+        // It then waits for the missing ones until its timeout. Any other count would make it reject the response and retry in a tight loop.
         int announced = peer.Kind == PeerKind.Original ? request.Hashes.Count : entries.Count;
         BeginPayloads(peer, request.RequestId, [.. entries], announced);
     }

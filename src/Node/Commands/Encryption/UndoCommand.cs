@@ -59,6 +59,7 @@ internal static class UndoCommand
 
     // Returns the membership changes that the user selected, by entry hash, user or device. Throws if any of `ids` matches no change.
     // Otherwise a mistyped id would be skipped silently, and the user would believe that its change was undone.
+    // Without the recovery phrase, changes that need it are left out. It throws if an id matches only such changes.
     private static List<MemberChangeUndo.Undoable> SelectChanges(IReadOnlyList<MemberChangeUndo.Undoable> all,
         IReadOnlyList<ContentHash> ids, UndoRequest request)
     {

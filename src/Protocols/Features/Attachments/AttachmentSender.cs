@@ -60,7 +60,7 @@ internal sealed class AttachmentSender(PeerSession session)
         return true;
     }
 
-    /// <summary>Discards the queued frames of an attachment that the peer has stopped syncing.</summary>
+    /// <summary>Discards the queued frames of an attachment that the peer or this node has stopped syncing.</summary>
     public void Drop(string topic)
     {
         if (!_waiting.Remove(topic, out var frames)) return;

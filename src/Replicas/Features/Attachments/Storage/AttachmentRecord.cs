@@ -28,7 +28,7 @@ internal sealed record AttachmentRecord(ContentHash Id)
     /// <summary>Number of consecutive daily scans that found no reference to the attachment.</summary>
     public int UnreferencedScans { get; init; }
 
-    /// <summary>The time at which a daily scan last increased <c>UnreferencedScans</c>, in seconds since 1970.</summary>
+    /// <summary>The time at which a scan for unreferenced attachments last increased or reset <c>UnreferencedScans</c>, in seconds since 1970.</summary>
     public long LastScanned { get; init; }
 
     /// <summary>The local objects that refer to the attachment, or once did.</summary>
