@@ -102,7 +102,7 @@ public sealed class PayloadLimitTests
         ["Limits.ConditionPartsMax"] = nameof(ConditionLimitTests.At_most_64_parts_itself_included),
         ["Limits.ConditionSeenBytesMax"] = nameof(ConditionLimitTests.What_a_condition_of_a_type_s_own_has_seen_is_bounded_too),
         ["Limits.JsonTextDepthMax"] = nameof(LiteralReaderTests.Nesting_is_read_up_to_the_limit_and_refused_beyond),
-        ["Limits.OriginalDepthMax"] = nameof(SpellingOfObjectsTests.Payloads_of_newer_originals_may_be_deeper),
+        ["Limits.TypeScriptDepthMax"] = nameof(SpellingOfObjectsTests.Payloads_of_newer_originals_may_be_deeper),
         ["Limits.PrevEntryHashesReadMax"] = nameof(HeaderTests.Predecessors_are_bounded),
         ["Limits.PublicKeyBytesMax"] = nameof(IdentityTests.A_serialized_key_over_the_limit_is_refused),
         ["Limits.SpaceMembersMax"] = nameof(SpaceLimitTests.At_most_1024_members),
@@ -110,18 +110,18 @@ public sealed class PayloadLimitTests
         ["Limits.TransactionOperationsMax"] = nameof(SpaceLimitTests.At_most_1024_operations),
         ["Limits.WinnersMax"] = nameof(SpaceLimitTests.At_most_16_winners_are_named_and_all_are_counted),
         ["CandidateList.ObservedMax"] = nameof(ConditionLimitTests.Long_values_and_many_candidates_are_seen_in_short),
-        ["AccessChange.SignatureUnitsMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
-        ["AccessChange.UsesMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
+        ["Change.SignatureUnitsMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
+        ["Change.UsesMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
         ["AccessChangeRules.DevicesByManagerMax"] = nameof(PrivateLimitTests.A_person_brings_16_devices_and_who_manages_256),
         ["AccessChangeRules.DevicesMax"] = nameof(PrivateLimitTests.A_person_brings_16_devices_and_who_manages_256),
         ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["ItemNumber.DecimalsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
         ["ItemNumber.UnitsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
-        ["ItemNumbers.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
+        ["ItemCounterReader.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
         ["KeyRotation.TrustedRevocationsMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
         ["LateTextRecovery.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
-        ["Pieces.FileBytesMax"] = nameof(AttachmentTypeTests.The_longest_file_has_the_most_pieces),
+        ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.The_longest_file_has_the_most_pieces),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
         ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
         ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
@@ -137,21 +137,21 @@ public sealed class PayloadLimitTests
     private static readonly string[] NotOfPayloads =
     [
         "DecryptedContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "SealedObject.JudgesMax", "EncryptionMaintenance.RequestsMax",
-        "ExactNumberConverter.DigitsMax", "GivenEntry.InsertBytesMax", "GivenEntry.SumDigitsMax", "GivenEntry.SumOperationsMax", "JsonBuffer.KeptBytesMax",
-        "NearSnapshot.ElementsMax",
+        "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
+        "RecentSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "Settlement.StepsMax", "Settler`1.RecentMax",
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
-        "TwoTexts.SameOrderMax", "UnreadTags.KeysRememberedMax", "UnreadTags.SearchesMax", "Varint.BytesMax",
+        "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",
 
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
-        "Patch.OperationBytesMax", "RunCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
+        "Patch.OperationBytesMax", "RestoredCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
 
         // Bounds that a writer of additions derives from a record's limits, and how many sums a reader keeps.
-        "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
+        "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemCounterReader.RememberedMax",
 
         // Where a reader and a packer stop looking; neither refuses anything.
-        "EqualNumbers.WritesMax", "TextPacker.LookedAtMax", "TextUnpacker.PieceBytesMax",
+        "LostUpdateDetector.WritesMax", "TextPacker.InspectedDigitsMax", "TextUnpacker.PieceBytesMax", "TextUnpacker.InitialCapacityMax",
     ];
 }
