@@ -55,7 +55,7 @@ public partial class TableTests
     private static readonly Dictionary<string, string> Exceptions = new(StringComparer.Ordinal)
     {
         ["HostCrypto.TryOpen"] = "is @noble/ciphers, which runs only in a page",
-        ["OfTheHost.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",
+        ["HostCipher.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",
         ["SecureLink.TryOpen"] = "hands frames to what 'handshake' and 'sealed' test",
         ["SodiumProvider.TryOpen"] = "takes the name of a library from our own code",
         ["TimeCells.TryRead"] = "is DateTimeOffset.TryParse of .NET",

@@ -168,7 +168,7 @@ namespace Hhs.Actors.Journal;
 
     private void Enqueue(JournalProtocol.Append append)
     {
-        long bytes = BatchSize.Of(append.Batch);
+        long bytes = BatchBytes.Of(append.Batch);
         if (_pendingBytes + bytes > _settings.PendingBytesMax && _pending.Count > 0)
         {
             Sender.Tell(new JournalProtocol.AppendFailed(append.Tag, JournalFault.Overloaded, $"{_pendingBytes} bytes are waiting to be written already"));

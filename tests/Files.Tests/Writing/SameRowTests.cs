@@ -56,7 +56,7 @@ public sealed class SameRowTests : Scratch
     {
         var log = await Node.CreateLogAsync();
         await log.Object.ImportAsync(Write("january.csv", January));
-        Assert.StartsWith("already added 1 of these rows", (await ImportAsync(log.Object, February)).Notes[^1], StringComparison.Ordinal);
+        Assert.StartsWith("an import with another name already added 1 of these rows", (await ImportAsync(log.Object, February)).Notes[^1], StringComparison.Ordinal);
     }
 
     [Theory(Timeout = Hang.Test)]

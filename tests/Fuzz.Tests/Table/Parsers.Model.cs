@@ -47,7 +47,7 @@ internal static partial class Parsers
                 return Reading.Refused(refused.Message);
             }
         }) { BytesPerByte = 400 },
-        new("tags", ["TagCode.TryDecode", "TagCode.TryTake"], () => [TagCode.Encode([]), TagCode.Encode([new("a", "b"), new("key", ContentHash.Of("b"u8)), new("", "")])], bytes =>
+        new("tags", ["TagCode.TryDecode", "TagCode.TryReadTag"], () => [TagCode.Encode([]), TagCode.Encode([new("a", "b"), new("key", ContentHash.Of("b"u8)), new("", "")])], bytes =>
             TagCode.TryDecode(bytes, new(), out var tags) ? Reading.Taken(() => TagCode.Encode(tags), $"{tags.Length}") : Reading.No),
         new("varint", ["Varint.TryRead", "Varint.TryTake"], () => [[0], [0x80, 1], [0xff, 0xff, 0xff, 0xff, 7]], bytes =>
         {
@@ -57,7 +57,7 @@ internal static partial class Parsers
             if (isTaken && (taken != value || taken < 0 || from.Length != bytes.Length - at)) throw new InvalidOperationException("the two differ");
             return isRead ? Reading.Taken(() => Bytes(to => to.Advance(Varint.Write(value, to.Room(8))))) : Reading.No;
         }),
-        new("texts", ["TextUnpacker.TryOpen", "TextUnpacker.TryNext"], PackedTexts, bytes =>
+        new("texts", ["TextUnpacker.TryOpen", "TextUnpacker.TryReadNext"], PackedTexts, bytes =>
         {
             if (!TextUnpacker.TryOpen(bytes, 64 << 10, out var unpacker, out var why)) return Reading.Refused(why);
             var texts = new List<ReadOnlyMemory<byte>>();

@@ -29,7 +29,7 @@ internal static partial class Parsers
             ObjectInvitations.PeersOf(invitation);
             return Reading.Taken(null, $"{invitation.Peers.Count}");
         }) { BytesPerByte = 400 },
-        new("person-words", ["PersonWords.TryRead"], () => Texts(string.Join(' ', RecoveryPhraseWords.Write(Alice)), string.Join('\n', RecoveryPhraseWords.Write(Bob))), bytes =>
+        new("person-words", ["RecoveryPhraseWords.TryRead"], () => Texts(string.Join(' ', RecoveryPhraseWords.Write(Alice)), string.Join('\n', RecoveryPhraseWords.Write(Bob))), bytes =>
             RecoveryPhraseWords.TryRead(Text(bytes), out var person, out var why) ? Reading.Taken(() => Utf8(string.Join(' ', RecoveryPhraseWords.Write(person)))) : Reading.Refused(why)) { BytesPerByte = 400 },
         new("card", ["CardText.TryRead"], () => [Utf8(CardText.Write(Card.Create(new(Alice), new(Bob))))], bytes =>
             CardText.TryRead(Text(bytes), out var card, out var why) ? Reading.Taken(() => Utf8(CardText.Write(card))) : Reading.Refused(why)) { BytesPerByte = 400, Pace = 10_000 },

@@ -37,7 +37,7 @@ internal static partial class Parsers
         new("fields", ["FieldArray.TryRead"], () => [.. Vectors.Hex("msg1Hex"), .. Vectors.Hex("msg2Hex"), .. Vectors.Hex("msg3Hex"), .. Vectors.Hex("identityPayloadHex")], bytes =>
             FieldArray.TryRead(bytes, 2, out var fields, out bool exact, out var why) ? Reading.Taken(() => FieldArray.Write(fields), $"{fields.Length}") : Reading.Refused(why)),
         new("handshake", ["IdentityBox.TryOpen"], () => [.. Messages.Value], ReadHandshake) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 1_000 },
-        new("sealed", ["SecureChannel.TryOpen", "SecureChannel.TryOpenInPlace", "SealedBox.TryOpen", "OfTheSystem.TryOpen", "OfBouncyCastle.TryOpen"], () => [Sealed([]), Sealed("a message"u8)], bytes =>
+        new("sealed", ["SecureChannel.TryOpen", "SecureChannel.TryOpenInPlace", "SealedBox.TryOpen", "SystemCipher.TryOpen", "BouncyCastleCipher.TryOpen"], () => [Sealed([]), Sealed("a message"u8)], bytes =>
         {
             using var channel = new SecureChannel(Keys);
             using var other = new SecureChannel(Keys);
@@ -57,7 +57,7 @@ internal static partial class Parsers
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
             Introduction.TryRead(bytes, out var said, out var why) ? Reading.Taken(said.Write, $"{said.Addresses.Count} {said.Objects.Count}") : Reading.Refused(why)),
         new("presence", ["PresenceFrame.TryRead"], () => [Presence([]), Presence("""{"name":"Ann","cursor":[["R"],["L"]]}"""u8.ToArray()), Presence(SealedPresence())], ReadPresence) { BytesPerByte = 400 },
-        new("member", ["Acquaintance.TryRead"], Members, bytes =>
+        new("member", ["KnownMember.TryRead"], Members, bytes =>
             KnownMember.TryRead(bytes, out var member, out var why) ? Reading.Taken(member.Write, $"{member.Reports.Count}") : Reading.Refused(why)),
         new("invitation", ["InvitationCodec.TryRead"], () => Invitations().Select(bytes => bytes[..^4]), bytes =>
         {

@@ -41,7 +41,7 @@ internal static partial class Parsers
         }) { BytesPerByte = 4_000, BytesFree = 256 << 10, Pace = 2_000 },
         new("state-changes", ["StateChanges.TryApply"], Changes, bytes =>
             StateChanges.TryApply(bytes, [new("a"u8.ToArray(), "1"u8.ToArray()), new("c"u8.ToArray(), "[2]"u8.ToArray())], new()) ? Reading.Taken() : Reading.No) { BytesPerByte = 200 },
-        new("tree-item", ["BinaryFields.TryTake", "TreeItem.TryTake", "TreeItem.TryTakeKey"], () => [Bytes(TreeItem.Of(new("a"u8.ToArray(), "1"u8.ToArray())).WriteTo), Bytes(TreeItem.Of(new("a"u8.ToArray(), new byte[100])).WriteTo)], bytes =>
+        new("tree-item", ["BinaryFields.TryReadLengthPrefixed", "TreeItem.TryTake", "TreeItem.TryTakeKey"], () => [Bytes(TreeItem.Of(new("a"u8.ToArray(), "1"u8.ToArray())).WriteTo), Bytes(TreeItem.Of(new("a"u8.ToArray(), new byte[100])).WriteTo)], bytes =>
         {
             ReadOnlyMemory<byte> from = bytes;
             return TreeItem.TryTake(ref from, out var item) ? Reading.Taken(() => Bytes(item.WriteTo)) : Reading.No;

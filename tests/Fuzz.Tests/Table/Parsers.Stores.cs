@@ -17,7 +17,7 @@ internal static partial class Parsers
 {
     private static IEnumerable<Parser> OfStores() =>
     [
-        new("store-file", ["FileRecord.TryTake"], () => [StoreFile([]), StoreFile([.. StoredChanges()])], bytes =>
+        new("store-file", ["RecordFraming.TryReadNext"], () => [StoreFile([]), StoreFile([.. StoredChanges()])], bytes =>
         {
             try
             {
@@ -41,7 +41,7 @@ internal static partial class Parsers
                 return Reading.Refused(refused.Message);
             }
         }),
-        new("frontier", ["FrontierCode.TryRead"], () => [[], ContentHash.Of("a"u8).ToBytes()], bytes =>
+        new("frontier", ["FrontierCodec.TryRead"], () => [[], ContentHash.Of("a"u8).ToBytes()], bytes =>
         {
             // With the right checksum.
             byte[] sealedBytes = new byte[8 + bytes.Length];
@@ -49,12 +49,12 @@ internal static partial class Parsers
             System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(sealedBytes, RecordCodec.FrontierChecksum(default, 5, bytes));
             return FrontierCodec.TryRead(default, 5, sealedBytes, out var frontier) ? Reading.Taken(() => FrontierCodec.Write(default, 5, frontier)[8..], $"{frontier?.Count}") : Reading.No;
         }) { LengthMax = 2 << 10 },
-        new("record-prev", ["RecordCode.TryReadPrev"], () => [[], [1], [0x80, 1, 2]], bytes =>
+        new("record-prev", ["RecordCodec.TryReadPrev"], () => [[], [1], [0x80, 1, 2]], bytes =>
         {
             var prev = new List<long>();
             return RecordCodec.TryReadPrev(1000, bytes, prev) ? Reading.Taken(() => { byte[] to = new byte[(prev.Count * 5) + 1]; return to[..RecordCodec.WritePrev(1000, [.. prev], to)]; }, $"{prev.Count}") : Reading.No;
         }) { LengthMax = 2 << 10 },
-        new("block-links", ["SqliteBlockCode.ReadBlock", "SqliteBlockCode.TrySplit"], () => [Links()], bytes =>
+        new("block-links", ["SqliteBlockCodec.ReadBlock", "SqliteBlockCodec.TrySplit"], () => [Links()], bytes =>
         {
             // The lists as they were before they were compressed and got a checksum: no mutation would have either right.
             ReadOnlySpan<byte> rest = bytes;

@@ -20,7 +20,7 @@ internal static partial class Parsers
 {
     private static IEnumerable<Parser> OfTypes() =>
     [
-        new("create", ["SetCreate.TryRead", "SpaceCreate.TryRead", "CapabilityCreate.TryRead", "RecordSchema.TryRead", "CounterPayloads.TryReadAmount", "PayloadValue.TryReadWhole"],
+        new("create", ["SetCreate.TryRead", "SpaceCreate.TryRead", "CapabilityCreate.TryRead", "RecordSchema.TryRead", "CounterPayloads.TryReadAmount", "PayloadValue.TryReadInteger"],
             () => [.. Vectors.Objects("action", "type"), .. RandomOperations.Types.SelectMany(type => Enumerable.Range(0, 4).Select(seed => JsonText.Write(RandomOperations.Create(type, new(seed))))), JsonText.Write(Space())], Json(literal =>
         {
             if (literal is not Literal.Map create || !TypeRegistry.BuiltIn.TryGet(create.Text("type") ?? "", out var type)) return Reading.No;
@@ -40,7 +40,7 @@ internal static partial class Parsers
             if (SealedEntry.Read(map, isVerified: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
             return Reading.Taken(null, $"{entry.Changes.Count} {entry.Keys?.Boxes.Count()} {entry.Needs.Count}");
         })) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 10_000 },
-        new("private-text", ["Plaintext.Open"], () => [Utf8("{\"do\":{\"action\":\"insert\"}}"), [], new byte[100]], bytes =>
+        new("private-text", ["ContentCipher.Decrypt"], () => [Utf8("{\"do\":{\"action\":\"insert\"}}"), [], new byte[100]], bytes =>
         {
             string sealing = ContentCipher.Encrypt(bytes, new byte[32], default, $"{Alice.KeyId}", default);
             return ContentCipher.Decrypt(sealing, new byte[32], default, $"{Alice.KeyId}", default, out var said) == DecryptResult.Decrypted ? Reading.Taken(() => JsonText.Write(said!)) : Reading.No;
@@ -107,8 +107,8 @@ internal static partial class Parsers
 
     private static readonly string[] Indexes =
     [
-        "RunState.TryTake", "ReplicatedRuns.TryTakeKept", "RunIndex.TryTakeLog", "RunIndex.TryTake", "RunIndex.TryTakeAscending", "ReplicatedSequence.TryTakeKept",
-        "ReplicatedText.TryTakeKept", "FugueTree.TryTake", "SpanTree.TryTake",
+        "RunState.TryTake", "ReplicatedRuns.TryTakeElements", "RunIndex.TryTakeLog", "RunIndex.TryTake", "RunIndex.TryTakeAscending", "ReplicatedSequence.TryTakeElements",
+        "ReplicatedText.TryTakeElements", "FugueTree.TryTake", "SpanTree.TryTake",
     ];
 
     private static Literal.Map Capabilities(CapabilityType type) =>

@@ -177,7 +177,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
             if (_compactor.HasPending) return false;
             long began = Stopwatch.GetTimestamp();
             Append([batch]);
-            JournalMetrics.Committed(batch.Entries.Count, BatchSize.Of(batch), Stopwatch.GetElapsedTime(began));
+            JournalMetrics.Committed(batch.Entries.Count, BatchBytes.Of(batch), Stopwatch.GetElapsedTime(began));
             return true;
         }
         catch (JournalException)

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Journal;
 
 /// <summary>Estimates the stored size of a batch, for queue limits and metrics.</summary>
-internal static class BatchSize
+internal static class BatchBytes
 {
     /// <summary>Returns the estimate in bytes.</summary>
     public static long Of(ObjectBatch batch) => batch.Entries.Sum(entry => (long)entry.Payload.Length + entry.Tags.Length + EntryOverheadBytes);
