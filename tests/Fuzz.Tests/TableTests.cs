@@ -54,13 +54,13 @@ public partial class TableTests
 
     private static readonly Dictionary<string, string> Exceptions = new(StringComparer.Ordinal)
     {
-        ["HostCrypto.TryOpen"] = "is @noble/ciphers, which runs only in a page",
+        ["HostCrypto.TryDecrypt"] = "is @noble/ciphers, which runs only in a page",
         ["HostCipher.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",
-        ["SecureLink.TryOpen"] = "hands frames to what 'handshake' and 'sealed' test",
+        ["SecureLink.TryDecrypt"] = "hands frames to what 'handshake' and 'sealed' test",
         ["SodiumProvider.TryOpen"] = "takes the name of a library from our own code",
         ["TimeCells.TryRead"] = "is DateTimeOffset.TryParse of .NET",
     };
 
-    [GeneratedRegex("^Try(Read|Decode|Parse|Open|Take)")]
+    [GeneratedRegex("^Try(Read|Decode|Decrypt|Parse|Open|Take)")]
     private static partial Regex Parser();
 }

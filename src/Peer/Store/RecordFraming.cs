@@ -76,10 +76,12 @@ internal sealed class RecordFraming
     {
         while (!damaged.IsEmpty)
         {
-            int next = damaged.Span[1..].IndexOf(_marker);
-            int length = next < 0 ? damaged.Length : next + 1;
-            yield return damaged[Math.Min(HeaderBytes, length)..length];
-            damaged = damaged[length..];
+            // Search only after the header. Otherwise a marker that overlaps itself, such as eight zeros, would make each byte a record.
+            var rest = damaged[Math.Min(HeaderBytes, damaged.Length)..];
+            int next = rest.Span.IndexOf(_marker);
+            int length = next < 0 ? rest.Length : next;
+            yield return rest[..length];
+            damaged = rest[length..];
         }
     }
 
