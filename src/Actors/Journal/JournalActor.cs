@@ -258,9 +258,10 @@ namespace Hhs.Actors.Journal;
         if (_transientError is null) JournalMetrics.Unavailable(1);
         if (_transientError != cause.Message) Context.GetLogger().Error("Nothing can be written for now. {0}", cause.Message);
         _transientError = cause.Message;
+        // Publish before refusing the writes, so that a caller who sees the refusal also sees that the node is not ready.
+        Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
         foreach (var pending in group)
             pending.Sender.Tell(new JournalProtocol.AppendFailed(pending.Append.Tag, cause.Fault, cause.Message) { IsTransient = true });
-        Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
         if (group.Count == 0 || _journal is IMonitoredJournal { OutageReason: not null }) ScheduleProbe();
     }
 
@@ -273,10 +274,10 @@ namespace Hhs.Actors.Journal;
         if (_transientError is null) JournalMetrics.Unavailable(1);
         JournalMetrics.Failed();
         Context.GetLogger().Error(cause, "The journal failed ({0}); this node accepts no more writes until it is restarted", fault);
+        Context.System.EventStream.Publish(_failed);
         foreach (var pending in group.Concat(_pending)) pending.Sender.Tell(Refusal(pending.Append));
         _pending.Clear();
         _pendingBytes = 0;
-        Context.System.EventStream.Publish(_failed);
         Become(_note.Enter(Failed));
     }
 

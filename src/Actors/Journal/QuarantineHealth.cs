@@ -1,3 +1,5 @@
+using Hhs.Actors.Journal.Postgres;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>Reports to a health check how many damaged entries a store has set aside (quarantined).</summary>
@@ -11,7 +13,7 @@ internal static class QuarantineHealth
     {
         try
         {
-            if (journal is SqliteJournal) return QuarantineSummary.Of(journal.Quarantine);
+            if (journal is not IServerStore) return QuarantineSummary.Of(journal.Quarantine);
             // A read blocks while the database server is unreachable, but a health probe must return quickly.
             return await Task.Run(() => QuarantineSummary.Of(journal.Quarantine), cancel).WaitAsync(ServerTimeout, cancel).ConfigureAwait(false);
         }
