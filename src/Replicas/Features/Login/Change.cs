@@ -1,0 +1,26 @@
+namespace Hhs.Actors.Collections;
+
+/// <summary>A change of one item in a map, list or log, as a check or a feed on the app's server receives it.</summary>
+/// <remarks>Moving an item of a list is a change with equal <see cref="Before"/> and <see cref="After"/>.</remarks>
+/// <param name="Name">The collection's whole name, such as <c>jobs/a</c>.</param>
+/// <param name="Key">The item's key. In a log, it is the id of the item's entry.</param>
+/// <param name="UserId">The id of the user who made the change. Null for the server's own writes, and if the user is unknown.</param>
+/// <param name="Before">The item before the change. Null, or the default of a value type, if the change adds the item.</param>
+/// <param name="After">The item after the change. Null, or the default of a value type, if the change removes the item.</param>
+public sealed record Change<T>(string Name, string Key, string? UserId, T? Before, T? After) where T : notnull
+{
+    /// <summary>True if there is no item in <see cref="Before"/>. Use it for a value type, which cannot be null.</summary>
+    public bool IsAdded { get; init; } = Before is null;
+
+    /// <summary>True if there is no item in <see cref="After"/>. Use it for a value type, which cannot be null.</summary>
+    public bool IsRemoved { get; init; } = After is null;
+
+    /// <summary>The time of the write by the writer's clock, which proves nothing. Null if the write has no time, or one in the future.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>
+    /// In a feed, the reason why the written item does not fit <typeparamref name="T"/>; otherwise null.
+    /// Such an item counts as removed until a later change repairs it.
+    /// </summary>
+    public string? Problem { get; init; }
+}
