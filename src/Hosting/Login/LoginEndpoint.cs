@@ -43,7 +43,7 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         else
         {
             var began = await LoginTimes.FindAsync(http, users.Options).ConfigureAwait(false);
-            await SyncAsync(http, node, new(user, default, http.User, began, now), login?.ExpiresUtc - now).ConfigureAwait(false);
+            await SyncAsync(http, node, new(user, default, http.User, began, now) { UserId = id }, login?.ExpiresUtc - now).ConfigureAwait(false);
         }
     }
 

@@ -12,7 +12,11 @@ namespace Hhs.Hosting;
 /// <param name="Claims">The claims that are passed to the access callback, even while the device is offline.</param>
 /// <param name="Issued">The time when the login began, or null if the app's authentication does not provide it.</param>
 /// <param name="Used">The time when the device last connected.</param>
-internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal Claims, DateTimeOffset? Issued, DateTimeOffset Used);
+internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal Claims, DateTimeOffset? Issued, DateTimeOffset Used)
+{
+    /// <summary>The user's id as the app knows it. It is null in a device that was read from the store.</summary>
+    public string? UserId { get; init; }
+}
 
 /// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>
 internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer);
@@ -43,6 +47,11 @@ internal sealed class LoginRecords(IJournal journal)
         if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held) SnapshotRights(owner, held);
         Put($"owner/{key}", user?.ToString());
     }
+
+    /// <summary>Returns the id of the user who wrote to an object with a key, or null if it is unknown. The record outlasts the key's permission.</summary>
+    public string? UserIdOf(ContentHash objectId, KeyId writer) => Get($"author/{objectId}/{writer}");
+
+    public void SetUserId(ContentHash objectId, KeyId writer, string userId) => Put($"author/{objectId}/{writer}", userId);
 
     /// <summary>Returns the rights of all devices of a user in one collection, or in all collections if the name is null.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>

@@ -80,6 +80,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
         RequireOwnKey(writer.KeyId);
         _records.Put(user, new(device.Key, name, id, access == Access.Write ? writer.KeyId : null));
+        if (access == Access.Write) _records.SetUserId(id, writer.KeyId, device.UserId!);
         if (permissions is null) return new LoginMessage.Opened(name, access, type.Kind, [id]);
         if (access == Access.Write) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
         return new LoginMessage.Opened(name, access, type.Kind, [id, permissions.Id]);

@@ -36,6 +36,9 @@ internal sealed class TeamServer : IAsyncDisposable
     /// <summary>A callback in the place of the one that reads <see cref="Rights"/>.</summary>
     public Delegate? Callback { get; init; }
 
+    /// <summary>Registers the app's collections, in the place of the unchecked family <c>boards</c>.</summary>
+    public Action<HhsBuilder> Collections { get; init; } = hhs => hhs.AddMaps<Card>("boards");
+
     public AppAuthentication Authentication { get; init; } = new TeamAuthentication();
 
     public HhsNode Node => Services.GetRequiredService<HhsNode>();
@@ -60,7 +63,8 @@ internal sealed class TeamServer : IAsyncDisposable
         builder.Services.AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
         configure ??= (_, _) => { };
-        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");
+        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"));
+        Collections(hhs);
         Authentication.AddTo(builder.Services);
         configure(builder, hhs);
         _app = builder.Build();
@@ -84,10 +88,10 @@ internal sealed class TeamServer : IAsyncDisposable
         return (await http.GetFromJsonAsync<Dictionary<string, string>>(Address))!["since"];
     }
 
-    /// <summary>Changes a right in the board of team A, and tells the library.</summary>
-    public Task GiveAsync(string user, Access access)
+    /// <summary>Changes a right in a collection, and tells the library.</summary>
+    public Task GiveAsync(string user, Access access, string name = "boards/a")
     {
-        Rights[(user, "boards/a")] = access;
+        Rights[(user, name)] = access;
         return Users.RefreshAsync(user);
     }
 

@@ -35,6 +35,12 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>The login messages that have come.</summary>
     public ConcurrentQueue<LoginMessage> Heard { get; } = [];
 
+    /// <summary>Changes or drops (null) each login message from the server, after <see cref="Heard"/> has it.</summary>
+    public Func<LoginMessage, LoginMessage?> Incoming { get; set; } = message => message;
+
+    /// <summary>Changes or drops (null) each login message of the device.</summary>
+    public Func<LoginMessage, LoginMessage?> Outgoing { get; set; } = message => message;
+
     public LoopPeer Peer { get; }
 
     /// <summary>The token of the next connection, or a cookie of <c>AddCookie</c> with its name.</summary>
@@ -70,10 +76,24 @@ internal sealed class UserDevice : IAsyncDisposable
         await Peer.Loop.InvokeAsync(() => Peer.Login.Start(_address, new(told["user"], KeyId.Parse(told["key"]))));
     }
 
-    public async Task<IReplicatedMap<Card>> OpenAsync(string name = "boards/a")
+    public Task<IReplicatedMap<Card>> OpenAsync(string name = "boards/a") => MapAsync<Card>(name);
+
+    public async Task<IReplicatedMap<T>> MapAsync<T>(string name) where T : notnull
     {
         await Peer.Login.OpenAsync(name, default);
-        return new ReplicatedMap<Card>(name, Peer.Device, new(ItemOptions.ForWeb<Card>(null)));
+        return new ReplicatedMap<T>(name, Peer.Device, new(ItemOptions.ForWeb<T>(null)));
+    }
+
+    public async Task<IReplicatedList<T>> ListAsync<T>(string name) where T : notnull
+    {
+        await Peer.Login.OpenAsync(name, default);
+        return new ReplicatedList<T>(name, Peer.Device, new(ItemOptions.ForWeb<T>(null)));
+    }
+
+    public async Task<IReplicatedLog<T>> LogAsync<T>(string name) where T : notnull
+    {
+        await Peer.Login.OpenAsync(name, default);
+        return new ReplicatedLog<T>(name, Peer.Device, new(ItemOptions.ForWeb<T>(null)));
     }
 
     public async Task<string[]> TitlesAsync(string name = "boards/a") =>
@@ -161,14 +181,22 @@ internal sealed class UserDevice : IAsyncDisposable
 
     private sealed class Tapped(IFrameTransport socket, UserDevice device, TeamServer server) : IFrameTransport
     {
-        public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync(frame);
+        public Task SendAsync(ReadOnlyMemory<byte> frame)
+        {
+            if (!LoginMessage.TryRead(frame.Span, out var message)) return socket.SendAsync(frame);
+            return device.Outgoing(message) is { } changed ? socket.SendAsync(changed.ToBytes()) : Task.CompletedTask;
+        }
 
         public async Task<byte[]?> ReceiveAsync()
         {
-            byte[]? bytes = await socket.ReceiveAsync();
-            if (device.Server != server) return null;   // it was dialling when it left
-            if (LoginMessage.TryRead(bytes, out var message)) device.Heard.Enqueue(message);
-            return bytes;
+            while (true)
+            {
+                byte[]? bytes = await socket.ReceiveAsync();
+                if (device.Server != server) return null;   // it was dialling when it left
+                if (!LoginMessage.TryRead(bytes, out var message)) return bytes;
+                device.Heard.Enqueue(message);
+                if (device.Incoming(message) is { } changed) return changed.ToBytes();
+            }
         }
 
         public void Close(string why) => socket.Close(why);
