@@ -207,6 +207,7 @@ namespace Hhs.Actors.Node;
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
             StampFor = _ => stamps.Now(clock),
             MayName = _attachmentEvents.Notice,
+            Checks = _settings.Checks,
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
         StartPeerExchange(journal);

@@ -37,6 +37,9 @@ public sealed record HhsSettings
     /// <summary>Starts the actors that must run only once in a whole cluster. Outside a cluster, they are ordinary actors of this node.</summary>
     internal ISingletonHost Singletons { get; init; } = LocalSingletons.Instance;
 
+    /// <summary>Finds the app's rules for entries from peers. Null if no app hosts this node.</summary>
+    internal FindCheck? Checks { get; init; }
+
     /// <summary>Whether the node works only on local data, and will never be given a peer.</summary>
     internal bool IsOffline { get; init; }
 

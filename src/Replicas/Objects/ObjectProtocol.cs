@@ -218,7 +218,15 @@ public static class ObjectProtocol
     /// <summary>Returns true if the sender of the message expects a response.</summary>
     internal static bool IsRequest(object message) =>
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
-            or ApplyAll or AwaitProgress;
+            or ApplyAll or AwaitProgress or ShowReceipt;
+
+    /// <summary>
+    /// Reports that a device has valid receipts for these heads, so that their history needs no check.
+    /// It replaces the device's earlier report. The response is <see cref="Applied"/> with the object's id.
+    /// </summary>
+    /// <param name="Device">The key with which the device's connection is authenticated.</param>
+    /// <param name="Heads">The heads of the receipts.</param>
+    internal sealed record ShowReceipt(KeyId Device, Position Heads);
 
     /// <summary>
     /// Subscribes the sender to this object's new entries.

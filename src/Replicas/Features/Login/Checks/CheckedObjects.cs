@@ -1,0 +1,26 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Records in the store which objects have a check, for the nodes of a cluster that do not run the app.</summary>
+internal static class CheckedObjects
+{
+    /// <summary>Records whether an object has a check. Call it before a device may sync the object.</summary>
+    public static void Mark(IJournal journal, ContentHash id, bool isChecked)
+    {
+        if (IsMarked(journal, id) == isChecked) return;
+        if (isChecked) journal.PutSetting(KeyOf(id), "1"u8.ToArray());
+        else journal.PutSetting(KeyOf(id), null);
+    }
+
+    /// <summary>The <see cref="FindCheck"/> of a node without the app's rules. It throws for a marked object, which then takes no entries.</summary>
+    public static IObjectCheck? RequireUnchecked(ReplicatedObject target, IJournal journal, SecretKey _) => IsMarked(journal, target.Id)
+        ? throw new InvalidOperationException("the collection has a check that this node lacks: run the same app on all nodes of the cluster")
+        : null;
+
+    private static bool IsMarked(IJournal journal, ContentHash id) => journal.TryGetSetting(KeyOf(id), out _);
+
+    private static string KeyOf(ContentHash id) => $"{StoreKeys.Login}checked/{id}";
+}

@@ -1,0 +1,34 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Returns the check for an object's entries from peers, or null if the object takes them unchecked.</summary>
+/// <remarks>
+/// It is called on the object's thread, before the first entry from a peer is validated. The result holds until the object is unloaded.
+/// If it throws, the object takes no entries, and asks again when they are next offered.
+/// </remarks>
+/// <param name="target">The object.</param>
+/// <param name="journal">The server's store.</param>
+/// <param name="identity">The server's key.</param>
+internal delegate IObjectCheck? FindCheck(ReplicatedObject target, IJournal journal, SecretKey identity);
+
+/// <summary>The app's rules for one object. All members are called on the object's thread, so they must not block.</summary>
+internal interface IObjectCheck
+{
+    /// <summary>Reads entries of the object's kind.</summary>
+    IWritePreview Preview { get; }
+
+    /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
+    /// <remarks>
+    /// The next call comes only after the task has ended, so the task needs a timeout.
+    /// If the task fails, the write is neither approved nor refused, and is tried again later.
+    /// </remarks>
+    /// <param name="author">The key that has signed the write. It may write at present.</param>
+    /// <param name="changes">The write's <see cref="ProposedWrite.Changes"/>; at least one.</param>
+    Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes);
+
+    /// <summary>Sends a stored round of refusals to the device that offered the entries. The call is repeated if a device offers them again.</summary>
+    void OnRefused(KeyId device, RefusalRound round);
+}

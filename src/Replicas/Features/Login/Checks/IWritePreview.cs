@@ -1,0 +1,48 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Works out the changes that an entry would make to one kind of object, such as a map or a space.</summary>
+/// <remarks>All members run on the object's thread. They read the heads of the log in memory, which may be ahead of the store.</remarks>
+internal interface IWritePreview
+{
+    /// <summary>Previews a valid entry that is not in the log yet. All its predecessors are in the log.</summary>
+    ProposedWrite Of(ReplicatedObject target, Entry entry);
+
+    /// <summary>Previews a descendant of a refused entry, as its device would write it again. Returns null if that cannot be foreseen.</summary>
+    /// <remarks>The entry's signature is verified, but its format is not. The result is used only to refuse the entry.</remarks>
+    /// <param name="target">The object.</param>
+    /// <param name="entry">The descendant.</param>
+    /// <param name="refused">The entries of the round so far, oldest first. Each was refused with all its changes.</param>
+    ProposedWrite? OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused);
+
+    /// <summary>Called directly before and after an approved entry is appended. Entries that it appends go into the same commit.</summary>
+    void AroundAdmission(LocalObject local, SecretKey identity)
+    {
+    }
+
+    /// <summary>Called after a run of entries that a restored server has taken back unchecked.</summary>
+    void AfterHistory(LocalObject local, SecretKey identity)
+    {
+    }
+}
+
+/// <summary>One question for the app. It must be immutable. Two changes are equal if one verdict holds for both.</summary>
+internal interface IProposedChange
+{
+    /// <summary>The key of the changed item, or an empty text if the change is the whole entry.</summary>
+    string Key { get; }
+}
+
+/// <summary>The effect that an entry would have. If both lists are empty, the entry is admitted without asking the app.</summary>
+/// <param name="Changes">The changes that the app must approve.</param>
+/// <param name="Refusals">The parts of the entry that cannot be shown to the app.</param>
+internal sealed record ProposedWrite(IReadOnlyList<IProposedChange> Changes, IReadOnlyList<ItemRefusal> Refusals)
+{
+    public bool IsSameAs(ProposedWrite other) => Changes.SequenceEqual(other.Changes) && Refusals.SequenceEqual(other.Refusals);
+}
+
+/// <summary>The refusal of one item of an entry. An empty key refuses the whole entry.</summary>
+internal readonly record struct ItemRefusal(string Key, string Reason);

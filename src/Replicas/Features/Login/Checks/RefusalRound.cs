@@ -1,0 +1,41 @@
+using System.Text;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The refusal of one item in an entry. An empty key refuses the whole entry.</summary>
+internal readonly record struct EntryRefusal(ContentHash Entry, string Key, string Reason);
+
+/// <summary>The refusals of one entry and of its next descendants. A device removes them all in one replay.</summary>
+/// <param name="Refusals">The refusals, oldest entry first; at least one.</param>
+/// <param name="IsKeyRetired">True if the author's key may no longer write. The app was then not asked.</param>
+internal sealed record RefusalRound(IReadOnlyList<EntryRefusal> Refusals, bool IsKeyRetired)
+{
+    /// <summary>The first refused entry. The others descend from it, so they cannot enter the log without it.</summary>
+    public ContentHash Root => Refusals[0].Entry;
+
+    /// <summary>Returns the form in which the round is stored, and sent within a cluster.</summary>
+    public byte[] ToBytes()
+    {
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes, Encoding.UTF8);
+        writer.Write(IsKeyRetired);
+        foreach (var (entry, key, reason) in Refusals)
+        {
+            writer.Write(entry.ToString());
+            writer.Write(key);
+            writer.Write(reason);
+        }
+        return bytes.ToArray();
+    }
+
+    /// <summary>Reads the result of <see cref="ToBytes"/>.</summary>
+    public static RefusalRound FromBytes(ReadOnlySpan<byte> stored)
+    {
+        using var reader = new BinaryReader(new MemoryStream(stored.ToArray()), Encoding.UTF8);
+        bool isKeyRetired = reader.ReadBoolean();
+        var refusals = new List<EntryRefusal>();
+        while (reader.BaseStream.Position < stored.Length)
+            refusals.Add(new(ContentHash.Parse(reader.ReadString()), reader.ReadString(), reader.ReadString()));
+        return new(refusals, isKeyRetired);
+    }
+}
