@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
@@ -49,12 +50,28 @@ internal abstract class ObjectMachineBase
     /// <summary>True if the object has subscribers.</summary>
     public bool HasSubscribers => _subscribers.Count > 0;
 
+    /// <inheritdoc cref="Subscribers{T}.All"/>
+    public IReadOnlyList<(object Subscriber, IObjectDelta Delta, Position Told)> Subscriptions => _subscribers.All;
+
+    /// <summary>Translates the requests that name removed entries. Null if no entry was removed from the log.</summary>
+    public IRequestTranslator? Translator { get; set; }
+
     /// <summary>
     /// Handles an <see cref="ObjectProtocol"/> request, and responds now or later. Returns false if the driver must handle the request itself.
     /// </summary>
     /// <param name="message">The request, which may be wrapped in an <see cref="ObjectProtocol.Awaited"/>.</param>
     /// <param name="caller">Identifies the caller. It is passed back in the effects.</param>
-    public bool Submit(object message, object caller) => Handle(new(message, caller));
+    public bool Submit(object message, object caller)
+    {
+        object? translated = Translator?.Translate(message);
+        if (translated is not ObjectProtocol.Refused) return Handle(new(translated ?? message, caller));
+        Answer(caller, translated);
+        return true;
+    }
+
+    /// <inheritdoc cref="Subscribers{T}.Resume"/>
+    public void Resume(object subscriber, IObjectDelta delta, Func<IReadOnlyList<object>> changes) =>
+        _subscribers.Resume(subscriber, delta, Local!, changes);
 
     /// <summary>Handles new entries in an object that this object depends on, such as its permissions object.</summary>
     public virtual void DependenciesChanged()

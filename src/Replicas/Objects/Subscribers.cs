@@ -25,6 +25,10 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
     public int Count => _subscriptions.Count;
 
+    /// <summary>All subscribers, each with the last version sent to it.</summary>
+    public IReadOnlyList<(T Subscriber, IObjectDelta Delta, Position Told)> All =>
+        [.. _subscriptions.Select(pair => (pair.Key, pair.Value.Delta, pair.Value.Target?.Scope.Log.PositionOf(pair.Value.LastSent) ?? Position.Empty))];
+
     /// <summary>Adds a subscriber, which receives the changes after <paramref name="since"/>, or after the current durable version if that is null.</summary>
     public void Add(T subscriber, IObjectDelta delta, LocalObject local, Position? since = null)
     {
@@ -35,13 +39,26 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         _subscriptions[subscriber] = new(delta, contents?.Object, lastSent ?? DagVersion.Empty);
     }
 
+    /// <summary>Adds a subscriber of another log, after sending it the changes that lead to the current durable version of this log.</summary>
+    public void Resume(T subscriber, IObjectDelta delta, LocalObject local, Func<IReadOnlyList<object>> changes)
+    {
+        try
+        {
+            foreach (object change in changes()) send(subscriber, change);
+            Add(subscriber, delta, local);
+        }
+        catch (Exception failure) when (local.IsCallFailure(failure))
+        {
+            send(subscriber, local.RefuseCall(failure));
+        }
+    }
+
     public void Remove(T subscriber) => _subscriptions.Remove(subscriber);
 
     /// <summary>Removes and returns all subscribers, each with the last version sent to it, so that another instance can resume the subscriptions.</summary>
     public IReadOnlyList<(T Subscriber, IObjectDelta Delta, Position Told)> TakeAll()
     {
-        (T, IObjectDelta, Position)[] taken =
-            [.. _subscriptions.Select(pair => (pair.Key, pair.Value.Delta, pair.Value.Target?.Scope.Log.PositionOf(pair.Value.LastSent) ?? Position.Empty))];
+        var taken = All;
         _subscriptions.Clear();
         return taken;
     }

@@ -1,0 +1,59 @@
+using Hhs.Model.Dag;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Carries an object's subscribers, undo steps and form versions over to a log from which entries were removed.</summary>
+/// <remarks>
+/// <para>
+/// When the app's server refuses a write, the device removes its entry, replays the later writes as new entries, and reopens the object.
+/// Both logs contain the kept version, which is the old log without the removed entries.
+/// So a subscriber's change is the way back to that version in the old log, followed by the way forward in the new log.
+/// <see cref="ViewChange"/> merges the two, and <see cref="ReplayedEntries"/> translates later requests that name removed entries.
+/// </para>
+/// <para>
+/// Call <see cref="Capture"/>, <see cref="Detach"/> and <see cref="Attach"/> in this order, in one work item of the event loop.
+/// All entries must be stored by then. <see cref="Capture"/> changes nothing, so its result can be discarded if the replacement fails.
+/// </para>
+/// </remarks>
+internal sealed class OpenViews
+{
+    private readonly ObjectMachineBase _old;
+    private readonly IReadOnlySet<ContentHash> _removed;
+    private readonly Position _kept;
+    private readonly FormVersions _forms;
+    private readonly List<(object Subscriber, ViewChange Change)> _subscribers = [];
+
+    private OpenViews(ObjectMachineBase old, IReadOnlySet<ContentHash> removed)
+    {
+        (_old, _removed) = (old, removed);
+        var local = old.Local!;
+        var log = local.Replica.Log;
+        var kept = log.VersionWithout([.. removed], log.Count);
+        _kept = log.PositionOf(kept);
+        foreach (var (subscriber, delta, told) in old.Subscriptions) _subscribers.Add((subscriber, new(delta, local, told, kept)));
+        _forms = new(local.Replica.Object!, kept, removed);
+    }
+
+    /// <summary>Reads all that the views need from the old log. Call it while the store still has the payloads of that log.</summary>
+    /// <param name="old">The object before the replacement.</param>
+    /// <param name="removed">The entries that will leave the log, with all their descendants.</param>
+    public static OpenViews Capture(ObjectMachineBase old, IReadOnlySet<ContentHash> removed) => new(old, removed);
+
+    /// <summary>Takes the subscribers from the old object, so that closing it does not end their subscriptions.</summary>
+    public void Detach() => _old.TakeSubscribers();
+
+    /// <summary>Moves the subscribers to the reopened object, and sends each the difference.</summary>
+    /// <param name="reopened">The object after the replacement.</param>
+    /// <param name="replayed">The entries that were written for each removed entry. A rejected entry has none.</param>
+    public void Attach(ObjectMachineBase reopened, IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed)
+    {
+        var target = reopened.Local!.Replica.Object!;
+        var translator = _old.Translator as ReplayedEntries ?? new();
+        translator.Add(_removed, replayed, _forms.Match(target, replayed.Values.SelectMany(entries => entries)));
+        reopened.Translator = translator;
+
+        var kept = target.Scope.Log.TryVersion(_kept, out var version) ? version : DagVersion.Empty;
+        foreach (var (subscriber, change) in _subscribers)
+            reopened.Resume(subscriber, change.Delta, () => change.Complete(target, kept, replayed));
+    }
+}

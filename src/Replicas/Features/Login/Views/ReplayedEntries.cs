@@ -1,0 +1,90 @@
+using Hhs.Actors.Collections;
+using Hhs.Model;
+using Hhs.Model.Dag;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Remembers the entries that replays have removed from one object, and translates the requests that still name them.</summary>
+/// <remarks>
+/// An undo step and a form continue with the replayed entries. Any other request at a removed version is refused with the reason.
+/// The memory is bounded, and ends when the object is closed. A forgotten entry is then refused like any unknown entry.
+/// </remarks>
+internal sealed class ReplayedEntries : IRequestTranslator
+{
+    // A replacement can itself be replaced by a later replay, so both dictionaries form chains. A rejected entry has no replacement.
+    private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _entries = [];
+    private readonly Dictionary<(string Key, string Version), string> _forms = [];
+
+    /// <summary>Records one replay.</summary>
+    public void Add(
+        IEnumerable<ContentHash> removed,
+        IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed,
+        IEnumerable<(string Key, string Old, string New)> forms)
+    {
+        if (_entries.Count > Capacity) _entries.Clear();
+        if (_forms.Count > Capacity) _forms.Clear();
+        foreach (var entry in removed) _entries[entry] = replayed.GetValueOrDefault(entry) ?? [];
+        // A replay can write an identical entry again. Each chain ends at an entry or version of the present log, so it has no cycle.
+        foreach (var entry in replayed.Values.SelectMany(entries => entries)) _entries.Remove(entry);
+        foreach (var (key, old, now) in forms)
+        {
+            _forms[(key, old)] = now;
+            _forms.Remove((key, now));
+        }
+    }
+
+    /// <inheritdoc/>
+    public object Translate(object request) => request switch
+    {
+        ObjectProtocol.ApplyAll { Commands: [PatchMessages.Undo undo] } all when HasRemoved(undo.Entries) =>
+            Replacements(undo.Entries) is [_, ..] entries ? all with { Commands = [new PatchMessages.Undo(entries)] } : StepRejected,
+        ObjectProtocol.Ask { Query: PatchMessages.Lasting lasting } ask =>
+            ask with { Query = new PatchMessages.Lasting([.. lasting.Entries.Where(entry => !_entries.ContainsKey(entry))]) },
+        ObjectProtocol.Ask { Query: FormMessages.Opened form } ask when HasRemoved(form.Version) =>
+            FormVersion(form.Key, form.Version) is { } version ? ask with { Query = form with { Version = version } } : FormOutdated,
+        ObjectProtocol.Apply { Command: FormMessages.Save form } apply when HasRemoved(form.Version) =>
+            FormVersion(form.Edits.Key, form.Version) is { } version ? apply with { Command = form with { Version = version } } : FormOutdated,
+        ObjectProtocol.Ask { At: { } at } when HasRemoved(at) => VersionRemoved,
+        ObjectProtocol.Ask { Query: ObjectMessages.Since since } when HasRemoved(since.Version) => VersionRemoved,
+        ObjectProtocol.Apply apply when NamesRemoved(apply.Command) => VersionRemoved,
+        ObjectProtocol.ApplyAll all when all.Commands.Any(NamesRemoved) => VersionRemoved,
+        _ => request,
+    };
+
+    private bool HasRemoved(IEnumerable<ContentHash> entries) => entries.Any(_entries.ContainsKey);
+
+    private bool NamesRemoved(IObjectCommand command) => command switch
+    {
+        ObjectMessages.At at => HasRemoved(at.Version),
+        PatchMessages.Restore restore => HasRemoved(restore.Version),
+        PatchMessages.Revert revert => HasRemoved(revert.Version) || HasRemoved(revert.Before),
+        _ => false,
+    };
+
+    private ContentHash[] Replacements(IEnumerable<ContentHash> entries)
+    {
+        ContentHash[] current = [.. entries];
+        while (HasRemoved(current)) current = [.. current.SelectMany(entry => _entries.GetValueOrDefault(entry) ?? [entry]).Distinct()];
+        return current;
+    }
+
+    private Position? FormVersion(string key, Position opened)
+    {
+        string text = ItemVersions.TextOf(opened);
+        while (_forms.TryGetValue((key, text), out string? next)) text = next;
+        return ItemVersions.Parse(text) is { } version && !HasRemoved(version) ? version : null;
+    }
+
+    private static ObjectProtocol.Refused Declined(string reason) => new(new Reject(RejectCode.Declined, reason));
+
+    private const int Capacity = 50_000;
+
+    private static readonly ObjectProtocol.Refused StepRejected =
+        Declined("the server has rejected the writes of this step, so there is nothing to undo");
+
+    private static readonly ObjectProtocol.Refused FormOutdated =
+        Declined("the form's version of the item is gone, because the server has rejected a write: read the item again");
+
+    private static readonly ObjectProtocol.Refused VersionRemoved =
+        Declined("this version is gone, because the server has rejected a write: read the collection again");
+}

@@ -1,0 +1,8 @@
+namespace Hhs.Actors.Objects;
+
+/// <summary>Adapts requests that name entries which are no longer in an object's log.</summary>
+internal interface IRequestTranslator
+{
+    /// <summary>Returns the request to handle, or the <see cref="ObjectProtocol.Refused"/> that answers it.</summary>
+    object Translate(object request);
+}
