@@ -1,0 +1,65 @@
+// Lints JavaScript and TypeScript files with ESLint, and checks the JSDoc types of those in src. `.ci/check-scripts` installs and runs it.
+// The files in exempt.txt were written before these checks existed. Do not add to that list.
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import js from '@eslint/js';
+import { ESLint } from 'eslint';
+import globals from 'globals';
+import ts from 'typescript';
+import typescriptEslint from 'typescript-eslint';
+
+const generatedFolders = new Set(['.git', 'artifacts', 'bin', 'dist', 'node_modules', 'obj', 'TestResults']);
+const generatedFiles = new Set(['samples/Team/wwwroot/app.js']);
+
+/**
+ * @param {string} folder A path from the repository's root that ends with a slash, or the empty string.
+ * @returns {string[]} The scripts in that folder and its subfolders.
+ */
+function findScripts(folder) {
+  return readdirSync(folder || '.', { withFileTypes: true }).flatMap(entry => {
+    const path = folder + entry.name;
+    if (entry.isDirectory()) return generatedFolders.has(entry.name) ? [] : findScripts(`${path}/`);
+    return /\.(m?js|jsx|tsx?)$/.test(path) && !generatedFiles.has(path) ? [path] : [];
+  });
+}
+
+/**
+ * @param {string[]} files
+ * @returns {Promise<number>} The number of problems, which it also prints.
+ */
+async function lint(files) {
+  const languageOptions = { globals: { ...globals.browser, ...globals.worker, ...globals.node }, parserOptions: { ecmaFeatures: { jsx: true } } };
+  const overrideConfig = [
+    { ...js.configs.recommended, files: ['**/*.{js,mjs,jsx,ts,tsx}'], languageOptions },
+    ...typescriptEslint.configs.recommended.map(config => ({ ...config, files: ['**/*.{ts,tsx}'] })),
+  ];
+  const eslint = new ESLint({ overrideConfigFile: true, overrideConfig });
+  const results = await eslint.lintFiles(files);
+  process.stdout.write(await (await eslint.loadFormatter()).format(results));
+  return results.reduce((sum, result) => sum + result.errorCount + result.warningCount, 0);
+}
+
+/**
+ * Works like `tsc --checkJs --strict`, but reports nothing about the exempt files that these files import.
+ * @param {string[]} files
+ * @returns {number} The number of problems, which it also prints.
+ */
+function checkTypes(files) {
+  const types = fileURLToPath(new URL('node_modules/@types', import.meta.url));
+  const options = {
+    allowJs: true, checkJs: true, strict: true, noEmit: true,
+    target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
+    typeRoots: [types], types: [], paths: { react: [`${types}/react`] },
+  };
+  const program = ts.createProgram(files, options);
+  const problems = files.flatMap(file => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));
+  process.stdout.write(ts.formatDiagnostics(problems, ts.createCompilerHost(options)));
+  return problems.length;
+}
+
+const exempt = new Set(readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').split(/\r?\n/));
+const scripts = findScripts('').filter(file => !exempt.has(file));
+const sources = scripts.filter(file => file.startsWith('src/'));
+const problems = await lint(scripts) + checkTypes(sources);
+console.log(`${scripts.length} scripts linted, ${sources.length} type-checked, ${problems} problems`);
+process.exitCode = problems === 0 ? 0 : 1;
