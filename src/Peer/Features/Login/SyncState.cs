@@ -32,4 +32,9 @@ public enum SyncStatus
 /// </param>
 public sealed record SyncState(
     Access Access, SyncStatus Status, string? Trouble, int Unsaved,
-    [property: JsonConverter(typeof(RejectedWritesConverter))] IReadOnlyList<(Position Before, Position Version)> Rejected);
+    [property: JsonConverter(typeof(RejectedWritesConverter))] IReadOnlyList<(Position Before, Position Version)> Rejected)
+{
+    /// <summary>Your writes that the server has refused, each with its reason, oldest first. They are listed until you dismiss them.</summary>
+    /// <remarks><c>HhsPeer.RejectedAsync</c> returns these writes and those of <see cref="Rejected"/> as typed items.</remarks>
+    public IReadOnlyList<RejectedWrite> Refused { get; init => field = value ?? []; } = [];
+}

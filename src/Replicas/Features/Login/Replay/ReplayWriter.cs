@@ -1,0 +1,76 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Writes replayed changes into an object in memory, and collects the changes that are rejected.</summary>
+/// <remarks>It uses no clock and no randomness. So two copies of one store write the same entries, and the server counts them once.</remarks>
+/// <param name="local">The object to write to. It must read its unstored entries.</param>
+/// <param name="author">The key that signs the new entries.</param>
+internal sealed class ReplayWriter(LocalObject local, SecretKey author)
+{
+    private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _replayed = [];
+    private readonly List<RejectedWrite> _rejected = [];
+    private List<ContentHash> _written = [];
+    private string? _nonce;
+
+    /// <summary>The object that receives the writes.</summary>
+    public ReplicatedObject Target => local.Replica.Object!;
+
+    /// <summary>The version that the next write is based on.</summary>
+    public DagVersion At { get; private set; } = DagVersion.Empty;
+
+    /// <summary>For each original entry so far, the entries that were written for it.</summary>
+    public IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> Replayed => _replayed;
+
+    public IReadOnlyList<RejectedWrite> Rejected => _rejected;
+
+    /// <summary>Starts the replay of one original entry.</summary>
+    /// <param name="original">The entry's hash.</param>
+    /// <param name="nonce">The nonce of the new entries, which carries the original's time and author name.</param>
+    /// <param name="at">The version of <see cref="Target"/> to write at.</param>
+    public void Begin(ContentHash original, string? nonce, DagVersion at)
+    {
+        (_nonce, At) = (nonce, at);
+        _replayed[original] = _written = [];
+    }
+
+    /// <summary>Writes an operation with the original's nonce. If the object refuses it, the intents that it stands for are rejected.</summary>
+    public void Write(Literal.Map operation, IEnumerable<WriteIntent> intents)
+    {
+        if (_nonce is not null) operation = operation.With(GuardedObject.Nonce, _nonce);
+        if (TryWrite(new ObjectMessages.Operation(operation)) is not { } refused) return;
+        foreach (var intent in intents) Reject(intent, refused.Why.Detail);
+    }
+
+    /// <summary>Writes a command that brings its own nonce. Returns the refusal, or null on success.</summary>
+    public ObjectProtocol.Refused? TryWrite(IObjectCommand command)
+    {
+        bool isAtHeads = At.Tips.SequenceEqual(Log.FrontierVersion.Tips);
+        var result = local.Write([isAtHeads ? command : new ObjectMessages.At(Log.PositionOf(At), command)], author);
+        if (result.Refused is null) Adopt(result.Last);
+        return result.Refused;
+    }
+
+    /// <summary>Records an entry of <see cref="Target"/> as a replay of the current original.</summary>
+    public void Adopt(ContentHash entry)
+    {
+        _written.Add(entry);
+        Log.TryIndex(entry, out int index);
+        // Queries are faster on the log's own instance of the latest version.
+        At = Log.FrontierVersion.Tips.SequenceEqual([index]) ? Log.FrontierVersion : Log.VersionOf(index);
+    }
+
+    /// <summary>Adds a change to the rejected writes.</summary>
+    public void Reject(WriteIntent intent, string reason)
+    {
+        if (intent.ToRejected(reason) is { } write) _rejected.Add(write);
+    }
+
+    private DagLog Log => local.Replica.Log;
+}

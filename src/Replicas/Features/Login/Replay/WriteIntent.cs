@@ -1,0 +1,11 @@
+using Hhs.Actors.Collections;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>One change that a user has made, in a form that can be written again on another history. An entry has one intent for each item.</summary>
+/// <param name="Key">The key by which the server refuses this part of the entry; empty if the entry has no parts.</param>
+internal abstract record WriteIntent(string Key)
+{
+    /// <summary>Describes the change for the list of rejected writes. Returns null for bookkeeping that the user never sees.</summary>
+    public virtual RejectedWrite? ToRejected(string reason) => null;
+}
