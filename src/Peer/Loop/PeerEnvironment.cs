@@ -60,6 +60,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// </summary>
     public CopyRank Rank { get; init; }
 
+    /// <summary>Finds an app's rules for entries from peers. Simulations set it for the peer that acts as the app's server.</summary>
+    public FindCheck? Checks { get; init; }
+
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
 

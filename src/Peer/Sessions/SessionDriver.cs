@@ -78,6 +78,9 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
     public string? Warning => _incompatibility ?? DescribeRelayLimits();
 
+    /// <summary>Called with the topic and the plain bytes of each outgoing sync message. A simulated server issues its receipts here.</summary>
+    public Action<string, ReadOnlyMemory<byte>>? BeforeSend { get; set; }
+
     public void Start()
     {
         Apply(_session.Start);
@@ -124,7 +127,11 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         };
     }
 
-    public void Send(string topic, ReadOnlyMemory<byte> message, Action onSent) => Apply(() => _session.TrySend(topic, message.Span, onSent));
+    public void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
+    {
+        BeforeSend?.Invoke(topic, message);
+        Apply(() => _session.TrySend(topic, message.Span, onSent));
+    }
 
     /// <summary>Sends presence frames, and calls <paramref name="onSent"/> when they have been sent or dropped.</summary>
     public void Send(IReadOnlyList<PresenceFrame> frames, Action onSent) => Apply(() =>
