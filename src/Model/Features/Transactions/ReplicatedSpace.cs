@@ -145,6 +145,27 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return hasUnsupportedCondition ? null : _rules.JudgeNew(entry, at, before).Reason;
     }
 
+    /// <summary>Parses a transaction that is not in the log. Returns null and sets the reason if it is malformed, or is another kind of entry.</summary>
+    internal SpaceEntry.Transact? ReadTransaction(Literal.Map payload, Settlement at, out Reject why)
+    {
+        why = Invalid("the entry is not a transaction");
+        if (payload.Text("action") != "transact") return null;
+        if (_reader.Read(payload, at.Version, out why) is not SpaceEntry.Transact transaction) return null;
+        why = transaction.Require.Select(condition => condition.Check(at.State)).FirstOrDefault(error => error is not null) ?? default;
+        return why == default ? transaction : null;
+    }
+
+    /// <inheritdoc cref="SpaceRules.Preview"/>
+    internal (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry.Transact transaction, ContentHash hash, Settlement at) =>
+        _rules.Preview(transaction, hash, at.Version, at.State);
+
+    /// <summary>Returns the entry that replaces a transaction which was signed again, or else the given entry.</summary>
+    internal ContentHash CurrentEntryOf(ContentHash transaction)
+    {
+        if (Scope.Log.Contains(transaction)) return transaction;
+        return Scope.Log.EntriesWith(new Tag(ReplacesKey, transaction)) is [var first, ..] ? Scope.Log.HashOf(first) : transaction;
+    }
+
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => _authority?.Capabilities.TagsOfCreate() ?? [];
 
@@ -153,6 +174,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     {
         if (payload.Text("action") == "seal") yield return SealTag;
         if (payload.Text("how") == "dismiss") yield return new Tag(DismissesKey, payload.Text("transaction")!);
+        if (SpacePayloads.OriginalOf(payload) is { } original) yield return new Tag(ReplacesKey, original);
         var touched = payload.Text("how") == "retry" ? Scope.PayloadOf(NumberOf(payload.Text("transaction")!)) : payload;
         foreach (string member in MembersIn(touched).Distinct()) yield return new Tag(MemberKey, member);
         if (payload.Text("member") != SpacePayloads.Capabilities) yield break;
@@ -192,4 +214,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     /// <summary>The key of the index tag on an entry that dismisses (gives up) a rolled-back transaction. Its value is the transaction's hash.</summary>
     internal const string DismissesKey = "dismisses";
+
+    // The key of the index tag on a transaction that was signed again. Its value is the hash of the transaction's first entry.
+    private const string ReplacesKey = "replaces";
 }

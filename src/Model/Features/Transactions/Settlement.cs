@@ -16,9 +16,10 @@ public sealed class Settlement
     private readonly SpaceEntryReader _reader;
     private readonly Settled<SpaceState>? _last;
     private readonly SpaceState _state;
-    private readonly Lazy<Dictionary<int, Settled<SpaceState>>> _byEntry;
+    private readonly Dictionary<int, Settled<SpaceState>> _byEntry = [];
     private readonly Lazy<SealFinality> _finality;
     private readonly Explainer _explainer;
+    private Settled<SpaceState>? _unindexed;   // The last node that is not in _byEntry yet.
 
     internal Settlement(
         ReplicatedSpace space,
@@ -29,7 +30,7 @@ public sealed class Settlement
         SpaceState state)
     {
         (_space, _reader, Version, _last, _state) = (space, reader, version, last, state);
-        _byEntry = new(() => Nodes().ToDictionary(node => node.Entry), isThreadSafe: false);
+        _unindexed = last;
         _finality = new(() => SealFinality.Of(space.Scope.Log, last), isThreadSafe: false);
         _explainer = new(space, this, reader, authority);
     }
@@ -80,7 +81,7 @@ public sealed class Settlement
     /// <param name="skip">The number of transactions to skip at the start.</param>
     /// <param name="most">The maximum number of transactions to return.</param>
     public IReadOnlyList<Explanation> Review(int skip = 0, int most = ReviewedMax) =>
-        [.. _state.Open.OrderBy(open => open.Value).Skip(skip).Take(most).Select(open => _explainer.Explain(_byEntry.Value[open.Key]))];
+        [.. _state.Open.OrderBy(open => open.Value).Skip(skip).Take(most).Select(open => _explainer.Explain(Find(open.Key)!))];
 
     /// <summary>Returns the conflicts between concurrent operations on the members.</summary>
     public IReadOnlyList<(MemberDefinition Member, Conflict Conflict)> Conflicts() =>
@@ -90,21 +91,21 @@ public sealed class Settlement
 
     internal Settled<SpaceState>? Last => _last;
 
-    internal bool IsFinal(int entry) => _space.Scope.Log.Includes(_finality.Value.FinalVersion, entry);
+    internal bool IsFinal(int entry) => _space.Scope.Log.Includes(FinalVersion, entry);
 
-    internal Settled<SpaceState>? Find(int entry) => _byEntry.Value.GetValueOrDefault(entry);
-
-    // Search the last entries before building the index, because most queries are about recent entries.
-    private Settled<SpaceState>? Find(ContentHash entry)
+    // Indexes the order from its end, and only as far as needed, because most queries are about recent entries.
+    internal Settled<SpaceState>? Find(int entry)
     {
-        if (!_space.Scope.Log.TryIndex(entry, out int number) || !_space.Scope.Log.Includes(Version, number)) return null;
-        int steps = 0;
-        for (var node = _last; node is not null && steps < StepsMax && !_byEntry.IsValueCreated; node = node.Before, steps++)
-        {
-            if (node.Entry == number) return node;
-        }
-        return Find(number);
+        if (!_space.Scope.Log.Includes(Version, entry)) return null;
+        for (; !_byEntry.ContainsKey(entry); _unindexed = _unindexed.Before) _byEntry.Add(_unindexed!.Entry, _unindexed);
+        return _byEntry[entry];
     }
+
+    private Settled<SpaceState>? Find(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) ? Find(number) : null;
+
+    // A seal's authority combines the histories of all seals up to that one. If it has one head, the last seal follows all others,
+    // and the earlier seals need not be compared.
+    private DagVersion FinalVersion => _last?.Seal?.Authority is { Tips.Length: 1 } history ? history : _finality.Value.FinalVersion;
 
     private IEnumerable<Settled<SpaceState>> Nodes()
     {
@@ -113,6 +114,4 @@ public sealed class Settlement
 
     /// <summary>The default maximum number of transactions that <see cref="Review"/> returns.</summary>
     public const int ReviewedMax = 1000;
-
-    private const int StepsMax = 256;
 }

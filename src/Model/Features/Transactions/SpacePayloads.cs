@@ -67,7 +67,28 @@ namespace Hhs.Model.Types.Space;
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope space, Dag.Position prevEntryHashes) =>
         BoundSignature.Sign(payload.With(PublicKeyField, author.PublicKey.ToBase64()), author, space, SpaceType.Id, prevEntryHashes);
 
+    /// <summary>Records in a transaction that it replaces the entry <paramref name="original"/>, so that an app can still find it by that hash.</summary>
+    /// <remarks>The hash goes into the nonce of the first operation, which the rules of a space ignore.</remarks>
+    internal static Literal.Map WithOriginal(Literal.Map transaction, ContentHash original)
+    {
+        var operations = ((Literal.Array)transaction["ops"]!).Items;
+        var first = (Literal.Map)operations[0];
+        var marked = ((Literal.Map)first["payload"]!).With(GuardedObject.Nonce, OriginalPrefix + original);
+        return transaction.With("ops", new Literal.Array([first.With("payload", marked), .. operations[1..]]));
+    }
+
+    /// <summary>Returns the hash that <see cref="WithOriginal"/> has recorded, or null.</summary>
+    internal static ContentHash? OriginalOf(Literal.Map payload)
+    {
+        if (payload["ops"] is not Literal.Array { Items: [Literal.Map first, ..] }) return null;
+        string? nonce = (first["payload"] as Literal.Map)?.Text(GuardedObject.Nonce);
+        if (nonce?.StartsWith(OriginalPrefix, StringComparison.Ordinal) != true) return null;
+        return ContentHash.TryParse(nonce.AsSpan(OriginalPrefix.Length), out var original) ? original : null;
+    }
+
     internal const string PublicKeyField = "publicKey";
+
+    private const string OriginalPrefix = "replaces:";
 
     private static Literal.Array Texts(IEnumerable<string> texts) => new([.. texts.Select(text => (Literal)text)]);
 

@@ -54,8 +54,11 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         Judge(reader.EntryAt(entry), new(entry, _log.HashOf(entry), place, _log.VersionOf(entry), from), before ?? SpaceState.Empty, isNew: false);
 
     /// <summary>Returns whether a new entry would be applied or rolled back if it came directly after its own history. Nothing is changed.</summary>
-    public SettledVerdict JudgeNew(SpaceEntry entry, DagVersion at, SpaceState before) =>
-        Judge(entry, new(_log.Count, default, int.MaxValue, at, at), before, isNew: true).Verdict;
+    public SettledVerdict JudgeNew(SpaceEntry entry, DagVersion at, SpaceState before) => Preview(entry, default, at, before).Verdict;
+
+    /// <summary>Returns the verdict on an entry that is not in the log, and the resulting state, if the entry came directly after a version.</summary>
+    public (SettledVerdict Verdict, SpaceState After) Preview(SpaceEntry entry, ContentHash hash, DagVersion at, SpaceState before) =>
+        Judge(entry, new(_log.Count, hash, int.MaxValue, at, at), before, isNew: true);
 
     private (SettledVerdict Verdict, SpaceState After) Judge(SpaceEntry entry, in SpacePlace at, SpaceState before, bool isNew)
     {

@@ -11,8 +11,21 @@ namespace Hhs.Model.Types.Record;
 {
     private readonly RecordSchema? _schema;
     private readonly ImmutableSortedDictionary<string, CandidateList> _fields;
+    // For each item of a map, the properties that have fields of their own. Reading one item then needs no scan of all fields.
+    private readonly ImmutableDictionary<string, ImmutableStack<string>> _properties;
 
-    internal RecordState(RecordSchema? schema, ImmutableSortedDictionary<string, CandidateList> fields) => (_schema, _fields) = (schema, fields);
+    internal RecordState(RecordSchema? schema, ImmutableSortedDictionary<string, CandidateList> fields)
+        : this(schema, fields, fields.Keys.Aggregate(ImmutableDictionary<string, ImmutableStack<string>>.Empty, WithField))
+    {
+    }
+
+    private RecordState(
+        RecordSchema? schema, ImmutableSortedDictionary<string, CandidateList> fields, ImmutableDictionary<string, ImmutableStack<string>> properties) =>
+        (_schema, _fields, _properties) = (schema, fields, properties);
+
+    /// <summary>Returns the properties of a map's item whose own fields have a value, in ordinal order.</summary>
+    internal IEnumerable<string> PropertiesOf(string key) =>
+        (_properties.GetValueOrDefault(key) ?? []).Where(name => Value(ItemLayout.Field(key, name)) is not null).Order(StringComparer.Ordinal);
 
     /// <summary>Returns the names of the fields that have a value, in ordinal order.</summary>
     public IEnumerable<string> Fields() => FieldsWithValues().Select(field => field.Key);
@@ -56,12 +69,22 @@ namespace Hhs.Model.Types.Record;
         why = default;
         var written = operation.Payload["fields"] as Literal.Map;
         var fields = _fields.ToBuilder();
+        var properties = _properties;
         foreach (string field in RecordPayloads.FieldsOf(operation.Payload))
-            fields[field] = fields.GetValueOrDefault(field, CandidateList.Empty)!.With(operation, written?[field]);
-        return new RecordState(_schema, fields.ToImmutable());
+        {
+            if (!fields.TryGetValue(field, out var candidates)) properties = WithField(properties, field);
+            fields[field] = (candidates ?? CandidateList.Empty).With(operation, written?[field]);
+        }
+        return new RecordState(_schema, fields.ToImmutable(), properties);
     }
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument) =>
         RecordConditions.Of(kind, argument)?.ForMember<RecordState>(state => state.Candidates);
+
+    private static ImmutableDictionary<string, ImmutableStack<string>> WithField(ImmutableDictionary<string, ImmutableStack<string>> properties, string field)
+    {
+        if (ItemLayout.ParseField(field) is not ({ } key, { Length: > 0 } name)) return properties;
+        return properties.SetItem(key, (properties.GetValueOrDefault(key) ?? []).Push(name));
+    }
 }

@@ -12,18 +12,46 @@ namespace Hhs.Model.Types.Members;
 /// Any other operation keeps the history that it had in the space.</para>
 /// <para>The states of one object share the temporary log.
 /// If a state only adds operations to the state that was read last, only those are replayed. Otherwise the replay starts from the beginning.</para>
+/// <para>Appending to an append-only log needs no replay, so its cost does not depend on the number of records.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
     private readonly ReplayedState? _previous;
     private readonly MemberOperation _lastOperation;
-    private readonly Func<MemberReplay> _open;
-    private MemberReplay? _replay;
+    private readonly ReplayCache _replays;
+    private readonly int _count;   // The number of operations.
 
-    private ReplayedState(ReplayedState? before, in MemberOperation last, Func<MemberReplay> open) => (_previous, _lastOperation, _open) = (before, last, open);
+    private ReplayedState(ReplayedState? before, in MemberOperation last, ReplayCache replays)
+    {
+        (_previous, _lastOperation, _replays) = (before, last, replays);
+        _count = before is null ? 0 : before._count + 1;
+        IsSequential = before is null || (before.IsSequential && last.IsBelow is null);
+    }
 
     internal static ReplayedState Initial(IReplicatedType type, Literal.Map create, ContentHash id, TypeRegistry types, string? author = null) =>
-        new(null, default, () => new MemberReplay(type, create, id, types, author));
+        new(null, default, new(() => new MemberReplay(type, create, id, types, author), type.TypeId == LogTypeId));
+
+    /// <summary>True if all operations come from transactions, so that each follows the previous one.</summary>
+    internal bool IsSequential { get; }
+
+    /// <summary>True if the object is an append-only log.</summary>
+    internal bool IsLog => _replays.IsLog;
+
+    /// <summary>Returns the operations in order. Any thread may call it.</summary>
+    internal MemberOperation[] Operations()
+    {
+        var operations = new MemberOperation[_count];
+        for (var state = this; state._previous is not null; state = state._previous) operations[state._count - 1] = state._lastOperation;
+        return operations;
+    }
+
+    /// <summary>Replays the operations into an object that no state shares. Any thread may call it if <see cref="IsSequential"/> is true.</summary>
+    internal ReplicatedObject ReplaySeparately()
+    {
+        var replay = _replays.Create();
+        foreach (var operation in Operations()) replay.Append(operation);
+        return replay.Object;
+    }
 
     /// <summary>
     /// The object that results from replaying the operations. Read it at <see cref="Version"/>.
@@ -43,25 +71,25 @@ namespace Hhs.Model.Types.Members;
         Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 
     /// <inheritdoc/>
-    public override Reject? Check(Literal.Map operation) => Replay().Check(operation, Version);
+    public override Reject? Check(Literal.Map operation) => IsLog ? _replays.CheckOnEmpty(operation) : Replay().Check(operation, Version);
 
     /// <inheritdoc/>
     public override MemberState? Apply(in MemberOperation operation, out Reject why)
     {
-        var replay = Replay();
-        why = replay.Check(operation.Payload, replay.BaseVersionOf(operation)) ?? default;
-        return why.Detail is null ? new ReplayedState(this, operation, _open) : null;
+        var error = IsLog ? _replays.CheckOnEmpty(operation.Payload) : Replay().Check(operation.Payload, Replay().BaseVersionOf(operation));
+        why = error ?? default;
+        return error is null ? new ReplayedState(this, operation, _replays) : null;
     }
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument)
     {
-        if (kind == "inside" || Object.ReadOneCondition(Literal.Map.Of((kind, argument)), Version) is not { } condition) return null;
+        if (kind == "inside" || ReadCondition(kind, argument, out _) is not { } condition) return null;
         return new(state => ((ReplayedState)state).Evaluate(kind, argument), condition.CanFalsify);
     }
 
     private (bool, Literal) Evaluate(string kind, Literal argument) =>
-        Object.ReadOneCondition(Literal.Map.Of((kind, argument)), Version)?.Evaluate(Version, Version) switch
+        ReadCondition(kind, argument, out var at)?.Evaluate(at, at) switch
         {
             ConditionOutcome.Holds(var seen) => (true, seen),
             ConditionOutcome.Fails(var seen) => (false, seen),
@@ -69,22 +97,30 @@ namespace Hhs.Model.Types.Members;
             _ => (false, false),
         };
 
+    private Condition? ReadCondition(string kind, Literal argument, out DagVersion at)
+    {
+        bool isLengthOfLog = IsLog && kind == "length";
+        at = isLengthOfLog ? DagVersion.Empty : Version;
+        return isLengthOfLog
+            ? ListConditions.Length(argument, (_, _) => _count, canShrink: _ => false, canGrow: _ => true)
+            : Object.ReadOneCondition(Literal.Map.Of((kind, argument)), at);
+    }
+
     private MemberReplay Replay()
     {
-        if (_replay?.At == this) return _replay;
+        if (_replays.Find(this) is { } current) return current;
         var missing = new Stack<ReplayedState>();
-        var state = this;
-        while (state is not null && state._replay?.At != state)
+        MemberReplay? replay = null;
+        for (var state = this; state._previous is not null && replay is null; state = state._previous)
         {
             missing.Push(state);
-            state = state._previous;
+            replay = _replays.Find(state._previous);
         }
-        var replay = state?._replay ?? _open();
-        while (missing.TryPop(out var next))
-        {
-            if (next._previous is not null) replay.Append(next._lastOperation);
-        }
+        replay ??= _replays.Add();
+        while (missing.TryPop(out var next)) replay.Append(next._lastOperation);
         replay.At = this;
-        return _replay = replay;
+        return replay;
     }
+
+    private const string LogTypeId = "hhs-actors/log_v1";
 }

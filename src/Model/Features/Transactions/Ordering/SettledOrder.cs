@@ -45,30 +45,19 @@ internal static class SettledOrder
     /// Sorts seals (entries that make their history final) topologically. Among concurrent seals, the lowest rank comes first.
     /// Their histories are then applied in this order.
     /// </summary>
-    /// <remarks>
-    /// If some seals are concurrent, the time is quadratic in the number of seals. Only the one identity that may write seals can cause that.
-    /// </remarks>
-    public static List<int> SortSeals(DagLog log, IEnumerable<int> seals, Func<int, Rank> rankOf)
+    /// <param name="log">The log.</param>
+    /// <param name="entries">The seals and all entries between them, in ascending order.</param>
+    /// <param name="isSeal">Returns true if an entry is a seal.</param>
+    /// <param name="rankOf">Returns the rank of an entry.</param>
+    public static List<int> SortSeals(DagLog log, IReadOnlyList<int> entries, Func<int, bool> isSeal, Func<int, Rank> rankOf)
     {
-        var left = seals.Order().ToList();
+        var seals = entries.Where(isSeal).ToList();
         bool isChain = true;
-        for (int i = 1; i < left.Count && isChain; i++) isChain = log.Precedes(left[i - 1], left[i]);
-        if (isChain) return left;
-        int[] pendingCount = [.. left.Select(seal => left.Count(other => other != seal && log.Precedes(other, seal)))];
-        var ready = new PriorityQueue<int, Rank>();
-        for (int i = 0; i < left.Count; i++)
-        {
-            if (pendingCount[i] == 0) ready.Enqueue(i, rankOf(left[i]));
-        }
-        var order = new List<int>(left.Count);
-        while (ready.TryDequeue(out int next, out _))
-        {
-            order.Add(left[next]);
-            for (int i = 0; i < left.Count; i++)
-            {
-                if (i != next && log.Precedes(left[next], left[i]) && --pendingCount[i] == 0) ready.Enqueue(i, rankOf(left[i]));
-            }
-        }
-        return order;
+        for (int i = 1; i < seals.Count && isChain; i++) isChain = log.Precedes(seals[i - 1], seals[i]);
+        if (isChain) return seals;
+        // The other entries are taken as early as possible, so that a seal waits only for the seals in its history.
+        return [.. Sort(log, entries, entry => isSeal(entry) ? rankOf(entry) : BeforeAll).Where(isSeal)];
     }
+
+    private static readonly Rank BeforeAll = new(-1, 0, 0);
 }

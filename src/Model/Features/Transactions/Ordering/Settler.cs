@@ -97,7 +97,7 @@ namespace Hhs.Model.Settling;
             _ => LastUnmoved(known.Last, added),
         };
         var old = NodesAfter(known.Last, prefix);
-        var order = newSeals.Count > 0 ? OrderBySeals(prefix, old.Select(node => node.Entry).Where(rules.IsSeal).Concat(newSeals), version)
+        var order = newSeals.Count > 0 ? OrderBySeals(prefix, version)
             : [.. SettledOrder.Sort(log, [.. old.Select(node => node.Entry), .. added], rules.RankOf).Select(entry => (entry, version))];
 
         int next = 0;
@@ -177,16 +177,14 @@ namespace Hhs.Model.Settling;
         return nodes;
     }
 
-    private List<(int Entry, DagVersion Authority)> OrderBySeals(Settled<TState>? prefix, IEnumerable<int> seals, DagVersion version)
+    private List<(int Entry, DagVersion Authority)> OrderBySeals(Settled<TState>? prefix, DagVersion version)
     {
         var order = new List<(int, DagVersion)>();
-        var taken = new List<int>();
-        for (var seal = prefix; seal is not null; seal = seal.Before?.Seal) taken.Add(seal.Entry);
-        var covered = log.VersionOf([.. taken]);
-        foreach (int seal in SettledOrder.SortSeals(log, seals, rules.RankOf))
+        // The prefix ends with a seal, whose authority is the combined history of all seals up to that one.
+        var covered = prefix?.Authority ?? DagVersion.Empty;
+        foreach (int seal in SettledOrder.SortSeals(log, log.EntriesBetween(covered, version), rules.IsSeal, rules.RankOf))
         {
             var before = covered;
-            taken.Add(seal);
             covered = log.MinimalCover(log.VersionOf([.. covered.Tips, seal]));
             Take(log.EntriesBetween(before, covered), covered);
         }
