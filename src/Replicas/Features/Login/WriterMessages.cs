@@ -5,6 +5,7 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Conditions;
+using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
@@ -14,14 +15,20 @@ internal static class WriterMessages
     /// <summary>A query for whether a key may write, according to the permissions applied to the object. Without permissions, every key may write.</summary>
     public sealed record MayWrite(KeyId Key) : IObjectQuery
     {
-        public object Answer(ReplicatedObject target, DagVersion at) => target is not GuardedObject { Authority: { } authority }
-            || authority.HoldsCondition(Literal.Map.Of(("keyId", $"{Key}"), ("capability", Permission)))!.Evaluate(at, at) is ConditionOutcome.Holds;
+        public object Answer(ReplicatedObject target, DagVersion at) => target switch
+        {
+            GuardedObject { Authority: { } authority } =>
+                authority.HoldsCondition(Literal.Map.Of(("keyId", $"{Key}"), ("capability", Permission)))!.Evaluate(at, at) is ConditionOutcome.Holds,
+            ReplicatedSpace { Capabilities: { } permissions } => permissions.View(at).HasCapability($"{Key}", Permission),
+            _ => true,
+        };
     }
 
-    /// <summary>A query for whether a key is enrolled in a permissions object.</summary>
+    /// <summary>A query for whether a key is enrolled in a permissions object, or in the permissions of a space.</summary>
     public sealed record IsEnrolled(KeyId Key) : IObjectQuery
     {
-        public object Answer(ReplicatedObject target, DagVersion at) => ((ReplicatedCapabilities)target).View(at).IsIdentity($"{Key}");
+        public object Answer(ReplicatedObject target, DagVersion at) =>
+            ((target as ReplicatedSpace)?.Capabilities ?? (ReplicatedCapabilities)target).View(at).IsIdentity($"{Key}");
     }
 
     public const string Permission = "write";

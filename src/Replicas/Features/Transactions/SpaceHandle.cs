@@ -206,7 +206,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         var command = new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict);
         var entry = await Object.ApplyAsync(command, cancel).ConfigureAwait(false);
         // The write has succeeded, so cancellation is ignored from this point on.
-        return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));
+        return await OutcomeOfAsync(entry).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -304,7 +304,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var last = ArgumentChecks.NotNull(since);
-        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel);
+        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), ExplainKnown(since.Entry), cancel);
         await foreach (object item in explanations.ConfigureAwait(false))
         {
             if (item is not Explanation now) throw new HhsException((Model.Reject)item);
@@ -318,6 +318,17 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <summary>Loads <see cref="Create"/> from the space, unless it is already cached.</summary>
     internal async ValueTask LoadCreateAsync(CancellationToken cancel) =>
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
+
+    /// <summary>Returns the present outcome of a transaction that this device has written.</summary>
+    internal async Task<TransactionOutcome> OutcomeOfAsync(ContentHash transaction)
+    {
+        await LoadCreateAsync(CancellationToken.None).ConfigureAwait(false);
+        return new(this, await Object.AskAsync<Explanation>(ExplainKnown(transaction)).ConfigureAwait(false));
+    }
+
+    // Only a served space can lose an entry. Other spaces get the query that the cluster nodes of earlier releases understand.
+    private IObjectQuery ExplainKnown(ContentHash entry) =>
+        _create is not null && ServedSpace.IsServed(_create) ? new SpaceMessages.ExplainKnown(entry) : new SpaceMessages.Explain(entry);
 
     private Task<ContentHash> WriteAsync(Literal.Map payload, CancellationToken cancel) => Object.ApplyAsync(new SpaceMessages.Write(payload), cancel);
 

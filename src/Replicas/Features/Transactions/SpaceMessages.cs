@@ -80,7 +80,14 @@ public static class SpaceMessages
     public sealed record Explain(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
-            (object?)target.Settle(at).Explain(Entry) ?? new Reject(RejectCode.InvalidOperation, $"the space has no entry {Entry} here");
+            (object?)ExplainAt(target, Entry, at) ?? new Reject(RejectCode.InvalidOperation, $"the space has no entry {Entry} here");
+    }
+
+    /// <summary>Like <see cref="Explain"/>, for an entry that was once in the local log. It also explains a transaction that a server has rejected.</summary>
+    internal sealed record ExplainKnown(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
+    {
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
+            ServedSpace.ExplainIfRejected(target, Entry) ?? new Explain(Entry).AnswerFor(target, at);
     }
 
     /// <summary>A query for the conflicts between concurrent operations on the members. It returns a list of <see cref="MemberConflict"/>.</summary>
@@ -116,10 +123,13 @@ public static class SpaceMessages
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
+            if (target is not ReplicatedSpace space) return null;
+            if (ServedSpace.ExplainIfRejected(space, Entry) is { } rejected) return rejected;
             // Computing the delta is cheap, because it looks only at the new changes.
             // So use it to skip the costlier explanation when the changes cannot affect the entry.
-            if (target is not ReplicatedSpace space || space.Delta(before, after) is not { IsEmpty: false } delta) return null;
-            return delta.IsSealed || delta.Fates.Any(changed => changed.Entry == Entry) ? space.Settle(after).Explain(Entry) : null;
+            if (space.Delta(before, after) is not { IsEmpty: false } delta) return null;
+            var entry = space.CurrentEntryOf(Entry);
+            return delta.IsSealed || delta.Fates.Any(changed => changed.Entry == entry) ? ExplainAt(space, Entry, after) : null;
         }
     }
 
@@ -129,8 +139,12 @@ public static class SpaceMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = target is ReplicatedSpace ? default : CommandHelpers.Mismatch<ReplicatedSpace>(target);
-            return target is ReplicatedSpace space ? space.Sign(PayloadFor(space, at), at, author) : null;
+            if (target is not ReplicatedSpace space) return CommandHelpers.Refuse(CommandHelpers.Mismatch<ReplicatedSpace>(target), out why);
+            var payload = PayloadFor(space, at);
+            bool isUserOfServer = ServedSpace.IsServed(space.Create) && !space.Create.IsCreator(author.KeyId.ToString());
+            if (isUserOfServer && payload.Text("action") != "transact") return CommandHelpers.Refuse(ServedSpace.OnlyTransactions, out why);
+            why = default;
+            return space.Sign(payload, at, author);
         }
 
         // Explains a refusal, because the caller needs to know which condition failed and which value was found.
@@ -139,13 +153,13 @@ public static class SpaceMessages
             if (target is not ReplicatedSpace space || Build(target, at, author, out _) is not Literal.Map payload) return null;
             Literal.Map? PayloadOf(string id) =>
                 ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int number) ? space.Scope.PayloadOf(number) : null;
-            string NameOf(string id) => PayloadOf(id)?.Text("name") ?? id;
+            var nameOf = SpaceText.NamesIn(space);
             var source = PayloadOf(payload.Text("transaction") ?? "") ?? payload;
             switch (space.Foresee(payload, at))
             {
                 case SettledReason.ConditionFails(var index, var seen) reason:
                     var condition = ((Literal.Array)source["require"]!).Items[index];
-                    string message = $"condition {index} does not hold: {SpaceText.Condition(condition, NameOf)}; seen: {SpaceText.Seen(seen)}";
+                    string message = $"condition {index} does not hold: {SpaceText.Condition(condition, nameOf)}; seen: {SpaceText.Seen(seen)}";
                     return new SpaceRefusal(reason, condition, message);
                 case SettledReason.NotAllowed(var capability) reason:
                     return new SpaceRefusal(reason, null, capability.Length == 0
@@ -153,7 +167,7 @@ public static class SpaceMessages
                 case SettledReason.Inapplicable(var index, var rejected) reason:
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:
-                    return new SpaceRefusal(reason, null, $"member '{NameOf(member.ToString())}' is void: its author lost the permission to add it");
+                    return new SpaceRefusal(reason, null, $"member '{nameOf(member.ToString())}' is void: its author lost the permission to add it");
                 case SettledReason.Revived reason:
                     return new SpaceRefusal(reason, null, "the transaction is live: there is nothing to resolve");
                 case SettledReason.Dismissed(var by) reason:
@@ -167,6 +181,10 @@ public static class SpaceMessages
 
         internal abstract Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at);
     }
+
+    // A transaction of a served space may have been signed again. Its explanation keeps the hash that the app knows.
+    private static Explanation? ExplainAt(ReplicatedSpace space, ContentHash entry, DagVersion at) =>
+        space.Settle(at).Explain(space.CurrentEntryOf(entry)) is { } explanation ? explanation with { Entry = entry } : null;
 
     private static SpaceMember MemberOf(MemberDefinition member) => SpaceMember.Of(member.Id, member.Name, member.Type.TypeId);
 

@@ -6,6 +6,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
@@ -52,7 +53,8 @@ public sealed class SpaceSnapshot
     public IReadOnlyList<RecordField> FieldsOf(RecordMember record) => Get<IReadOnlyList<RecordField>>(record);
 
     /// <summary>Returns whether a set contains the element.</summary>
-    public bool Has(SetMember set, Literal element) => ElementsOf(set).Contains(element);
+    public bool Has(SetMember set, Literal element) =>
+        _values.GetValueOrDefault(set.Id) is SetState state ? state.Has(element) : ElementsOf(set).Contains(element);
 
     /// <summary>Returns the elements of a set, in ordinal order of their hashes.</summary>
     public IReadOnlyList<Literal> ElementsOf(SetMember set) => Get<IReadOnlyList<Literal>>(set);
@@ -95,9 +97,23 @@ public sealed class SpaceSnapshot
         return new(existing, existing.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!)), version, settled.OpenCount);
     }
 
+    /// <summary>Creates a snapshot that copies a member's contents only when they are read, so its cost does not depend on their size.</summary>
+    internal static SpaceSnapshot Deferred(IReadOnlyList<SpaceMember> members, Func<ContentHash, MemberState> stateOf, Position version, int openCount) =>
+        new(members, members.ToDictionary(member => member.Id, member => DeferredValueFrom(stateOf(member.Id))), version, openCount);
+
+    /// <summary>Returns the non-empty fields of one item of a map.</summary>
+    internal IReadOnlyList<RecordField> FieldsOf(RecordMember map, string key)
+    {
+        if (Get<object>(map) is not RecordState state) return [.. FieldsOf(map).Where(field => ItemLayout.ParseField(field.Name).Key == key)];
+        var names = state.PropertiesOf(key).Prepend("").Select(property => ItemLayout.Field(key, property));
+        return [.. names.Where(name => state.Value(name) is not null).Select(name => new RecordField(name, state.Candidates(name)))];
+    }
+
     /// <summary>Returns a member's contents as plain data that can be sent to another node; null for a type that has no plain value.</summary>
     internal object? PlainOf(SpaceMember member) => _values.GetValueOrDefault(member.Id) switch
     {
+        Lazy<object?> deferred => deferred.Value,
+        SetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
         GrowSetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
         RecordState record => (IReadOnlyList<RecordField>)[.. record.FieldsWithValues().Select(field => new RecordField(field.Key, field.Value))],
         var plain => plain,
@@ -115,16 +131,36 @@ public sealed class SpaceSnapshot
     // A ReplayedState may be used only by the space's actor, so its value is copied instead.
     private static object? ValueFrom(MemberState state) => state switch
     {
-        ReplayedState { Object: ReplicatedLog log } replayed => (IReadOnlyList<LogRecord>)[.. log.View(replayed.Version).All()],
-        ReplayedState { Object: var member } replayed => member.Description?.Value?.Invoke(member, replayed.Version) switch
-        {
-            Literal.Array items => (IReadOnlyList<Literal>)[.. items.Items],
-            Literal.String text => text.Value,
-            var other => other,
-        },
+        ReplayedState { IsLog: true, IsSequential: true } log => new Lazy<object?>(() => RecordsOf(log)),
+        ReplayedState replayed => ValueFrom(replayed.Object, replayed.Version),
         RegisterState register => register.View,
         CounterState counter => counter.Total,
         SetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
         _ => state,
     };
+
+    private static object? DeferredValueFrom(MemberState state) => state switch
+    {
+        ReplayedState { IsLog: false, IsSequential: true } replayed => new Lazy<object?>(() =>
+        {
+            var member = replayed.ReplaySeparately();
+            return ValueFrom(member, member.Scope.Log.FrontierVersion);
+        }),
+        SetState => state,
+        _ => ValueFrom(state),
+    };
+
+    private static object? ValueFrom(ReplicatedObject member, DagVersion at)
+    {
+        if (member is ReplicatedLog log) return (IReadOnlyList<LogRecord>)[.. log.View(at).All()];
+        return member.Description?.Value?.Invoke(member, at) switch
+        {
+            Literal.Array items => (IReadOnlyList<Literal>)[.. items.Items],
+            Literal.String text => text.Value,
+            var other => other,
+        };
+    }
+
+    private static IReadOnlyList<LogRecord> RecordsOf(ReplayedState log) =>
+        [.. log.Operations().Select(append => new LogRecord(append.Id, append.Author, append.Payload["value"]!))];
 }

@@ -41,6 +41,10 @@ public static class SpaceText
     /// </summary>
     public static string Seen(Literal seen) => Truncate(FormatFound(seen));
 
+    /// <summary>Returns a function from a member's id to its name. An unknown id is returned unchanged.</summary>
+    internal static Func<string, string> NamesIn(ReplicatedSpace space) => id =>
+        ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int entry) ? space.Scope.PayloadOf(entry).Text("name") ?? id : id;
+
     /// <summary>Returns the reason why an entry was rolled back, or an empty string if the entry is in effect.</summary>
     /// <param name="explanation">The explanation of the entry's verdict.</param>
     /// <param name="nameOf">Returns the name of the member with an id.</param>

@@ -39,4 +39,19 @@ public sealed class TransactionOutcome
     /// <summary>Streams what happens to the transaction after this outcome was created, such as a rollback, until cancelled.</summary>
     /// <remarks>If <see cref="CanBeFinal"/> is true, you can stop reading at <see cref="TransactionFate.Final"/>.</remarks>
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => _space.FatesAsync(Account, cancel);
+
+    /// <summary>Waits until the outcome is final. Returns true if the transaction is committed, and false if it is rolled back or rejected.</summary>
+    /// <remarks>In a space of your server, the outcome is final as soon as the server has saved or rejected the transaction.</remarks>
+    /// <exception cref="HhsException">The space has no seal authority, or was closed first.</exception>
+    public async Task<bool> WhenFinalAsync(CancellationToken cancel = default)
+    {
+        if (IsFinal) return IsLive;
+        if (!CanBeFinal) throw HhsException.Invalid("the space has no seal authority, so no transaction becomes final");
+        await foreach (var fate in FatesAsync(cancel).ConfigureAwait(false))
+        {
+            if (fate is TransactionFate.Final) return fate.Account.Verdict.IsLive;
+        }
+        cancel.ThrowIfCancellationRequested();
+        throw HhsException.Invalid("the space was closed before the transaction became final");
+    }
 }

@@ -77,8 +77,7 @@ internal static class UnchangedItemCondition
     {
         var added = stored.Value(ItemLayout.Field(key, "")) as Literal.Map ?? Literal.Map.Empty;
         var values = added.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
-        foreach (string field in stored.Fields())
-            if (ItemLayout.ParseField(field) is (var of, { Length: > 0 } property) && of == key && stored.Value(field) is { } value) values[property] = value;
+        foreach (string property in stored.PropertiesOf(key)) values[property] = stored.Value(ItemLayout.Field(key, property))!;
         return values;
     }
 

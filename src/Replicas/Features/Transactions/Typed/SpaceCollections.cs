@@ -114,11 +114,8 @@ public static class SpaceCollections
 
     /// <summary>Returns an item of a map, or the type's default value if the key is not in the map.</summary>
     /// <exception cref="HhsException">The item cannot be deserialized.</exception>
-    public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull
-    {
-        var fields = snapshot.FieldsOf(map.Record).Where(field => StoredItem.Of(field.Name).Key == key);
-        return ItemsAmong([.. fields], map).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
-    }
+    public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull =>
+        snapshot.StoredItemOf(map, key) is { } item ? map.Format.Read(item) : default;
 
     /// <summary>Returns the items of a list. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, ListMember<T> list) where T : notnull =>
@@ -127,6 +124,14 @@ public static class SpaceCollections
     /// <summary>Returns the items of a log. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull =>
         [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(log.Format.Versioned(record)))];
+
+    /// <summary>Returns an item of a map in its stored form, or null if the key is not in the map.</summary>
+    internal static StoredItem? StoredItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull =>
+        key is null ? null : ItemsAmong(snapshot.FieldsOf(map.Record, key), map).FirstOrDefault();
+
+    /// <summary>Adds an untyped item to a map, or replaces the item as a whole.</summary>
+    internal static Transaction Put(this Transaction transaction, RecordMember map, StoredItem item) =>
+        transaction.Do(new SpaceOperation(map.Id, new PutItem(item, IsWhole: true)));
 
     /// <summary>
     /// Builds the operations that turn the stored item into the given item. Each property gets its own field, so that conditions can refer to it.
@@ -137,7 +142,7 @@ public static class SpaceCollections
         {
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
-            var now = new ItemFields(record.Candidates, Item.Key, [.. PropertiesOf(record, Item.Key)]);
+            var now = new ItemFields(record.Candidates, Item.Key, [.. record.PropertiesOf(Item.Key)]);
             // A dictionary or a new item must not inherit stored properties, so remove those that it lacks.
             // An update from a class instance removes none: it writes all properties of its class, and leaves any others alone.
             foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
@@ -157,7 +162,7 @@ public static class SpaceCollections
     {
         public override IEnumerable<Literal.Map> Make(MemberState state)
         {
-            string[] known = state is RecordState record ? [.. PropertiesOf(record, Key)] : throw new ArgumentException("the member is of another type");
+            string[] known = state is RecordState record ? [.. record.PropertiesOf(Key)] : throw new ArgumentException("the member is of another type");
             var written = new StoredItem(Key, true, Literal.Map.Of((Name, Value))).SpelledAs(known, known.Contains).Properties;
             return [RecordPayloads.Set([.. written.Entries.ToArray().Select(property => (StoredItem.Field(Key, property.Key), property.Value))])];
         }
@@ -165,7 +170,4 @@ public static class SpaceCollections
 
     private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>
         map.Format.VersionName is null ? StoredItem.From(fields) : ItemVersions.Fill(StoredItem.From(fields), fields);
-
-    private static IEnumerable<string> PropertiesOf(RecordState record, string key) =>
-        record.Fields().Select(StoredItem.Of).Where(field => field.Key == key && field.Property.Length > 0).Select(field => field.Property);
 }
