@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
@@ -25,7 +26,14 @@ internal static class SpaceCalls
         }),
         Idempotent("space.all", async call =>
             SnapshotToJson(call, await (await GetSpaceAsync(call).ConfigureAwait(false)).ReadAtAsync(call.At).ConfigureAwait(false))),
+        Idempotent("space.items", ReadItemsAsync),
         Once("space.transact", TransactAsync),
+        Idempotent("space.whenFinal", async call =>
+        {
+            var space = await GetSpaceAsync(call).ConfigureAwait(false);
+            var outcome = await space.OutcomeOfAsync(call.Id("entry")).ConfigureAwait(false);
+            return await outcome.WhenFinalAsync().ConfigureAwait(false);
+        }),
         Idempotent("space.review", async call =>
         {
             var space = await GetSpaceAsync(call).ConfigureAwait(false);
@@ -64,7 +72,7 @@ internal static class SpaceCalls
             {
                 if (literal is not Literal.Array { Items: [Literal.String member, Literal.String kind, .. var rest] })
                     throw CallArguments.InvalidArgument("require", "is to hold arrays of a member, a condition and its argument");
-                transaction.Require(Requirement.On(FindMember(members, member.Value).Id, kind.Value, rest.Length > 0 ? rest[0] : true));
+                transaction.Require(ConditionOf(FindMember(members, member.Value), kind.Value, rest.Length > 0 ? rest[0] : true));
             }
         }
         foreach (var literal in call.List("do"))
@@ -84,10 +92,40 @@ internal static class SpaceCalls
             ? only
             : throw CallArguments.InvalidArgument("member", $"'{Reject.Excerpt(name)}' is not the name of one member");
 
-    private static bool TryAddOperation(CallArguments call, Transaction transaction, SpaceMember member, string operationName, Literal[] arguments) =>
-        call.Peer.Types.Describe(member.TypeId)?.Operation(operationName) is { } operation
-            && operation.Fits(arguments)
-            && transaction.Do(member, operation, arguments) is not null;
+    // A map is stored in a record, so its conditions are translated into conditions on the item's field.
+    private static Requirement ConditionOf(SpaceMember member, string kind, Literal argument) => (member, kind, argument) switch
+    {
+        (RecordMember map, "has", Literal.String key) => map.IsPresent(StoredItem.Field(key.Value, "")),
+        (RecordMember map, "lacks", Literal.String key) => map.IsAbsent(StoredItem.Field(key.Value, "")),
+        _ => Requirement.On(member.Id, kind, argument),
+    };
+
+    private static bool TryAddOperation(CallArguments call, Transaction transaction, SpaceMember member, string operationName, Literal[] arguments)
+    {
+        switch (member, operationName, arguments)
+        {
+            case (RecordMember map, "put", [Literal.String key, var item]):
+                transaction.Put(map, new PageItems(new(call.Peer, Literal.Map.Of(("item", item)))).ParseItem(key.Value));
+                return true;
+            case (RecordMember map, "delete", [Literal.String key]):
+                transaction.Remove(map, StoredItem.Field(key.Value, ""));
+                return true;
+            default:
+                if (call.Peer.Types.Describe(member.TypeId)?.Operation(operationName) is not { } operation || !operation.Fits(arguments)) return false;
+                transaction.Do(member, operation, arguments);
+                return true;
+        }
+    }
+
+    private static async Task<Literal> ReadItemsAsync(CallArguments call)
+    {
+        var space = await GetSpaceAsync(call).ConfigureAwait(false);
+        var members = await space.MembersAsync().ConfigureAwait(false);
+        var map = FindMember(members, call.Text("member")) as RecordMember ?? throw CallArguments.InvalidArgument("member", "is not a map");
+        var snapshot = await space.ReadAsync(map).ConfigureAwait(false);
+        var json = new PageItems(call);
+        return Literal.Map.FromPairs([.. StoredItem.From(snapshot.FieldsOf(map)).Select(item => KeyValuePair.Create(item.Key, json.ToJson(item)))]);
+    }
 
     private static Literal SnapshotToJson(CallArguments call, SpaceSnapshot snapshot) => Literal.Map.Of(
         ("version", CallResults.Version(snapshot.Version)), ("open", snapshot.OpenCount),

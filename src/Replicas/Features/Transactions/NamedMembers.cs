@@ -31,6 +31,8 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
     public async Task<NamedMembers> AddAsync(
         SpaceHandle space, IReadOnlyList<(string Name, Literal.Map Create)> missing, string advice, CancellationToken cancel)
     {
+        await space.LoadCreateAsync(cancel).ConfigureAwait(false);
+        if (ServedSpace.IsServed(space.Create)) return await AddToServedAsync(space, missing, cancel).ConfigureAwait(false);
         await CatchUpAsync(space.Object, cancel).ConfigureAwait(false);
         while (true)
         {
@@ -60,6 +62,22 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
     public Dictionary<string, CounterMember> CountersWithPrefix(string prefix) => _byName.Values.OfType<CounterMember>()
         .Where(counter => counter.Name.StartsWith(prefix, StringComparison.Ordinal))
         .ToDictionary(counter => counter.Name[prefix.Length..], StringComparer.Ordinal);
+
+    // The id of a served space's member follows from its name, so adding it twice is harmless, and no peer has to be asked first.
+    private static async Task<NamedMembers> AddToServedAsync(
+        SpaceHandle space, IReadOnlyList<(string Name, Literal.Map Create)> missing, CancellationToken cancel)
+    {
+        var commands = missing.Select(member => ServedSpace.AddMember(space.Id, member.Name, member.Create));
+        try
+        {
+            await Task.WhenAll(commands.Select(command => space.Object.ApplyAsync(command, cancel))).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
+        {
+            throw MissingMembersError([.. missing.Select(member => member.Name)], ServerAdvice);
+        }
+        return await OfAsync(space, cancel).ConfigureAwait(false);
+    }
 
     // Fetches the peers' entries before members are added, because the members may already exist there.
     // This matters even on the node that created the space, which may have lost its store. A stalled peer delays the call by at most ten seconds.
@@ -92,6 +110,7 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
         return new(NamedMemberMessages.NotCreator, $"the space lacks {shown}{more} here. Only the node that created it adds members: {advice}");
     }
 
+    private const string ServerAdvice = "declare the member in the server's class, or use the counter's key in a transaction on the server";
     private const int NamesShown = 24;
     private static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);

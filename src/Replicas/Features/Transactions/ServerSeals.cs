@@ -36,8 +36,8 @@ internal static class ServerSeals
         if (!ServedSpace.IsServedBy(local.Replica.Object, server.KeyId, out var space)) return;
         if (local.LastOwnEntry != space.Scope.Log.Count - 1) return;
         var written = space.Scope.PayloadOf(local.LastOwnEntry);
-        if (written.Text("action") == "member" || written.Text("member") == SpacePayloads.Capabilities) return;
-        SealHeads(local, server);
+        bool changesData = written.Text("action") != "member" && written.Text("member") != SpacePayloads.Capabilities;
+        if (changesData || space.Scope.Log.FrontierVersion.Tips.Length > UnsealedHeadsMax) SealHeads(local, server);
     }
 
     /// <summary>Joins the seals that a device has brought back to a restored server with the seals that the server has written since.</summary>
@@ -55,4 +55,7 @@ internal static class ServerSeals
         var seal = Entry.Make(SpacePayloads.Sign(SpacePayloads.Seal, server, space.Scope, heads), heads);
         if (local.Judge([seal]).Refused is [var (_, why)]) throw new UnreachableException($"the server's seal is invalid: {why}");
     }
+
+    // Each new member is a head of its own, and a transaction must be able to follow all heads.
+    private const int UnsealedHeadsMax = 32;
 }

@@ -45,13 +45,17 @@ public static class SpaceText
     internal static Func<string, string> NamesIn(ReplicatedSpace space) => id =>
         ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int entry) ? space.Scope.PayloadOf(entry).Text("name") ?? id : id;
 
+    /// <summary>Formats a condition that does not hold, with the value that it found.</summary>
+    internal static string FailedCondition(Literal condition, Literal seen, Func<string, string> nameOf) =>
+        $"{Condition(condition, nameOf)} does not hold; seen: {Seen(seen)}";
+
     /// <summary>Returns the reason why an entry was rolled back, or an empty string if the entry is in effect.</summary>
     /// <param name="explanation">The explanation of the entry's verdict.</param>
     /// <param name="nameOf">Returns the name of the member with an id.</param>
     internal static string Reason(Explanation explanation, Func<string, string> nameOf) => explanation.Verdict.Reason switch
     {
         null => "",
-        SettledReason.ConditionFails(var index, var seen) => $"{Condition(explanation.Require[index], nameOf)} does not hold; seen: {Seen(seen)}",
+        SettledReason.ConditionFails(var index, var seen) => FailedCondition(explanation.Require[index], seen, nameOf),
         SettledReason.NotAllowed("") => "only the transaction's author and creators may resolve it",
         SettledReason.NotAllowed(var capability) => $"its author does not have capability '{capability}'",
         SettledReason.MemberVoid(var member) => $"member {nameOf(member.ToString())} is void",
@@ -99,7 +103,7 @@ public static class SpaceText
     private static string Join(Literal.Array parts, string between, Func<string, string> nameOf) =>
         $"({string.Join(between, parts.Items.ToArray().Select(part => Condition(part, nameOf)))})";
 
-    private static string Truncate(string text) => text.Length <= LengthMax ? text : text[..LengthMax] + "...";
+    private static string Truncate(string text) => text.Length <= LengthMax ? text : Surrogates.Replace(text[..LengthMax]) + "...";
 
     private const int LengthMax = 256;
 }

@@ -28,13 +28,15 @@ internal sealed class SpaceShape<T> where T : class
 {
     private readonly ConstructorInfo _constructor;
     private readonly JsonSerializerContext? _types;
+    private readonly bool _isServed;
     private readonly (string[] Names, Kind Kind)[] _declared;   // Names holds the current name, followed by the former names.
 
     /// <param name="types">The source-generated JSON metadata of the item types; null to use reflection.</param>
+    /// <param name="isServed">True for a space of an app's server, whose items have camelCase properties by default.</param>
     /// <exception cref="ArgumentException">The class declares no members, or a constructor parameter is not a member.</exception>
-    public SpaceShape(JsonSerializerContext? types)
+    public SpaceShape(JsonSerializerContext? types, bool isServed = false)
     {
-        _types = types;
+        (_types, _isServed) = (types, isServed);
         _constructor = typeof(T).GetConstructors() is [var only] && only.GetParameters().Length > 0 && !typeof(T).IsAbstract ? only
             : throw new ArgumentException($"{typeof(T).Name} needs one public constructor, whose parameters are the members of the space");
         _declared = [.. _constructor.GetParameters().Select(parameter => (NamesOf(parameter), KindOf(parameter)))];
@@ -59,11 +61,14 @@ internal sealed class SpaceShape<T> where T : class
 
     /// <summary>Creates an instance of the class from a space that has all declared members.</summary>
     /// <exception cref="Node.HhsException">A member has a different type.</exception>
-    public T Make(NamedMembers members)
-    {
-        object[] arguments = [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
-        return (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
-    }
+    public T Make(NamedMembers members) => Make(ArgumentsOf(members));
+
+    /// <summary>Creates an instance of the class from the result of <see cref="ArgumentsOf"/>.</summary>
+    public T Make(object[] arguments) => (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+
+    /// <summary>Returns the declared members of a space, in the order of the constructor's parameters.</summary>
+    public object[] ArgumentsOf(NamedMembers members) =>
+        [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
 
     // Chooses among the current and former names of a renamed member.
     // It takes the oldest name that exists in the space, so that old and new versions of the app write to the same member.
@@ -89,27 +94,30 @@ internal sealed class SpaceShape<T> where T : class
                 $"is a {type.Name}: take MapMember<T>, ListMember<T>, LogMember<T>, {string.Join(", ", PlainKinds.Keys.Select(t => t.Name))}");
         var item = type.GenericTypeArguments[0];
         var typeInfo = _types is null ? null : _types.GetTypeInfo(item) ?? throw InvalidParameter(parameter, $"needs [JsonSerializable] for {item.Name}");
-        var method = typeof(SpaceShape<T>).GetMethod(factoryName, BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
-        return (Kind)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [typeInfo], null)!;
+        var method = typeof(SpaceShape<T>).GetMethod(factoryName, BindingFlags.NonPublic | BindingFlags.Instance)!.MakeGenericMethod(item);
+        return (Kind)method.Invoke(this, BindingFlags.DoNotWrapExceptions, null, [typeInfo], null)!;
     }
 
-    private static Kind MapOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
+    private Kind MapOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = MapMember<TItem>.Checked(new(typeInfo));
+        var format = MapMember<TItem>.Checked(SerializerOf(typeInfo));
         return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format));
     }
 
-    private static Kind ListOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
+    private Kind ListOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(typeInfo).RequireNoVersion();
+        var format = SerializerOf(typeInfo).RequireNoVersion();
         return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format));
     }
 
-    private static Kind LogOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
+    private Kind LogOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(typeInfo);
+        var format = SerializerOf(typeInfo);
         return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format));
     }
+
+    private ItemSerializer<TItem> SerializerOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull =>
+        new(_isServed ? ItemOptions.ForWeb(typeInfo) : typeInfo);
 
     private static Kind Of<TMember>(Func<string, Literal.Map> create, Func<TMember, object>? wrap = null) where TMember : SpaceMember =>
         new(create, (name, members) => wrap is null ? members.Find<TMember>(name)! : wrap(members.Find<TMember>(name)!));

@@ -1,0 +1,79 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Settling;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Replays the unsaved transactions of a <see cref="ServedSpace"/>. Each is signed again as a whole, or rejected if a precondition fails.</summary>
+/// <remarks>A replayed transaction records its first entry, so an app can follow it by the hash that it got when it wrote the transaction.</remarks>
+internal sealed class SpaceReplayRules : IReplayRules
+{
+    private readonly ConditionalWeakTable<ReplayWriter, OperationIdMap> _ids = [];
+
+    public bool WritesAtHeads => true;
+
+    public string? AuthorOf(ReplicatedObject source, int entry) => source.Scope.PayloadOf(entry).Text(SignedPayload.Author);
+
+    // The server seals each transaction that it stores, so a later revocation cannot affect it.
+    public Func<int, bool> FindIgnored(ReplicatedObject source) => _ => false;
+
+    public IEnumerable<(int Entry, RejectedWrite Write)> FindRolledBack(ReplicatedObject source, IReadOnlyCollection<string> keys)
+    {
+        var space = (ReplicatedSpace)source;
+        var now = space.Settle(space.Scope.Log.FrontierVersion);
+        return from entry in now.State.Open.Keys.Order()
+               where now.IsFinal(entry) && keys.Contains(AuthorOf(space, entry))
+               select (entry, IntentOf(space, entry).ToRejected(Restored));
+    }
+
+    public IReadOnlyList<WriteIntent> Read(ReplicatedObject source, int entry) =>
+        source.Scope.PayloadOf(entry).Text("action") == "transact" ? [IntentOf((ReplicatedSpace)source, entry)] : [];
+
+    public void Write(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
+    {
+        var ids = _ids.GetValue(writer, _ => new());
+        foreach (var intent in intents.Cast<TransactionIntent>())
+        {
+            var payload = SpacePayloads.WithOriginal(ids.Translate(intent.Payload), intent.Original);
+            if (writer.TryWrite(new SpaceMessages.Write(payload)) is { } refused) writer.Reject(intent, ReasonOf(refused, writer));
+            else ids.Add(payload, intent.Entry, writer.Replayed[intent.Entry][^1]);
+        }
+    }
+
+    // A failed precondition is worded as on the server, because either side may be the first to notice it.
+    private static string ReasonOf(ObjectProtocol.Refused refused, ReplayWriter writer) => refused.More switch
+    {
+        SpaceRefusal { Condition: { } condition, Reason: SettledReason.ConditionFails(_, var seen) } =>
+            SpaceText.FailedCondition(condition, seen, SpaceText.NamesIn((ReplicatedSpace)writer.Target)),
+        SpaceRefusal refusal => refusal.Text,
+        _ => refused.Why.Detail,
+    };
+
+    private static TransactionIntent IntentOf(ReplicatedSpace space, int entry)
+    {
+        var payload = space.Scope.PayloadOf(entry).Without(SignedPayload.Author).Without(SignedPayload.Signature).Without(SpacePayloads.PublicKeyField);
+        var nameOf = SpaceText.NamesIn(space);
+        var description = Literal.Map.Of(
+            ("require", Texts("require", condition => SpaceText.Condition(condition, nameOf))),
+            ("operations", Texts("ops", operation => SpaceText.Operation(nameOf(operation.Text("member")!), (Literal.Map)operation["payload"]!))));
+        return new(space.Scope.Log.HashOf(entry), payload, description);
+
+        Literal.Array Texts(string field, Func<Literal.Map, string> format) =>
+            new([.. ((Literal.Array)payload[field]!).Items.ToArray().Select(item => (Literal)format((Literal.Map)item))]);
+    }
+
+    private sealed record TransactionIntent(ContentHash Entry, Literal.Map Payload, Literal Description) : WriteIntent("")
+    {
+        public ContentHash Original => SpacePayloads.OriginalOf(Payload) ?? Entry;
+
+        public override RejectedWrite ToRejected(string reason) => new(Original.ToString(), Description, reason);
+    }
+
+    private const string Restored = "the server was restored from a backup, and has accepted a conflicting transaction";
+}
