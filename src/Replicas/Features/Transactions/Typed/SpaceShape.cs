@@ -61,10 +61,10 @@ internal sealed class SpaceShape<T> where T : class
 
     /// <summary>Creates an instance of the class from a space that has all declared members.</summary>
     /// <exception cref="Node.HhsException">A member has a different type.</exception>
-    public T Make(NamedMembers members) => Make(ArgumentsOf(members));
+    public T Make(NamedMembers members) => Construct(ArgumentsOf(members));
 
     /// <summary>Creates an instance of the class from the result of <see cref="ArgumentsOf"/>.</summary>
-    public T Make(object[] arguments) => (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+    public T Construct(object[] arguments) => (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
 
     /// <summary>Returns the declared members of a space, in the order of the constructor's parameters.</summary>
     public object[] ArgumentsOf(NamedMembers members) =>
