@@ -49,6 +49,12 @@ internal sealed class ItemSerializer<T> where T : notnull
 
     // The following members describe the type and its properties.
 
+    /// <summary>The JSON metadata of the type.</summary>
+    public JsonTypeInfo<T> TypeInfo => _type;
+
+    /// <summary>The JSON metadata with which items are deserialized. See <see cref="InitializerDefaults"/>.</summary>
+    public JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
+
     /// <summary>The type's <see cref="CounterAttribute"/> properties, which are validated on first use.</summary>
     /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
     public ItemCounters<T> Counters => field ??= new(this, _type, _notStored);
@@ -259,8 +265,6 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// Returns null if there are none, or if the property has its own converter.
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
-
-    private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
 
     private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
         _version is null || JsonMembers.IsNull(item) ? item : _version.AppendTo(item, version);

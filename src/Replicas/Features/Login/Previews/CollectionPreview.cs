@@ -1,0 +1,80 @@
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Works out the changes that an entry would make to the items of a map, list or log.</summary>
+/// <remarks>
+/// <para>
+/// Job: the app's check judges items, but a device sends entries. A preview translates an entry that is not in the log yet.
+/// It refuses the parts of the entry that are no change of an item, because the check could not see them.
+/// </para>
+/// <para>Inputs: the entry, and the object with all its admitted entries, stored or not. The object is not changed.</para>
+/// <para>Outputs: an <see cref="ItemChange"/> for each item as written, and another if concurrent writes make the merged item differ.</para>
+/// <para>Threading: compute a preview on the thread that owns the object. The result is immutable.</para>
+/// <para>
+/// Invariant: if the entry is admitted next, each item either stays as it is, or equals the last <c>After</c> with its key.
+/// Any exception would let a write bypass the check.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="ItemPreview"/> handles items, and <see cref="OrderPreview"/> a list's order.
+/// <see cref="StrictItemReader{T}"/> converts the changes to the app's class.
+/// </para>
+/// </remarks>
+/// <param name="isList">True if the collection is a list, whose record also stores an order.</param>
+internal sealed class CollectionPreview(bool isList) : IWritePreview
+{
+    /// <inheritdoc/>
+    public ProposedWrite Of(ReplicatedObject target, Entry entry)
+    {
+        if (!target.Scope.Log.TryVersion(entry.Header.PrevEntryHashes, out var basedOn))
+            throw new ArgumentException("the entry's predecessors are not in the log", nameof(entry));
+        var operation = (Literal.Map)entry.Payload;
+        var proposed = new ProposedEntry(entry.Hash, basedOn);
+        return (target, operation.Text("action")) switch
+        {
+            (ReplicatedLog, "append") => OfAppend(entry.Hash, operation["value"]!),
+            (ReplicatedRecord record, "set" or "remove") => OfFields(new(record), proposed, operation),
+            (ReplicatedRecord record, "add" or "keep" or "update") when isList => new OrderPreview(new(record), proposed).Of(operation),
+            _ => Refused(NotAnItem),
+        };
+    }
+
+    /// <inheritdoc/>
+    public ProposedWrite? OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused)
+    {
+        if (entry.Payload is not Literal.Map operation) return null;
+        return target switch
+        {
+            ReplicatedLog when operation["value"] is { } value => OfAppend(entry.Hash, value),
+            ReplicatedRecord record when DescendantPreview.ChangesOf(new(record), operation) is [_, ..] changes => new(changes, []),
+            _ => null,
+        };
+    }
+
+    /// <summary>Returns a preview that refuses the whole entry.</summary>
+    public static ProposedWrite Refused(string reason) => new([], [new("", reason)]);
+
+    private static ProposedWrite OfAppend(ContentHash entry, Literal value) => new([new ItemChange($"{entry}", null, value) { IsStoredWhole = true }], []);
+
+    private static ProposedWrite OfFields(PresentItems present, ProposedEntry entry, Literal.Map operation)
+    {
+        var writes = ItemWrite.AllIn(operation, out string? otherField);
+        if (otherField is not null) return Refused($"The field '{Surrogates.Replace(Reject.Excerpt(otherField))}' belongs to no item.");
+        var changes = new List<ItemChange>();
+        var refusals = new List<ItemRefusal>();
+        foreach (var write in writes)
+        {
+            if (new ItemPreview(present, entry, write).AddChangesTo(changes) is { } reason) refusals.Add(new(write.Key, reason));
+        }
+        return new(changes, refusals);
+    }
+
+    /// <summary>The reason for refusing an operation that the collection's API never writes.</summary>
+    public const string NotAnItem = "Only the items of this collection can be changed.";
+}

@@ -1,0 +1,18 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A proposed change of one item, before its conversion to the app's class.</summary>
+/// <param name="Key">The item's key. In a log, it is the hash of the entry.</param>
+/// <param name="Before">The server's present item, or null if there is none.</param>
+/// <param name="After">The changed item, or null for a removal. <c>Before</c> and <c>After</c> are never both null.</param>
+internal sealed record ItemChange(string Key, Literal? Before, Literal? After) : IProposedChange
+{
+    /// <summary>True if the item is stored as one value, as in a log. False if it is stored property by property.</summary>
+    public bool IsStoredWhole { get; init; }
+
+    /// <summary>Returns a map's item as one value: its properties, or its plain value. An item without properties is <c>true</c>.</summary>
+    public static Literal? ValueOf(StoredItem? item) =>
+        item is { Itself: Literal.Boolean { Value: true }, Properties: { Count: > 0 } properties } ? properties : item?.Itself;
+}

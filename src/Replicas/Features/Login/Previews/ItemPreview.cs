@@ -1,0 +1,126 @@
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Previews the change that a proposed entry makes to one item of a map or list.</summary>
+/// <remarks>
+/// <para>The merged item is the one that readers see after the entry is admitted.</para>
+/// <para>
+/// The written item is the present item with all of the entry's values, even those that lose a conflict.
+/// It must pass the check too, because readers download losing values, and a later write can make them win.
+/// It includes other users' concurrent changes of other properties. Otherwise an offline edit would seem to undo them.
+/// </para>
+/// </remarks>
+internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, ItemWrite write)
+{
+    private readonly string _mainField = ItemLayout.Field(write.Key, "");
+
+    // The record as the entry's writer saw it.
+    private RecordView Seen => field ??= present.Record.View(entry.BasedOn);
+
+    /// <summary>Adds the written and the merged change. Returns a reason instead if the check could not see all that is written.</summary>
+    public string? AddChangesTo(List<ItemChange> changes)
+    {
+        var added = write.Main is Literal.Map properties && !WasWrittenBefore(properties) ? properties : null;
+        if ((FindHiddenProperty(added) ?? FindFalseAddition()) is { } reason) return reason;
+
+        var mergedMain = MergedMain();
+        var writtenMain = WrittenMain(mergedMain);
+        bool writesValues = write.Properties.Values.Any(property => !property.Value.Equals(ItemLayout.Absent));
+        if (writesValues && !HasProperties(writtenMain)) return "Properties were written without an item that can have them.";
+
+        var before = present.Get(write.Key);
+        var merged = Read(mergedMain, entry, present.CandidatesOf);
+        // A new item is shown as its writer saw it, because edits of another item with the same key can hide its properties.
+        var written = Read(writtenMain, entry with { AlwaysWins = true }, added is null ? present.CandidatesOf : SeenCandidatesOf);
+        foreach (var after in (ReadOnlySpan<Literal?>)(Equals(written, merged) ? [merged] : [written, merged]))
+        {
+            if (before is not null || after is not null) changes.Add(new(write.Key, before, after));
+        }
+        return null;
+    }
+
+    private Literal? MergedMain()
+    {
+        var candidates = present.CandidatesOf(_mainField);
+        if (write.IsRemoval || write.Main is not null) candidates = entry.Merge(present.Log, candidates, CandidateOf(write.Main));
+        return ItemLayout.AddedValueOf(candidates);
+    }
+
+    private Literal? WrittenMain(Literal? merged)
+    {
+        if (write.IsRemoval) return null;
+        // Resolving a conflict writes only a property. If the item is removed, the value shows when the item comes back.
+        if (write.Main is null) return merged ?? present.View.LastValue(_mainField);
+        if (write.Main.Equals(merged)) return merged;
+        // An edit repeats the main field only to keep the item alive. The writer does not mean to replace a concurrently added item.
+        bool isEdit = HasProperties(write.Main) && write.Main.Equals(ItemLayout.AddedValueOf(SeenCandidatesOf(_mainField)));
+        return isEdit && HasProperties(merged) ? merged : write.Main;
+    }
+
+    private Literal? Read(Literal? main, ProposedEntry proposed, Func<string, IReadOnlyList<ConflictCandidate>> unwritten)
+    {
+        return present.Read(write.Key, CandidatesOf, write.Properties.Keys);
+
+        IReadOnlyList<ConflictCandidate> CandidatesOf(string field)
+        {
+            if (field == _mainField) return [CandidateOf(main)];
+            if (!write.Properties.TryGetValue(field[_mainField.Length..], out var property)) return unwritten(field);
+            if (property.Addition is not null || present.IsCounter(field)) return [new CounterPreview(present.Record, field).After(proposed, property)];
+            return proposed.Merge(present.Log, present.CandidatesOf(field), CandidateOf(property.Value));
+        }
+    }
+
+    // Edits, undos and resolved conflicts repeat an earlier value of the main field, which has been checked already.
+    private bool WasWrittenBefore(Literal main)
+    {
+        var writes = TagFilter.Of(present.Record.FieldTag(_mainField));
+        return present.Log.Cover(entry.BasedOn, writes, earlier => main.Equals(present.Record.CandidateOf(earlier, _mainField).Value)).Count > 0;
+    }
+
+    private string? FindHiddenProperty(Literal.Map? added)
+    {
+        foreach (var (name, value) in (added ?? Literal.Map.Empty).Entries)
+        {
+            // With a slash in its name, the property would read its value from a field of another item.
+            string field = ItemLayout.Field(write.Key, name);
+            if (name.Length == 0 || ItemLayout.ParseField(field).Key != write.Key) return $"{Quote(name)} cannot be the name of a property.";
+            if (value.Equals(ItemLayout.Absent)) return $"{Quote(name)} has a reserved value.";
+            if (write.Properties.ContainsKey(name) || SeenCandidatesOf(field).Count > 0) return $"{Quote(name)} has two values.";
+        }
+        return null;
+    }
+
+    // Readers use either an addition's amount or its total, depending on the concurrent writes. So the two must agree.
+    private string? FindFalseAddition()
+    {
+        foreach (var (name, property) in write.Properties)
+        {
+            if (property.Addition is not { } addition) continue;
+            if (!addition.IsExact || !IsTrueSum(name, addition.Amount, property.Value)) return $"The addition to {Quote(name)} has a false sum.";
+        }
+        return null;
+    }
+
+    private bool IsTrueSum(string name, decimal amount, Literal total)
+    {
+        var seen = new ItemFields(SeenCandidatesOf, write.Key, []);
+        if (!HasProperties(seen.Itself)) return false;
+        // A missing counter starts at the default of the writer's class, which can be any number. The written item shows it.
+        var value = seen.ValueOf(name);
+        if (value.Equals(ItemLayout.Absent)) return true;
+        return ItemNumber.TryRead(value, out decimal start) && ItemNumber.TryRead(total, out decimal sum) && start + amount == sum;
+    }
+
+    private IReadOnlyList<ConflictCandidate> SeenCandidatesOf(string field) => present.Record.WasWritten(field) ? Seen.SummedCandidates(field) : [];
+
+    private ConflictCandidate CandidateOf(Literal? value) => new(entry.Hash, null, value);
+
+    private static bool HasProperties(Literal? main) => main is Literal.Map or Literal.Boolean { Value: true };
+
+    private static string Quote(string name) => $"'{Surrogates.Replace(Reject.Excerpt(name))}'";
+}
