@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;
@@ -23,7 +24,11 @@ internal static class LoginCalls
     public static Literal ToJson(SyncState state) => Literal.Map.Of(
         ("access", AccessNames[(int)state.Access]), ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
         ("unsaved", state.Unsaved),
+        ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", IgnoredReason),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
+
+    private static Literal ToJson(RejectedWrite write) =>
+        Literal.Map.Of(("key", write.Key), ("item", CallResults.OrNull(write.Item)), ("removed", write.Item is null), ("reason", write.Reason));
 
     // Starts connecting to the app's server. The web page has already asked the server who is logged in, and passes the answer in the
     // arguments. No login token is passed, because the web worker's JavaScript sends the token itself.
@@ -35,5 +40,6 @@ internal static class LoginCalls
         return CallResults.Null;
     }
 
+    private const string IgnoredReason = "the author had lost the right to write";
     private static readonly string[] AccessNames = ["none", "read", "write"], StatusNames = ["offline", "online", "expired", "otherServer"];
 }

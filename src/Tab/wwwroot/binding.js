@@ -11,6 +11,7 @@
 // An editor gets no \r, and its positions count none: see returns.js.
 
 import { HhsError, newStamp } from './link.js';
+import { NoVersion, rebase } from './rebase.js';
 import { HiddenReturns } from './returns.js';
 import { continueStep, StepRestMs } from './undo.js';
 
@@ -85,9 +86,10 @@ export class Binding {
   /** Writes what was typed, and leaves the editor alone from now on. */
   stop() {
     if (this.#stopped) return this.#stopped;
+    const { base } = this.#editor;
     const typed = this.#isOver || !this.#version ? [] : this.#editor.take();
     this.#ending.abort();
-    const write = () => typed.length > 0 && !this.#hasFailed ? this.#edit(typed, this.#typing) : null;
+    const write = () => typed.length > 0 && !this.#hasFailed ? this.#edit(typed, this.#typing, base) : null;
     return this.#stopped = this.#turn.then(write).then(() => {}, failure => this.#fail(failure));
   }
 
@@ -221,9 +223,10 @@ export class Binding {
   }
 
   async #sync() {
+    const { base } = this.#editor;
     const typed = this.#editor.take(), selection = this.#takeSelection(), access = this.#access, typing = this.#typing;
     this.#typing = this.#heard = null;
-    const { written, version, splices } = await this.#edit(typed, typing);
+    const { written, version, splices } = await this.#edit(typed, typing, base);
     [this.#version, this.#length] = [written, this.#length + growthOf(typed)];
     if (this.#isOver) return;
     const isShown = splices.length === 0 || this.#editor.show(splices);
@@ -233,14 +236,14 @@ export class Binding {
     await Promise.all([this.#sendCursor(selection, written), this.#drawCursors()]);
   }
 
-  async #edit(typed, typing) {
+  async #edit(typed, typing, base) {
     const splices = typed.map(({ index, removed, inserted }) => ({ index, removed, inserted: inserted.replace(/\p{Surrogate}/gu, '\ufffd') }));
     const call = { at: this.#version ?? [], length: this.#length, splices, stamp: newStamp() };
     this.#isWriting = splices.length > 0;
     if (this.#isWriting) this.#wroteAt = performance.now();
     if (this.#isWriting) continueStep(this.#text, typing?.isSameStep);
     try {
-      return await retried(() => this.#text.edit(call));
+      return await this.#editOrRebase(call, base);
     } catch (failure) {
       if (this.#text.id === this.#id) throw failure;
       // The name is that of a new, empty text by now. The editor may have the last copy of the old one.
@@ -248,6 +251,18 @@ export class Binding {
     } finally {
       this.#isWriting = false;
     }
+  }
+
+  async #editOrRebase(call, base) {
+    const edit = args => retried(() => this.#text.edit(args));
+    try {
+      if (call.at !== NoVersion) return await edit(call);
+    } catch (failure) {
+      // After a replay, the shown version is gone or lacks the grant of the new key. Any other refusal recurs in rebase().
+      const mayBeReplayed = this.#text.isOfServer && this.#text.id === this.#id;
+      if (!mayBeReplayed || !['Declined', 'InvalidOperation'].includes(failure.code)) throw failure;
+    }
+    return rebase(edit, base, call.splices);
   }
 
   #takeSelection() {

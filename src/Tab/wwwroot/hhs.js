@@ -217,13 +217,14 @@ class Hhs {
       if (told.kind === wanted) return { ...told, type: wanted === 'list' ? 'record' : type };
       throw new HhsError('InvalidOperation', `'${name}' is a ${told.kind} at the server: open it by hhs.${told.kind}()`);
     };
-    if (['map', 'list', 'text', 'log'].includes(wanted)) return this.#object({ ...await find(), ...more, find }, wanted === 'list' ? ItemList : kind);
-    throw new HhsError('InvalidOperation', `a server has maps, lists, texts and logs. For a ${type} of this store alone, add { local: true }`);
+    if (ServerKinds.includes(wanted)) return this.#object({ ...await find(), ...more, find, isOfServer: true }, wanted === 'list' ? ItemList : kind);
+    throw new HhsError('InvalidOperation', `a server has maps, lists, texts, logs and spaces. For a ${type} of this store alone, add { local: true }`);
   }
 
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }
 }
 
+const ServerKinds = ['map', 'list', 'text', 'log', 'space'];
 const OtherApp = 'Another app of this site may have made it: give each app a store of its own, by open({ store })';
 
 // One spelling for each name, however it was typed.

@@ -1,6 +1,7 @@
 // The objects of a store, with a class for each type. Maps are in map.js. Types: hhs.d.ts.
 
 import { cleared, Feed, newStamp, watched } from './link.js';
+import { reused } from './live.js';
 import { presenceOf } from './presence.js';
 import { stepsOf } from './undo.js';
 
@@ -9,10 +10,12 @@ export class ReplicatedObject {
   #about;
   #find;            // opens it by its name; none for one that was opened by its id
   #store;           // the key id of the store in which it was found
+  #isOfServer;
   #finding = null;
   #reads = { begun: 0, answered: 0 };   // calls of all(), by number
 
-  constructor(link, { id, type, name, private: isPrivate, find }, path = []) {
+  constructor(link, { id, type, name, private: isPrivate, find, isOfServer = false }, path = []) {
+    this.#isOfServer = isOfServer;
     [this.#link, this.#find, this.#store] = [link, find, link.identity?.keyId];
     this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }) };
     this.id = path.at(-1) ?? id;
@@ -22,6 +25,9 @@ export class ReplicatedObject {
 
   /** The same for all that stand for one object. */
   get place() { return { link: this.#link, id: this.#about.id, path: this.#about.path ?? [] }; }
+
+  /** Whether the app's server has the object, so that unsaved writes can leave its log. */
+  get isOfServer() { return this.#isOfServer; }
 
   ask(call, args) {
     if (this.#isGone) return Promise.reject(cleared());
@@ -88,13 +94,17 @@ export class ReplicatedObject {
 
   dismissRejected() { return this.ask('login.dismiss'); }
 
+  /** Gives a refused write the properties of `compare`, which all entries of `rejected` have. */
+  rejectedWrite({ key, item, removed, reason }) { return { key, item, removed, reason }; }
+
   async #followSync(told, signal) {
-    let runs, rejected;
-    for await (const [{ isAnew, ...state }, feed] of this.told({}, signal, 'sync')) {
+    let runs, rejected, shown;
+    for await (const [{ isAnew, refused, ignoredReason, ...state }, feed] of this.told({}, signal, 'sync')) {
       if (feed.length > 0 || !state.status) continue;
       if (runs !== JSON.stringify(state.rejected)) rejected = (await Promise.all(state.rejected.map(run => this.compare(...run)))).flat();
       runs = JSON.stringify(state.rejected);
-      if (!signal.aborted) told({ ...state, rejected });
+      shown = reused(shown, [...rejected.map(write => ({ ...write, reason: ignoredReason })), ...refused.map(write => this.rejectedWrite(write))]);
+      if (!signal.aborted) told({ ...state, rejected: shown });
     }
   }
 
@@ -259,6 +269,7 @@ class ReplicatedText extends Positions {
   all({ at } = {}) { return this.read('text.all', at); }
   authors({ at } = {}) { return this.ask('text.authors', { at }); }
   edit({ at, splices = [], length, stamp = newStamp() } = {}) { return this.ask('text.edit', { at, splices, length, stamp }); }
+  rejectedWrite({ item, reason }) { return { splices: [{ index: 0, removed: 0, inserted: item ?? '' }], version: [], item, reason }; }
   cursor(index, { at, stickToNext } = {}) { return this.askShown('text.cursor', { index, stickToNext, at }); }
   async indexOf(cursor, { at } = {}) { return (await this.askShown('text.indexOf', { cursors: [cursor], at }))[0]; }
 }
@@ -275,6 +286,7 @@ class ReplicatedLog extends ReplicatedObject {
   append(value) { return this.ask('log.append', { value }); }
   all({ at, skip, take } = {}) { return this.askAll('log.all', { at, skip, take }); }
   nothing() { return { added: [], removed: 0 }; }
+  rejectedWrite({ item, reason }) { return { added: [{ index: -1, value: item }], removed: 0, item, reason }; }
 }
 
 class Capabilities extends ReplicatedObject {
@@ -292,6 +304,7 @@ class Space extends ReplicatedObject {
     return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
   }
   all({ at } = {}) { return this.askAll('space.all', { at }); }
+  items(member) { return this.ask('space.items', { member }); }
   nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }
   explain(entry) { return this.ask('space.explain', { entry }); }

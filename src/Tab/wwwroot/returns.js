@@ -9,6 +9,8 @@ export class HiddenReturns {
 
   constructor(editor) { this.#editor = editor; }
 
+  get base() { return this.#base; }
+
   begin(text) { this.#editor.begin(visible(this.#base = text)); }
 
   take() {

@@ -104,7 +104,9 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         await RunAsync(ann, """
             await h.goOnline();
             await until(() => state.access === 'none' && state.rejected.length > 0);
-            same([state.unsaved, state.rejected], [0, [{ key: 'late', item: { title: 'late' }, removed: false }]]);
+            const [{ reason }] = state.rejected;
+            same([state.unsaved, state.rejected], [0, [{ key: 'late', item: { title: 'late' }, removed: false, reason }]]);
+            same(reason.includes('right to write'), true);
             same(await board.add({ title: 'refused' }).then(() => 'done', () => 'refused'), 'refused');
             """);
         await App.Boards["b"].PutAsync("later", new("later"), Cancel);

@@ -137,16 +137,20 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     }
 
     /// <summary>Streams batches of changes. The first batch has the changes since the given version, or all data if the version is null or empty.</summary>
+    /// <remarks>With <c>startsAtOnce</c>, the first batch comes even if it is empty.</remarks>
     public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TDelta, TChange>(
-        IObjectDelta delta, string? version, Func<TDelta, IEnumerable<TChange>> read, [EnumeratorCancellation] CancellationToken cancel)
+        IObjectDelta delta, string? version, Func<TDelta, IEnumerable<TChange>> read, bool startsAtOnce, [EnumeratorCancellation] CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
         if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is not the version of a change batch"));
-        await foreach (var (change, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
+        var batches = new FormMessages.Batches(delta) { WithEmpty = startsAtOnce };
+        await foreach (var (change, reached) in ChangesAsync<(object?, Position?)>(batches, true, cancel, since).ConfigureAwait(false))
         {
+            if (change is null && !startsAtOnce) continue;
+            startsAtOnce = false;
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
-            yield return new([.. read((TDelta)change)], string.Join('.', since.Select(ItemVersions.TextOf)));
+            yield return new(change is null ? [] : [.. read((TDelta)change)], string.Join('.', since.Select(ItemVersions.TextOf)));
         }
     }
 

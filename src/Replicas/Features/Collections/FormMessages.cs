@@ -38,8 +38,11 @@ internal static class FormMessages
     /// <remarks>The version is null if it has too many heads, or if a partial copy has received a new snapshot.</remarks>
     public sealed record Batches(IObjectDelta Delta) : IObjectDelta
     {
+        /// <summary>True to report the version with a null change if nothing has changed.</summary>
+        public bool WithEmpty { get; init; }
+
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            Delta.Between(target, before, after) is { } change
+            Delta.Between(target, before, after) is var change && (change is not null || WithEmpty)
                 ? (change, target.Scope.ComparedCopy is null ? ObjectMessages.Changes.BoundedPosition(target, after) : null) : null;
     }
 

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Implements <see cref="IReplicatedList{T}"/> on a record. <see cref="ListMessages"/> describes how the order is stored.</summary>
-internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
+internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<ListChange<T>> where T : notnull
 {
     private readonly CollectionObject _record;
     private readonly ReplicatedMap<T> _items;
@@ -68,7 +68,11 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     }
 
     public IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
-        _record.BatchesAsync<IReadOnlyList<ListMessages.Placed>, ListChange<T>>(_format.Versioned(new ListMessages.Changes()), version, Read, cancel);
+        BatchesAsync(version, startsAtOnce: false, cancel);
+
+    public IAsyncEnumerable<ChangeBatch<ListChange<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel) =>
+        _record.BatchesAsync<IReadOnlyList<ListMessages.Placed>, ListChange<T>>(
+            _format.Versioned(new ListMessages.Changes()), version, Read, startsAtOnce, cancel);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _record.InviteAsync(cancel);
 

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Implements <see cref="IReplicatedLog{T}"/> on a log object. Each item is stored as one literal.</summary>
-internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>
+internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>, IChangeBatches<LogItem<T>>
     where T : notnull
 {
     private readonly CollectionObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
@@ -55,7 +55,11 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     }
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
-        _log.BatchesAsync(new ObjectMessages.Changes(), version, (LogDelta delta) => delta.Added.Select(added => ItemOf(added.Index, added.Record)), cancel);
+        BatchesAsync(version, startsAtOnce: false, cancel);
+
+    public IAsyncEnumerable<ChangeBatch<LogItem<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel) =>
+        _log.BatchesAsync(
+            new ObjectMessages.Changes(), version, (LogDelta delta) => delta.Added.Select(added => ItemOf(added.Index, added.Record)), startsAtOnce, cancel);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 

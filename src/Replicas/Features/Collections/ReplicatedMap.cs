@@ -33,7 +33,8 @@ namespace Hhs.Actors.Collections;
 /// A read of many items skips or reports an item that cannot be deserialized, and does not fail.
 /// </para>
 /// </remarks>
-internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
+internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format)
+    : IReplicatedMap<T>, IChangeBatches<ItemChange<T>> where T : notnull
 {
     private readonly ItemCallQueue _calls = new();
 
@@ -200,10 +201,13 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         }
     }
 
-    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default)
+    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
+        BatchesAsync(version, startsAtOnce: false, cancel);
+
+    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel)
     {
         var delta = format.Versioned(new MapMessages.Changes());
-        return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(ToChange), cancel);
+        return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(ToChange), startsAtOnce, cancel);
     }
 
     /// <summary>Converts a changed item to the change that the app receives.</summary>

@@ -2,7 +2,8 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the items of a list in the list's order.</summary>
 internal sealed class LiveListSource<T>(IReplicatedList<T> list)
-    : LiveBatchSource<T, ListChange<T>>((list.Items as ReplicatedMap<T>)?.Stored, new ListMessages.Changes()) where T : notnull
+    : LiveBatchSource<T, ListChange<T>>((list.Items as ReplicatedMap<T>)?.Stored, new ListMessages.Changes(), list as IChangeBatches<ListChange<T>>)
+    where T : notnull
 {
     // The keys of all items in list order. Items that cannot be deserialized are included, because the positions in change notifications count them too.
     private readonly List<string> _keys = [];

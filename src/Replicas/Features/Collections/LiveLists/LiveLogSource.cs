@@ -4,7 +4,8 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the items of a log in the log's order.</summary>
 internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
-    : LiveBatchSource<T, LogItem<T>>((log as ReplicatedLog<T>)?.Stored, new ObjectMessages.Changes()) where T : notnull
+    : LiveBatchSource<T, LogItem<T>>((log as ReplicatedLog<T>)?.Stored, new ObjectMessages.Changes(), log as IChangeBatches<LogItem<T>>)
+    where T : notnull
 {
     // The log's items in order. Entry is null for an item that cannot be deserialized.
     private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];

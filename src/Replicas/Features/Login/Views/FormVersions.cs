@@ -15,11 +15,12 @@ internal sealed class FormVersions
     private readonly IReadOnlyList<string> _keys = [];
     private readonly List<StoredItem> _before = [];
 
-    /// <summary>Reads the items that the removed entries have written, from the old log.</summary>
-    public FormVersions(ReplicatedObject old, DagVersion kept, IEnumerable<ContentHash> removed)
+    /// <summary>Reads the items that the replaced entries have written, from a log that has those entries.</summary>
+    public FormVersions(ReplicatedObject old, IReadOnlyCollection<ContentHash> replaced)
     {
-        if (old is not ReplicatedRecord record) return;
-        var moments = MomentsOf(record.Scope.Log, removed);
+        if (old is not ReplicatedRecord record || replaced.Count == 0) return;
+        var kept = record.Scope.Log.VersionWithout(replaced, record.Scope.Log.Count);
+        var moments = MomentsOf(record.Scope.Log, replaced);
         _keys = MapItems.KeysOf([.. moments.SelectMany(moment => record.FieldsBetween(kept, moment))]);
         _before = Read(record, moments);
     }

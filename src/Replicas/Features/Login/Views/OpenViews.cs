@@ -28,10 +28,10 @@ internal sealed class OpenViews
         (_old, _removed) = (old, removed);
         var local = old.Local!;
         var log = local.Replica.Log;
-        var kept = log.VersionWithout([.. removed], log.Count);
+        var kept = log.VersionWithout(removed, log.Count);
         _kept = log.PositionOf(kept);
         foreach (var (subscriber, delta, told) in old.Subscriptions) _subscribers.Add((subscriber, new(delta, local, told, kept)));
-        _forms = new(local.Replica.Object!, kept, removed);
+        _forms = new(local.Replica.Object!, removed);
     }
 
     /// <summary>Reads all that the views need from the old log. Call it while the store still has the payloads of that log.</summary>
@@ -44,12 +44,14 @@ internal sealed class OpenViews
 
     /// <summary>Moves the subscribers to the reopened object, and sends each the difference.</summary>
     /// <param name="reopened">The object after the replacement.</param>
-    /// <param name="replayed">The entries that were written for each removed entry. A rejected entry has none.</param>
+    /// <param name="replayed">The entries that were written for each removed or ignored entry. A rejected entry has none.</param>
     public void Attach(ObjectMachineBase reopened, IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed)
     {
         var target = reopened.Local!.Replica.Object!;
         var translator = _old.Translator as ReplayedEntries ?? new();
-        translator.Add(_removed, replayed, _forms.Match(target, replayed.Values.SelectMany(entries => entries)));
+        ContentHash[] written = [.. replayed.Values.SelectMany(entries => entries)];
+        var formsOfIgnored = new FormVersions(target, [.. replayed.Keys.Except(_removed)]);
+        translator.Add(_removed, replayed, [.. formsOfIgnored.Match(target, written), .. _forms.Match(target, written)]);
         reopened.Translator = translator;
 
         var kept = target.Scope.Log.TryVersion(_kept, out var version) ? version : DagVersion.Empty;

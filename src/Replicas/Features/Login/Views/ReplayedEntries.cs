@@ -14,18 +14,29 @@ internal sealed class ReplayedEntries : IRequestTranslator
     // A replacement can itself be replaced by a later replay, so both dictionaries form chains. A rejected entry has no replacement.
     private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _entries = [];
     private readonly Dictionary<(string Key, string Version), string> _forms = [];
+    // A replayed entry is not always removed. If the server has stored it under a retired key, it stays in the log without effect.
+    private readonly HashSet<ContentHash> _removed = [];
 
     /// <summary>Records one replay.</summary>
     public void Add(
-        IEnumerable<ContentHash> removed,
+        IReadOnlySet<ContentHash> removed,
         IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed,
         IEnumerable<(string Key, string Old, string New)> forms)
     {
-        if (_entries.Count > Capacity) _entries.Clear();
-        if (_forms.Count > Capacity) _forms.Clear();
-        foreach (var entry in removed) _entries[entry] = replayed.GetValueOrDefault(entry) ?? [];
+        if (_entries.Count + _forms.Count > Capacity)
+        {
+            _entries.Clear();
+            _forms.Clear();
+            _removed.Clear();
+        }
+        _removed.UnionWith(removed);
+        foreach (var entry in removed.Concat(replayed.Keys)) _entries[entry] = replayed.GetValueOrDefault(entry) ?? [];
         // A replay can write an identical entry again. Each chain ends at an entry or version of the present log, so it has no cycle.
-        foreach (var entry in replayed.Values.SelectMany(entries => entries)) _entries.Remove(entry);
+        foreach (var entry in replayed.Values.SelectMany(entries => entries))
+        {
+            _entries.Remove(entry);
+            _removed.Remove(entry);
+        }
         foreach (var (key, old, now) in forms)
         {
             _forms[(key, old)] = now;
@@ -36,13 +47,13 @@ internal sealed class ReplayedEntries : IRequestTranslator
     /// <inheritdoc/>
     public object Translate(object request) => request switch
     {
-        ObjectProtocol.ApplyAll { Commands: [PatchMessages.Undo undo] } all when HasRemoved(undo.Entries) =>
+        ObjectProtocol.ApplyAll { Commands: [PatchMessages.Undo undo] } all when HasReplaced(undo.Entries) =>
             Replacements(undo.Entries) is [_, ..] entries ? all with { Commands = [new PatchMessages.Undo(entries)] } : StepRejected,
         ObjectProtocol.Ask { Query: PatchMessages.Lasting lasting } ask =>
             ask with { Query = new PatchMessages.Lasting([.. lasting.Entries.Where(entry => !_entries.ContainsKey(entry))]) },
-        ObjectProtocol.Ask { Query: FormMessages.Opened form } ask when HasRemoved(form.Version) =>
+        ObjectProtocol.Ask { Query: FormMessages.Opened form } ask when HasReplaced(form.Version) =>
             FormVersion(form.Key, form.Version) is { } version ? ask with { Query = form with { Version = version } } : FormOutdated,
-        ObjectProtocol.Apply { Command: FormMessages.Save form } apply when HasRemoved(form.Version) =>
+        ObjectProtocol.Apply { Command: FormMessages.Save form } apply when HasReplaced(form.Version) =>
             FormVersion(form.Edits.Key, form.Version) is { } version ? apply with { Command = form with { Version = version } } : FormOutdated,
         ObjectProtocol.Ask { At: { } at } when HasRemoved(at) => VersionRemoved,
         ObjectProtocol.Ask { Query: ObjectMessages.Since since } when HasRemoved(since.Version) => VersionRemoved,
@@ -51,7 +62,9 @@ internal sealed class ReplayedEntries : IRequestTranslator
         _ => request,
     };
 
-    private bool HasRemoved(IEnumerable<ContentHash> entries) => entries.Any(_entries.ContainsKey);
+    private bool HasRemoved(IEnumerable<ContentHash> entries) => entries.Any(_removed.Contains);
+
+    private bool HasReplaced(IEnumerable<ContentHash> entries) => entries.Any(_entries.ContainsKey);
 
     private bool NamesRemoved(IObjectCommand command) => command switch
     {
@@ -64,7 +77,7 @@ internal sealed class ReplayedEntries : IRequestTranslator
     private ContentHash[] Replacements(IEnumerable<ContentHash> entries)
     {
         ContentHash[] current = [.. entries];
-        while (HasRemoved(current)) current = [.. current.SelectMany(entry => _entries.GetValueOrDefault(entry) ?? [entry]).Distinct()];
+        while (HasReplaced(current)) current = [.. current.SelectMany(entry => _entries.GetValueOrDefault(entry) ?? [entry]).Distinct()];
         return current;
     }
 
@@ -77,7 +90,7 @@ internal sealed class ReplayedEntries : IRequestTranslator
 
     private static ObjectProtocol.Refused Declined(string reason) => new(new Reject(RejectCode.Declined, reason));
 
-    private const int Capacity = 50_000;
+    private const int Capacity = 100_000;
 
     private static readonly ObjectProtocol.Refused StepRejected =
         Declined("the server has rejected the writes of this step, so there is nothing to undo");

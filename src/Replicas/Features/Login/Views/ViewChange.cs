@@ -51,7 +51,7 @@ internal sealed class ViewChange
         object? Merge(object? back, object? next) => back switch
         {
             bool => back,
-            ValueTuple<object, Position?> batch => MergeBatches(batch.Item1, (next as (object, Position?)?)?.Item1),
+            ValueTuple<object?, Position?> batch => MergeBatches(batch.Item1, (next as (object?, Position?)?)?.Item1),
             IReadOnlyList<StoredItem> items => MergeItems(items, next as IReadOnlyList<StoredItem> ?? []),
             IReadOnlyList<ListMessages.Placed> items => MergePlaced(items, next as IReadOnlyList<ListMessages.Placed> ?? [], target, now),
             LogDelta records when LogChanges.Merge(records, next as LogDelta, replayed) is { } log => log with { Version = position },
@@ -59,7 +59,7 @@ internal sealed class ViewChange
             _ => null,
         };
 
-        object? MergeBatches(object back, object? next) => Merge(back, next) is { } change ? (change, position) : null;
+        object? MergeBatches(object? back, object? next) => Merge(back, next) is { } change ? (change, position) : null;
     }
 
     // An item that the way forward does not mention stays as it is in the kept version.

@@ -1,0 +1,8 @@
+namespace Hhs.Actors.Collections;
+
+/// <summary>The change batches of one of the library's own collections.</summary>
+internal interface IChangeBatches<TChange>
+{
+    /// <inheritdoc cref="CollectionObject.BatchesAsync"/>
+    IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel);
+}
