@@ -308,6 +308,7 @@ class Space extends ReplicatedObject {
   nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }
   explain(entry) { return this.ask('space.explain', { entry }); }
+  whenFinal(entry) { return this.ask('space.whenFinal', { entry }); }
   retry(entry) { return this.ask('space.retry', { entry }); }
   seal() { return this.ask('space.seal'); }
   dismiss(entry) { return this.ask('space.dismiss', { entry }); }
