@@ -304,7 +304,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             isTraced = _tracedCount + entries.Count <= TracedMax && EntrySpans.Received(_replica.Id, supplier, entries);
             if (isTraced) _tracedCount += entries.Count;
         }
-        Context.Parent.Tell(new ObjectProtocol.Offered(entries) { IsTraced = isTraced });
+        Context.Parent.Tell(new ObjectProtocol.Offered(entries) { IsTraced = isTraced, Sender = _peers.KeyOf(from) });
     }
 
     private void CarryOut(SyncEffect effect)
@@ -317,6 +317,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
                 when _piecesMax is { } piecesMax && !AttachmentIndex.Fits(create, piecesMax): OnGaveUp(AttachmentIndex.NotTheAttachment); break;
             case SyncEffect.Found(var create): Context.Parent.Tell(new ObjectProtocol.CreateWith(create)); break;
             case SyncEffect.GaveUp(var why): OnGaveUp(why); break;
+            case SyncEffect.HeadersFetched: Context.Parent.Tell(effect); break;
             case SyncEffect.Issue(var warning): _log.Warning("Object {0}: {1}", _replica.Id, warning); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
             case SyncEffect.Offer(var from, var entries): Offer(from, entries); break;

@@ -169,9 +169,10 @@ namespace Hhs.Actors.Objects;
 
     // A store error in the child actor that syncs with peers, such as a damaged payload, is escalated to this actor.
     // This actor then restarts and reloads the object from the store, which repairs the damage.
+    // An object with a check restarts after any failure of the child, because it may be waiting for headers that the child was fetching.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() =>
-        new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
+        new OneForOneStrategy(failure => failure is JournalException || _machine is { IsChecked: true } ? Directive.Escalate : Directive.Restart);
 
     private void StartLoading()
     {
@@ -274,6 +275,8 @@ namespace Hhs.Actors.Objects;
             CountPartFollowers(_machine.PartFollowers);
         });
         Receive<ObjectTimer>(timer => _machine.TimerFired(timer));
+        Receive<ObjectEffect.Await>(finished => finished.Then());
+        Receive<SyncEffect.HeadersFetched>(fetched => _machine.OnHeaders(fetched));
         Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
         Receive<object>(message =>
         {
@@ -288,6 +291,7 @@ namespace Hhs.Actors.Objects;
         {
             case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
             case ObjectEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
+            case ObjectEffect.Await awaited: _ = TellWhenEndedAsync(awaited, Self); break;
             case ObjectEffect.RetryWaiting:
                 foreach (var (question, caller) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)caller);
                 break;
@@ -312,6 +316,13 @@ namespace Hhs.Actors.Objects;
             // Reached only if a new kind of ObjectEffect was added without a case in this switch.
             default: throw new UnreachableException(effect.GetType().Name);
         }
+    }
+
+    // The message can arrive after a restart. That is harmless, because it continues the former machine, which is closed.
+    private static async Task TellWhenEndedAsync(ObjectEffect.Await awaited, IActorRef self)
+    {
+        await awaited.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        self.Tell(awaited, ActorRefs.NoSender);
     }
 
     private void OnEntriesStored(IReadOnlyList<JournalEntry> entries)
@@ -342,8 +353,8 @@ namespace Hhs.Actors.Objects;
             var from = Sender;
             var admit = offered.IsTraced ? _machine.Admit : null;
             bool canSkipQueue = offered.Entries.Count == 1 && HasNoBacklog && !_intake.IsPaused;
-            if (canSkipQueue) _machine.Judge(offered.Entries, from, admit);
-            else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit));
+            if (canSkipQueue) _machine.Judge(offered.Entries, from, admit, offered.Sender);
+            else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit, offered.Sender));
         });
         Receive<ObjectProtocol.Take>(take =>
         {

@@ -74,8 +74,13 @@ public sealed record ObjectServices(
     internal ObjectMachineSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
-        return new(observed, Identity, Random, () =>
-            Stopwatch.GetElapsedTime(started)) { IsOffline = IsOffline, StampFor = StampFor, OnAttachmentReferences = MayName };
+        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started))
+        {
+            IsOffline = IsOffline,
+            StampFor = StampFor,
+            OnAttachmentReferences = MayName,
+            Checks = Checks ?? (IsShared ? CheckedObjects.RequireUnchecked : null),
+        };
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Hhs.Model.Parts;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Types;
@@ -33,6 +34,7 @@ namespace Hhs.Model.Types;
     private readonly TypeRegistry _types;
     private readonly RuleSetResolver _rules;
     private readonly List<int> _respelled = [];
+    private Entry? _lastValid;   // The last entry that passed Check. Validity depends only on an entry's history, so it cannot be lost.
 
     private Replica(
         ContentHash id,
@@ -220,6 +222,21 @@ namespace Hhs.Model.Types;
         }
     }
 
+    /// <summary>Validates an entry without appending it. Returns null if <see cref="Admit"/> would append it, and otherwise its result.</summary>
+    /// <remarks>Only for a full copy of one of this library's own data types, whose rules no entry can change.</remarks>
+    /// <param name="entry">The entry.</param>
+    /// <param name="verified">The entry's signature if the caller has verified it, and otherwise null.</param>
+    internal Judgement? Check(Entry entry, SignatureClaim? verified)
+    {
+        if (Log.Contains(entry.Hash)) return new Judgement.Known();
+        if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
+        if (!Log.TryVersion(entry.Header.PrevEntryHashes, out var at)) return WaitFor(Log.MissingOf(entry.Header.PrevEntryHashes));
+        _scope.VerifiedSignatures.Extra = verified;
+        var notAdmitted = CheckOperation(entry, at);
+        if (notAdmitted is null) _lastValid = entry;
+        return notAdmitted;
+    }
+
     /// <inheritdoc cref="RuleSetResolver.Import"/>
     internal void ImportRules(string? storedName) => _rules.Import(storedName);
 
@@ -275,6 +292,7 @@ namespace Hhs.Model.Types;
 
     private Judgement? CheckOperation(Entry entry, DagVersion at)
     {
+        if (ReferenceEquals(entry, _lastValid)) return null;
         var verdict = Object!.CheckEntry(entry, at);
         // The object's form of canonical JSON may still be only assumed, and this entry may change it once its dependency arrives.
         // So let a waiting entry wait, without checking its form yet.

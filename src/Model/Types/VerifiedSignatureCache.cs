@@ -8,6 +8,9 @@ internal sealed class VerifiedSignatureCache
 {
     private Dictionary<Literal.Map, SignatureClaim>? _claims;
 
+    /// <summary>One further verified signature, for an entry that is validated after its batch has left the cache.</summary>
+    public SignatureClaim? Extra { get; set; }
+
     /// <summary>Replaces the cache's content with the given signatures, which the caller must have verified.</summary>
     public void Set(IReadOnlyList<SignatureClaim> claims)
     {
@@ -19,5 +22,8 @@ internal sealed class VerifiedSignatureCache
     /// Returns true if the payload's signature was already verified for this key, and for the object and predecessors in <paramref name="binding"/>.
     /// </summary>
     public bool Contains(Literal.Map payload, PublicKey key, SignatureBinding binding) =>
-        _claims is not null && _claims.TryGetValue(payload, out var claim) && claim.Key.Equals(key) && claim.Binding.IsSameAs(binding);
+        Find(payload) is { } claim && claim.Key.Equals(key) && claim.Binding.IsSameAs(binding);
+
+    /// <summary>Returns the payload's verified signature, or null if the cache has none.</summary>
+    public SignatureClaim? Find(Literal.Map payload) => ReferenceEquals(Extra?.Payload, payload) ? Extra : _claims?.GetValueOrDefault(payload);
 }

@@ -136,13 +136,14 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         var share = pending.ShareOf(peer.Id);
         foreach (var (entry, bytes) in entries)
         {
+            bool isDeclined = pending.DropIfDeclined(entry.Header, peer.Id);
             bool isNew = pending.IsUnknown(entry.Hash)
                 || pending.Find(entry.Hash) is { State: PendingState.AwaitingPayload };
             if (isNew && FailIfWrongSpelling(peer, entry)) return false;
             hasNewEntries |= isNew;
             // An entry that is not kept is charged to the peer as wasted work.
             // This includes an entry that does not fit into memory, because the peer could send it again immediately.
-            bool isTaken = isNew && pending.IsLinked(entry.Header) && TryAddEntry(peer, share, entry, bytes);
+            bool isTaken = isNew && !isDeclined && pending.IsLinked(entry.Header) && TryAddEntry(peer, share, entry, bytes);
             if (!isTaken) wastedBytes += bytes + PendingEntries.SizeOf(entry.Header);
         }
         peer.WastedWork.Spend(WastedWorkBudget.ParseCost(wastedBytes), context.Now);
@@ -485,7 +486,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private void Finish(Fetch.Headers walk)
     {
         _payloads.IsDue = true;
-        if (!_headers.Finish(walk))
+        if (!_headers.Finish(walk) && !TryForgetWithdrawn(walk))
         {
             walk.Peer.Announced = null;
             walk.Peer.EndedRequests.Add(walk.RequestId);
@@ -502,6 +503,15 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _payloads.Enqueue(walk.Added);
     }
 
+    // A device removes refused entries from its log, so it may lack heads that it has announced. Returns true if the peer is such a device.
+    private bool TryForgetWithdrawn(Fetch.Headers walk)
+    {
+        if (!pending.Declined.TryGetValue(walk.Peer.Id, out var declined)) return false;
+        foreach (var hash in walk.Start.Where(pending.IsUnknown)) pending.DropWithSuccessors(hash, declined.Add);
+        context.ScheduleTimer(new(SyncTimerKind.Fetch), declined.ScheduleRetry(isRefused: false, context.Now));
+        return true;
+    }
+
     private void Finish(Fetch.Payloads fetch)
     {
         var peer = fetch.Peer;
@@ -516,8 +526,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         // Penalize the peer only if some payload is available from no other peer.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in missing) entry.Holders &= ~bit;
+        int points = pending.Declined.ContainsKey(peer.Id) ? 0 : Penalties.FalseAnnouncement;   // A device may have removed refused entries.
         if (missing.Exists(e => e.Holders == 0))
-            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), Penalties.FalseAnnouncement);
+            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), points);
     }
 
     // Cancels a payload request without a penalty, and queues the missing payloads to be requested again.

@@ -200,12 +200,14 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     private bool HasNewEntries(SyncPeer peer)
     {
         if (peer.IsAnnouncedStored) return false;
-        if (HasUnknown(peer.Announced!)) return true;
+        foreach (var tip in peer.Announced!.Hashes) { if (IsWantedFrom(peer, tip)) return true; }
         peer.IsAnnouncedStored = peer.Announced!.All(context.Replica.Contains);
         return false;
     }
 
     private bool IsAvailable(SyncPeer peer) => peer.Announced is not null && !peer.HasPartialCopy && !context.IsBlocked(peer) && pending.BitOf(peer.Id) != 0;
+
+    private bool IsWantedFrom(SyncPeer peer, ContentHash hash) => pending.IsWantedFrom(peer.Id, hash) && !IsRequested(hash);
 
     private bool IsRequested(ContentHash hash) => _walks.Exists(w => w.Reachable.ContainsKey(hash));
 
@@ -269,7 +271,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         isContinuation = start.Count > 0;
         foreach (var tip in peer.Announced!.Hashes)
         {
-            if (start.Count < StartHashesMax && pending.IsUnknown(tip) && !IsRequested(tip) && !start.Contains(tip)) start.Add(tip);
+            if (start.Count < StartHashesMax && IsWantedFrom(peer, tip) && !start.Contains(tip)) start.Add(tip);
         }
         return [.. start];
     }

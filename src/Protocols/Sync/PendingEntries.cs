@@ -57,6 +57,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>The entries that cannot be validated until another object has received more entries.</summary>
     public DeferredEntries Deferred { get; } = new(settings, nodeBudget);
 
+    /// <summary>The entries that an app's server has not taken, for each connected peer that has ever sent such an entry.</summary>
+    public Dictionary<PeerId, DeclinedEntries> Declined { get; } = [];
+
     public bool HasOffers => _offers.Any;
 
     /// <summary>Returns the memory to the node's shared budget. Called when the object stops syncing.</summary>
@@ -78,6 +81,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// Returns true if the entry must be requested: it is not stored, not known to be invalid, and not waiting in this buffer or for another object.
     /// </summary>
     public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Deferred.Contains(hash) && Find(hash) is null;
+
+    /// <summary>Returns true if the entry is unknown, and may be requested from this peer.</summary>
+    public bool IsWantedFrom(PeerId peer, ContentHash hash) => IsUnknown(hash) && Declined.GetValueOrDefault(peer)?.Contains(hash) != true;
 
     /// <summary>Returns true if none of the header's direct predecessors is unknown.</summary>
     public bool IsLinked(Header header)
@@ -125,12 +131,13 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
 
     /// <summary>
     /// Adds a header whose hash was verified, and returns the new pending entry.
-    /// Returns null if the entry is already known, or if a predecessor is invalid or waits for another object.
+    /// Returns null if the entry is already known, or if a predecessor is invalid, is declined, or waits for another object.
     /// </summary>
     public PendingEntry? Add(Header header, PeerShare source)
     {
         var hash = header.Hash;
         if (!IsUnknown(hash)) return null;
+        if (DropIfDeclined(header, source.Peer)) return null;
         ContentHash? blocker = null;
         foreach (var prev in header.PrevEntryHashes.Hashes)
         {
@@ -206,6 +213,24 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         var deferredFrom = Deferred.Remove(hash);
         Drop(hash, null, isPermanent);
         return (entry?.PayloadFrom ?? deferredFrom) is { } from ? (from, entry?.PayloadBytes ?? 0) : null;
+    }
+
+    /// <summary>Drops a valid entry that the object has not taken, with all its successors. Returns its sender, or null if it was not buffered.</summary>
+    public PeerId? Decline(ContentHash hash)
+    {
+        var deferredFrom = Deferred.Remove(hash);
+        if ((Find(hash)?.PayloadFrom ?? deferredFrom) is not { } from) return null;
+        if (!Declined.TryGetValue(from, out var declined)) Declined.Add(from, declined = new(settings));
+        DropWithSuccessors(hash, declined.Add);
+        return from;
+    }
+
+    /// <summary>Returns true if an unknown entry from the peer is declined or follows a declined entry. It then counts as declined too.</summary>
+    public bool DropIfDeclined(Header header, PeerId peer)
+    {
+        if (!Declined.TryGetValue(peer, out var declined) || !declined.Covers(header) || !IsUnknown(header.Hash)) return false;
+        DropWithSuccessors(header.Hash, declined.Add);
+        return true;
     }
 
     /// <summary>
@@ -294,16 +319,20 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
 
     // Drops the entry and all its successors. With `isRemembered`, their hashes are kept.
     // They are then recorded as waiting for `blocker`, or as invalid if `blocker` is null.
-    private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true)
+    private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true) =>
+        DropWithSuccessors(hash, isRemembered ? dropped => Remember(dropped, blocker) : null);
+
+    /// <summary>Drops an entry or placeholder with all its successors, and passes their hashes to <paramref name="remember"/>.</summary>
+    public void DropWithSuccessors(ContentHash hash, Action<ContentHash>? remember)
     {
-        if (isRemembered) Remember(hash, blocker);
+        remember?.Invoke(hash);
         if (!_entries.TryGetValue(hash, out var entry)) return;
         var walk = new Stack<PendingEntry>([entry]);
         var predecessors = new HashSet<ContentHash>();
         while (walk.TryPop(out var next))
         {
             if (!next.IsLive && next.Header is not null) continue;
-            if (isRemembered) Remember(next.Hash, blocker);
+            remember?.Invoke(next.Hash);
             _entries.Remove(next.Hash);
             foreach (var dependent in next.Dependents) { if (dependent.IsLive) walk.Push(dependent); }
             if (next.Header is not null) predecessors.UnionWith(next.Header.PrevEntryHashes);

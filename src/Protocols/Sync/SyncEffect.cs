@@ -1,6 +1,7 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 using Hhs.Protocols.Parts;
@@ -53,7 +54,16 @@ namespace Hhs.Protocols.Sync;
     /// The object responds to each entry with <see cref="SyncInput.EntriesAdmitted"/>, <see cref="SyncInput.EntryRefused"/> or
     /// <see cref="SyncInput.EntryDeferred"/>. If the object did not accept one of an entry's predecessors, it ignores or defers the entry.
     /// </remarks>
-    public sealed record Offer(PeerId From, IReadOnlyList<Entry> Entries) : SyncEffect;
+    public sealed record Offer(PeerId From, IReadOnlyList<Entry> Entries) : SyncEffect
+    {
+        /// <summary>The peer's authenticated key. Null if the peer has left, or has no key.</summary>
+        internal KeyId? Sender { get; init; }
+    }
+
+    /// <summary>The result of <see cref="SyncInput.FetchHeaders"/>.</summary>
+    /// <param name="Peer">The peer's key.</param>
+    /// <param name="Headers">The headers, newest first. Empty if the peer has none of the entries, and null if the request has failed.</param>
+    internal sealed record HeadersFetched(KeyId Peer, IReadOnlyList<Header>? Headers) : SyncEffect;
 
     /// <summary>Forwards a request from a peer that has, or wants, a partial copy of the object.</summary>
     /// <remarks>The caller passes the request to a <see cref="PartServer"/>, and returns the responses as <see cref="SyncInput.PartResponse"/>.</remarks>

@@ -24,6 +24,15 @@ namespace Hhs.Protocols.Sync;
     /// </summary>
     public sealed record EntryRefused(ContentHash Entry, Reject Why, TimeSpan Now) : SyncInput(Now);
 
+    /// <summary>
+    /// Reports that an app's server has not taken a valid entry. The state machine drops the entry and its successors, without a penalty.
+    /// <c>IsRefused</c> is true if the app has refused the entry, and false if it could not decide. See <see cref="DeclinedEntries"/>.
+    /// </summary>
+    internal sealed record EntryDeclined(ContentHash Entry, bool IsRefused, TimeSpan Now) : SyncInput(Now);
+
+    /// <summary>Asks a peer for the headers of entries and of their newest ancestors. The result is <see cref="SyncEffect.HeadersFetched"/>.</summary>
+    internal sealed record FetchHeaders(KeyId Peer, IReadOnlyList<ContentHash> Start, TimeSpan Now) : SyncInput(Now);
+
     /// <summary>A decrypted message about this object has arrived from a peer. The state machine keeps no reference to the bytes.</summary>
     public sealed record MessageArrived(PeerId Peer, ReadOnlyMemory<byte> Message, TimeSpan Now) : SyncInput(Now);
 

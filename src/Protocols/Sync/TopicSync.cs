@@ -36,6 +36,7 @@ namespace Hhs.Protocols.Sync;
     private readonly SyncContext _context;
     private readonly PendingEntries _pending;
     private readonly Fetcher _fetcher;
+    private readonly AncestorFetcher _ancestors;
     private readonly Gossip _gossip;
     private readonly PartRequestQueue _parts;
     private readonly PeerSlots _slots;
@@ -62,6 +63,7 @@ namespace Hhs.Protocols.Sync;
         _pending = new(replica, settings, nodeBudget);
         _tree = new(_context);
         _fetcher = new(_context, _pending, _tree);
+        _ancestors = new(_context);
         _gossip = new(_context, _tree);
         _responder = new(_context);
         _parts = new(_context, _gossip, _responder);
@@ -135,8 +137,10 @@ namespace Hhs.Protocols.Sync;
         {
             case SyncInput.Drained i: OnDrained(i); break;
             case SyncInput.EntriesAdmitted i: OnAdmitted(i); break;
+            case SyncInput.EntryDeclined i: OnDeclined(i); break;
             case SyncInput.EntryDeferred i: OnDeferred(i); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
+            case SyncInput.FetchHeaders i: _ancestors.Start(i); break;
             case SyncInput.MessageArrived i: OnMessage(i); break;
             case SyncInput.PartResponse i:
                 if (_context.Peers.TryGetValue(i.Peer, out var recipient)) _parts.SendResult(recipient, i.Message, i.Duration);
@@ -200,6 +204,7 @@ namespace Hhs.Protocols.Sync;
             if (_pending.Admit(entry) is not { } from || !_context.Peers.TryGetValue(from, out var peer)) continue;
             (peer.HasDelivered, peer.Failures) = (true, 0);
             peer.UsefulAt = input.Now;
+            _pending.Declined.GetValueOrDefault(from)?.ResetBackOff();
         }
         RequestUnblocked();
         _fetcher.ResumeIfPossible();
@@ -229,6 +234,32 @@ namespace Hhs.Protocols.Sync;
         peer.WastedWork.Spend(WastedWorkBudget.ValidationCost + WastedWorkBudget.ParseCost(bytes), input.Now);
     }
 
+    private void OnDeclined(SyncInput.EntryDeclined input)
+    {
+        if (_pending.Decline(input.Entry) is not { } from) return;
+        RequestUnblocked();
+        _fetcher.ResumeIfPossible();
+        _fetcher.OnAnnounced();   // Another peer may have the dropped entries too.
+        if (!_context.Peers.TryGetValue(from, out var peer))
+        {
+            _pending.Declined.Remove(from);
+            return;
+        }
+        var retryAt = _pending.Declined[from].ScheduleRetry(input.IsRefused, input.Now);
+        _context.ScheduleTimer(new(SyncTimerKind.Fetch), retryAt);
+        if (!input.IsRefused) peer.NotBefore = retryAt;
+        peer.WastedWork.Spend(WastedWorkBudget.ValidationCost, input.Now);
+    }
+
+    private void RetryDeclined()
+    {
+        foreach (var declined in _pending.Declined.Values)
+        {
+            declined.ForgetIfDue(_context.Now);
+            if (declined.RetryAt is { } retryAt) _context.ScheduleTimer(new(SyncTimerKind.Fetch), retryAt);
+        }
+    }
+
     // Downloads entries again after their predecessor has stopped waiting for another object. During the wait, only their hashes were kept.
     private void RequestUnblocked()
     {
@@ -255,8 +286,11 @@ namespace Hhs.Protocols.Sync;
         var waiting = _pending.Deferred.Entries;
         _retryFrom = _context.Now + (10 * waiting.Count * WastedWorkBudget.ValidationCost);
         foreach (var group in waiting.GroupBy(entry => entry.From))
-            _context.Emit(new SyncEffect.Offer(group.Key, [.. group.Select(entry => entry.Entry)]));
+            Offer(group.Key, [.. group.Select(entry => entry.Entry)]);
     }
+
+    private void Offer(PeerId from, IReadOnlyList<Entry> entries) =>
+        _context.Emit(new SyncEffect.Offer(from, entries) { Sender = _context.Peers.GetValueOrDefault(from)?.KeyId });
 
     private void OnActivated(SyncPeer peer, SyncInput.PeerJoined joined)
     {
@@ -271,6 +305,8 @@ namespace Hhs.Protocols.Sync;
     {
         _context.Cancel(new(SyncTimerKind.Pace, peer.Id));
         _fetcher.Abandon(peer, hasLeft: true);
+        _ancestors.OnPeerLeft(peer);
+        _pending.Declined.Remove(peer.Id);
         _responder.PumpAll();
     }
 
@@ -288,7 +324,9 @@ namespace Hhs.Protocols.Sync;
         {
             case SyncTimerKind.Announce: _gossip.AnnounceToAll(); break;
             case SyncTimerKind.Fetch:
+                RetryDeclined();
                 _fetcher.CheckTimeouts();
+                _ancestors.CheckTimeouts();
                 if (_isRetryDue) RetryDeferred();
                 ProcessPostponed();
                 _slots.RotateIdlePeers();
@@ -373,13 +411,15 @@ namespace Hhs.Protocols.Sync;
         switch (message)
         {
             case SyncMessage.CancelRequest m: _responder.CancelRequest(peer, m.RequestId); break;
-            case SyncMessage.HeaderBatch m: _fetcher.OnHeaderBatch(peer, m); break;
+            case SyncMessage.HeaderBatch m: OnHeaderBatch(peer, m); break;
             case SyncMessage.HeaderRequest m:
                 _tree.OnHeaderRequest(peer);
                 _recovery.OnHeaderRequest(peer);
                 _responder.OnRequest(peer, m);
                 break;
-            case SyncMessage.HeaderResponseMeta m: _fetcher.OnHeaderMeta(peer, m); break;
+            case SyncMessage.HeaderResponseMeta m:
+                if (!_ancestors.TryTake(peer, m)) _fetcher.OnHeaderMeta(peer, m);
+                break;
             case SyncMessage.InitRequest m: _responder.OnInitRequest(peer, m); break;
             case SyncMessage.InitResponse: break;   // The create entry is requested from several peers, so late responses are normal.
             case SyncMessage.NewFrontier m:
@@ -398,6 +438,11 @@ namespace Hhs.Protocols.Sync;
         if (_context.IsBlocked(peer)) Block(peer);
     }
 
+    private void OnHeaderBatch(SyncPeer peer, SyncMessage.HeaderBatch batch)
+    {
+        if (!_ancestors.TryTake(peer, batch)) _fetcher.OnHeaderBatch(peer, batch);
+    }
+
     private void OnEntries(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
         if (EntriesMessage.IsAnnouncement(bytes.Span) && peer.WastedWork.IsOverdrawn(_context.Now))
@@ -411,12 +456,13 @@ namespace Hhs.Protocols.Sync;
         {
             LastActive = _context.Now;
             if (message.TryReadHeaders(out var headers, out why))
-                _fetcher.OnHeaderBatch(peer, new(message.RequestId!, message.Number, headers));
+                OnHeaderBatch(peer, new(message.RequestId!, message.Number, headers));
             else _context.Penalize(peer, why, Penalties.Malformed);
         }
         else if (message.Kind == EntriesMessage.Response)
         {
             LastActive = _context.Now;
+            _ancestors.OnOtherResponse(peer);
             _fetcher.OnPackedResponse(peer, message);
         }
         else if (!message.TryRead(out var entries, out var frontier, out why))
@@ -491,7 +537,7 @@ namespace Hhs.Protocols.Sync;
             {
                 run = [];
                 from = entry.PayloadFrom;
-                _context.Emit(new SyncEffect.Offer(from!.Value, run));
+                Offer(from!.Value, run);
             }
             run.Add(entry.CompleteEntry!);
         }

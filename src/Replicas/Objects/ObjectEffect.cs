@@ -23,6 +23,9 @@ internal abstract record ObjectEffect
     /// <summary>Call <see cref="ObjectMachine.TimerFired"/> after the given delay. This replaces a running timer of the same kind.</summary>
     public sealed record ArmTimer(ObjectTimer Timer, TimeSpan After) : ObjectEffect;
 
+    /// <summary>When the task has ended in any way, queue <c>Then</c> on the object's thread.</summary>
+    public sealed record Await(Task Task, Action Then) : ObjectEffect;
+
     /// <summary>
     /// Waiting requests may be answerable now. Take them with <see cref="ObjectMachineBase.TakeWaiting"/>, and pass each to the machine again.
     /// </summary>
@@ -112,4 +115,7 @@ internal enum ObjectTimer
 
     /// <summary>Fires when it is time to maintain a private object's keys and invitations. See <see cref="MemberUpkeep"/>.</summary>
     Upkeep,
+
+    /// <summary>Fires when the entries that an app's check has approved must be stored, although further checks are running.</summary>
+    Commit,
 }

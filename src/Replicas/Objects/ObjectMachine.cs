@@ -1,9 +1,12 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
@@ -30,6 +33,7 @@ namespace Hhs.Actors.Objects;
 /// <para>
 /// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
 /// <see cref="PartialCopyServer"/> serves partial copies, and <see cref="AttachmentReferenceWatcher"/> notices references to attachments.
+/// If the app's server has a check for the object, entries from peers pass a <see cref="WriteGate"/> first.
 /// </para>
 /// </remarks>
 /// <param name="local">The object. The entries that were loaded from the journal must already be marked as durable.</param>
@@ -42,6 +46,10 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
     private PartialCopyServer? _partHolders;
+    private WriteGate? _gate;   // Null unless the object has a check. The same holds for the barrier.
+    private ReadBarrier<Request>? _barrier;
+    private bool _isCheckKnown;
+    private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
     private bool _isClosed;
 
     public override LocalObject Local => local;
@@ -57,6 +65,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <summary>True if the journal has refused a batch, and is known to have stored none of it.</summary>
     public bool IsBatchRefused { get; set; }
 
+    /// <summary>True if entries from peers pass the app's check.</summary>
+    public bool IsChecked => _gate is not null;
+
     /// <summary>The number of peers that hold a partial copy and receive each new signed snapshot.</summary>
     public int PartFollowers => _partHolders?.Followers ?? 0;
 
@@ -69,7 +80,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         {
             bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null;
+            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null || _gate is { IsEmpty: false };
         }
     }
 
@@ -93,11 +104,22 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <param name="offered">The entries, in topological order.</param>
     /// <param name="from">The sender. It is passed back with the results, in <see cref="ObjectEffect.Gossip"/>.</param>
     /// <param name="admit">A wrapper like <see cref="Admit"/>, for these entries.</param>
-    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null)
+    /// <param name="sender">The peer's key, or null if the peer has left.</param>
+    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null, KeyId? sender = null)
     {
         // Send no result if the object is read-only or closed.
         // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
         if (!TakesEntries) return;
+        if (TryFindCheck() && _gate is null) JudgeUnchecked(offered, from, admit);
+        else if (_gate is not null && sender is { } device) _gate.Offer(offered, from, device, admit);
+        else Do(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
+    }
+
+    /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
+    public void OnHeaders(SyncEffect.HeadersFetched fetched) => _gate?.OnHeaders(fetched);
+
+    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
+    {
         var judged = local.Judge(offered, admit);
         if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
         StoreNext(ObjectEffect.Store.AtOnce);
@@ -110,7 +132,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         // Notify the peers first, because they have the highest latency.
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
         _partHolders?.OnLogGrew();
-        StoreNext(ObjectEffect.Store.Later);
+        // A gate collects approved entries, and asks for their commit itself.
+        if (_gate is null || Durable.Count < _entriesToStore) StoreNext(ObjectEffect.Store.Later);
         // Notify dependent objects before acknowledging the write.
         // If the write granted a permission, the caller may use that permission on a dependent object right after the acknowledgement.
         Do(new ObjectEffect.NotifyDependents(entries));
@@ -121,6 +144,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         // Schedule a check of keys and invitations. After the new entries, a member may lack the encryption key, or an invitation may be used up.
         _upkeep.Schedule();
         _references.OnStored(isMember: _upkeep.IsScheduled);
+        _barrier?.Release(HandleNow);
     }
 
     /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
@@ -146,6 +170,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public void TimerFired(ObjectTimer timer)
     {
         if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
+        else if (timer == ObjectTimer.Commit) _gate?.OnCommitTimer();
         else RunScheduledUpkeep();
     }
 
@@ -171,7 +196,11 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// Stops accepting entries from peers, and stops the automatic writes for keys and invitations.
     /// The pending entries can then all be stored, so that the object can shut down.
     /// </summary>
-    public void Close() => _isClosed = true;
+    public void Close()
+    {
+        _isClosed = true;
+        _gate?.Close();
+    }
 
     public override void End(Reject why, Reject forSubscribers)
     {
@@ -180,16 +209,25 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
         foreach (var (to, _) in _pendingAcks) Refuse(to, unstored);
         _pendingAcks.Clear();
+        foreach (var held in _barrier?.TakeAll() ?? []) Refuse(held.Caller, why);
         base.End(why, forSubscribers);
     }
 
     protected override bool Handle(Request request)
+    {
+        if (_barrier?.TryHold(request, request.Unwrapped, _gate!.IsChecking) != true) return HandleNow(request);
+        StoreNext(ObjectEffect.Store.Later);
+        return true;
+    }
+
+    private bool HandleNow(Request request)
     {
         switch (request.Unwrapped)
         {
             case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
+            case ObjectProtocol.ShowReceipt receipt: OnReceipt(receipt, request.Caller); break;
             case ObjectProtocol.Take take: OnImport(take, request); break;
             default: return base.Handle(request);
         }
@@ -203,6 +241,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var result = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
+        if (result.Admitted.Count > 0) ServerSeals.AfterOwnWrite(local, Setup.Identity);
         if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
         object answer = result.ToResponse(by);
         if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Caller, applied);
@@ -215,6 +254,46 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private DurablePrefix Durable => local.Durable;
 
     private bool TakesEntries => ReadOnlyReason is null && !_isClosed;
+
+    // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
+    private bool TryFindCheck()
+    {
+        if (_isCheckKnown || Setup.Checks is null) return true;
+        if (Replica.Object is null) return false;
+        try
+        {
+            if (Setup.Checks(Replica.Object, local.Journal, Setup.Identity) is { } check)
+            {
+                _gate = new(local, check, Setup, Do, commit: () => StoreNext(ObjectEffect.Store.AtOnce));
+                _barrier = new(local);
+            }
+            _isCheckKnown = true;
+        }
+        catch (Exception failure)
+        {
+            Do(WriteGate.CannotCheck(failure.Message));
+        }
+        return _isCheckKnown;
+    }
+
+    private void OnReceipt(ObjectProtocol.ShowReceipt receipt, object caller)
+    {
+        if (!TakesEntries || !TryFindCheck())
+        {
+            Refuse(caller, new(RejectCode.Declined, "the object takes no entries now"));
+            return;
+        }
+        try
+        {
+            _gate?.OnReceipt(receipt);
+        }
+        catch (JournalException failure)
+        {
+            Refuse(caller, new(RejectCode.NotStored, failure.Message));
+            return;
+        }
+        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+    }
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
     {
@@ -293,6 +372,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private void StoreNext(ObjectEffect.Store when)
     {
         if (!local.HasUnstored) return;
+        _entriesToStore = Replica.Log.Count;
         _references.OnAdmitted();
         Do(when);
     }

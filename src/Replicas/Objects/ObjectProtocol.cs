@@ -267,6 +267,9 @@ public static class ObjectProtocol
     {
         /// <summary>True if tracing spans should be recorded for each entry.</summary>
         public bool IsTraced { get; init; }
+
+        /// <inheritdoc cref="SyncEffect.Offer.Sender"/>
+        public KeyId? Sender { get; init; }
     }
 
     /// <summary>
@@ -305,7 +308,16 @@ public static class ObjectProtocol
         /// <summary>The accepted entries for which tracing spans are recorded.</summary>
         public IReadOnlyList<ContentHash> Traced { get; init; } = [];
 
-        public bool IsEmpty => Admitted.Count + Refused.Count + Deferred.Count == 0;
+        /// <summary>The valid entries that the app's check has refused.</summary>
+        public IReadOnlyList<ContentHash> Declined { get; init; } = [];
+
+        /// <summary>The entries that the app's check could not decide. They must be fetched again later.</summary>
+        public IReadOnlyList<ContentHash> Postponed { get; init; } = [];
+
+        /// <summary>The headers that the object needs from a peer before it can judge that peer's entries, or null.</summary>
+        public (KeyId Peer, IReadOnlyList<ContentHash> Start)? WantedHeaders { get; init; }
+
+        public bool IsEmpty => Admitted.Count + Refused.Count + Deferred.Count + Declined.Count + Postponed.Count == 0 && WantedHeaders is null;
 
         /// <summary>Converts the validation results to inputs for the state machine that syncs the object with peers.</summary>
         public IEnumerable<SyncInput> Inputs(TimeSpan now)
@@ -313,6 +325,9 @@ public static class ObjectProtocol
             if (Admitted.Count > 0) yield return new SyncInput.EntriesAdmitted(Admitted, now);
             foreach (var (entry, why) in Refused) yield return new SyncInput.EntryRefused(entry, why, now);
             foreach (var entry in Deferred) yield return new SyncInput.EntryDeferred(entry, now);
+            foreach (var entry in Declined) yield return new SyncInput.EntryDeclined(entry, IsRefused: true, now);
+            foreach (var entry in Postponed) yield return new SyncInput.EntryDeclined(entry, IsRefused: false, now);
+            if (WantedHeaders is var (peer, start)) yield return new SyncInput.FetchHeaders(peer, start, now);
         }
     }
 }

@@ -11,8 +11,8 @@ internal static class CheckedObjects
     public static void Mark(IJournal journal, ContentHash id, bool isChecked)
     {
         if (IsMarked(journal, id) == isChecked) return;
-        if (isChecked) journal.PutSetting(KeyOf(id), "1"u8.ToArray());
-        else journal.PutSetting(KeyOf(id), null);
+        if (isChecked) journal.PutSetting(CheckKeys.Mark(id), "1"u8.ToArray());
+        else journal.PutSetting(CheckKeys.Mark(id), null);
     }
 
     /// <summary>The <see cref="FindCheck"/> of a node without the app's rules. It throws for a marked object, which then takes no entries.</summary>
@@ -20,7 +20,5 @@ internal static class CheckedObjects
         ? throw new InvalidOperationException("the collection has a check that this node lacks: run the same app on all nodes of the cluster")
         : null;
 
-    private static bool IsMarked(IJournal journal, ContentHash id) => journal.TryGetSetting(KeyOf(id), out _);
-
-    private static string KeyOf(ContentHash id) => $"{StoreKeys.Login}checked/{id}";
+    private static bool IsMarked(IJournal journal, ContentHash id) => journal.TryGetSetting(CheckKeys.Mark(id), out _);
 }

@@ -10,6 +10,9 @@ internal readonly record struct EntryRefusal(ContentHash Entry, string Key, stri
 /// <param name="IsKeyRetired">True if the author's key may no longer write. The app was then not asked.</param>
 internal sealed record RefusalRound(IReadOnlyList<EntryRefusal> Refusals, bool IsKeyRetired)
 {
+    /// <summary>The reason of each refusal if <see cref="IsKeyRetired"/> is set. Devices recognize this text, so it must not change.</summary>
+    public const string RetiredKeyReason = "The key that signed this write may no longer write here.";
+
     /// <summary>The first refused entry. The others descend from it, so they cannot enter the log without it.</summary>
     public ContentHash Root => Refusals[0].Entry;
 

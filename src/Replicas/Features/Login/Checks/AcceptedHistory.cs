@@ -1,0 +1,92 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The entries that the server once accepted, but has lost because a backup was restored. They are taken back without a check.</summary>
+/// <remarks>
+/// <para>
+/// A device's receipt names heads that the server has stored. Each header contains the hashes of its predecessors, so the headers below
+/// those heads prove the rest. Entries arrive oldest first, so a device is asked for these headers before any of its entries is judged.
+/// </para>
+/// <para>
+/// Only hashes are kept, and only of entries that were in the log before. So a device cannot make this class larger than the lost history.
+/// The heads are stored, because the object can be unloaded or moved while the device stays connected.
+/// </para>
+/// </remarks>
+internal sealed class AcceptedHistory
+{
+    private readonly LocalObject _local;
+    private readonly HashSet<ContentHash> _accepted = [];
+    private readonly HashSet<ContentHash> _missingHeaders = [];   // The accepted entries whose predecessors are not known yet.
+    private readonly Dictionary<KeyId, ContentHash[]> _requests = [];
+    private readonly Dictionary<KeyId, HashSet<ContentHash>> _lackedByDevice = [];
+
+    public AcceptedHistory(LocalObject local)
+    {
+        _local = local;
+        foreach (var (key, value) in local.Journal.Settings(Prefix))
+        {
+            ContentHash[] heads = [.. value.ToArray().Chunk(ContentHash.SizeBytes).Select(digest => ContentHash.FromDigest(digest))];
+            if (heads.All(local.Durable.Contains)) local.Journal.PutSetting(key, null);
+            foreach (var head in heads) Add(head);
+        }
+    }
+
+    private string Prefix => CheckKeys.Receipts(_local.Replica.Id);
+
+    public bool Contains(ContentHash entry) => _accepted.Contains(entry);
+
+    /// <summary>Returns true while a request for headers to the device is running.</summary>
+    public bool IsWaitingFor(KeyId device) => _requests.ContainsKey(device);
+
+    /// <summary>Adds the heads of a device's verified receipts.</summary>
+    public void AddReceipt(KeyId device, Position heads)
+    {
+        ContentHash[] lost = [.. heads.Where(head => !_local.Durable.Contains(head))];
+        if (lost.Length == 0) return;
+        _local.Journal.PutSetting(Prefix + device, lost.SelectMany(head => head.ToBytes()).ToArray());
+        _lackedByDevice.Remove(device);
+        foreach (var head in lost) Add(head);
+    }
+
+    /// <summary>Starts a request: returns the entries whose headers the device must be asked for, or null if it has no further proof.</summary>
+    public IReadOnlyList<ContentHash>? StartRequest(KeyId device)
+    {
+        if (_missingHeaders.Count == 0) return null;
+        var lacked = _lackedByDevice.GetValueOrDefault(device);
+        ContentHash[] start = [.. _missingHeaders.Where(entry => lacked?.Contains(entry) != true).Take(StartHashesMax)];
+        if (start.Length == 0) return null;
+        return _requests[device] = start;
+    }
+
+    /// <summary>Ends a request with the device's headers, newest first, or with null if the request has failed.</summary>
+    public void EndRequest(KeyId device, IReadOnlyList<Header>? headers)
+    {
+        if (!_requests.Remove(device, out var start) || headers is null) return;
+        if (headers.Count == 0)
+        {
+            _lackedByDevice.TryAdd(device, []);
+            _lackedByDevice[device].UnionWith(start);
+        }
+        foreach (var header in headers)
+        {
+            if (!_missingHeaders.Remove(header.Hash)) continue;
+            foreach (var predecessor in header.PrevEntryHashes.Hashes) Add(predecessor);
+        }
+    }
+
+    /// <summary>Forgets an entry that is in the log again.</summary>
+    public void Remove(ContentHash entry)
+    {
+        if (_accepted.Remove(entry)) _missingHeaders.Remove(entry);
+    }
+
+    private void Add(ContentHash entry)
+    {
+        if (!_local.Replica.Log.Contains(entry) && _accepted.Add(entry)) _missingHeaders.Add(entry);
+    }
+
+    private const int StartHashesMax = 1_024;
+}

@@ -1,0 +1,18 @@
+using Hhs.Actors.Journal;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The keys of the settings that a server keeps for a checked object. Existing stores contain them, so they must not change.</summary>
+internal static class CheckKeys
+{
+    /// <summary>The key of the setting that marks the object as checked.</summary>
+    public static string Mark(ContentHash id) => $"{Of(id)}mark";
+
+    /// <summary>Key prefix, followed by an author's key id and an entry. The setting holds the round that refused the entry.</summary>
+    public static string Refusals(ContentHash id) => $"{Of(id)}refused/";
+
+    /// <summary>Key prefix, followed by a device's key id. The setting holds the heads of the device's receipts that the server lacked.</summary>
+    public static string Receipts(ContentHash id) => $"{Of(id)}receipt/";
+
+    private static string Of(ContentHash id) => $"{StoreKeys.Login}check/{id}/";
+}

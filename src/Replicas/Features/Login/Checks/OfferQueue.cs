@@ -1,0 +1,61 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>An entry from a device that awaits its verdict.</summary>
+/// <param name="Entry">The entry.</param>
+/// <param name="Device">The key of the device that sent it, which need not be its author.</param>
+/// <param name="Signature">The entry's signature if it is already verified, and otherwise null.</param>
+/// <param name="Admit">A wrapper around <see cref="Replica.Admit"/>, or null.</param>
+internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit);
+
+/// <summary>Queue of offered entries in which devices take turns, so that one device's backlog does not delay the live writes of others.</summary>
+/// <remarks>Each device's entries keep their order. The sync state machine bounds their number and size.</remarks>
+internal sealed class OfferQueue(DagLog log)
+{
+    // The devices that have entries, in the order of their turns. Each entry has its number in the order of arrival.
+    private readonly OrderedDictionary<KeyId, Queue<(OfferedEntry Offer, long Number)>> _devices = [];
+    private long _arrivals;
+
+    public bool IsEmpty => _devices.Count == 0;
+
+    public void Add(OfferedEntry offer)
+    {
+        if (!_devices.TryGetValue(offer.Device, out var queue)) _devices.Add(offer.Device, queue = []);
+        queue.Enqueue((offer, _arrivals++));
+    }
+
+    /// <summary>Returns the entry whose turn it is, without removing it. Returns null if all entries must wait.</summary>
+    /// <param name="isPaused">Returns true for a device whose entries must wait.</param>
+    public OfferedEntry? Peek(Predicate<KeyId> isPaused)
+    {
+        foreach (var (device, queue) in _devices)
+        {
+            var (offer, number) = queue.Peek();
+            if (!isPaused(device) && !MayFollowQueued(offer.Entry, number)) return offer;
+        }
+        return null;
+    }
+
+    /// <summary>Returns the entry at a position of a device's queue, or null if the queue is shorter.</summary>
+    public OfferedEntry? At(KeyId device, int position) => _devices[device].ElementAtOrDefault(position).Offer;
+
+    /// <summary>Removes a device's first entry, and passes the turn on.</summary>
+    public void RemoveFirst(KeyId device)
+    {
+        _devices.Remove(device, out var queue);
+        queue!.Dequeue();
+        if (queue.Count > 0) _devices.Add(device, queue);
+    }
+
+    /// <summary>Removes all entries of a device, and returns their hashes.</summary>
+    public IReadOnlyList<ContentHash> RemoveAll(KeyId device) =>
+        _devices.Remove(device, out var queue) ? [.. queue.Select(queued => queued.Offer.Entry.Hash)] : [];
+
+    // Entries arrive after their predecessors. So a missing predecessor is either among the earlier arrivals, or was not admitted.
+    private bool MayFollowQueued(Entry entry, long number) =>
+        log.MissingOf(entry.Header.PrevEntryHashes).Count > 0 && _devices.Values.Any(queue => queue.Peek().Number < number);
+}

@@ -1,0 +1,63 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The stored refusals of one object.</summary>
+/// <remarks>
+/// After a refusal, a device writes its later changes again. If a late copy of the refused entry were accepted, those changes would count twice.
+/// So a refusal is never forgotten. To bound the store, a key that has used up its space has all further entries refused.
+/// That verdict cannot change, so it needs no record.
+/// </remarks>
+/// <param name="journal">The server's store.</param>
+/// <param name="id">The object's id.</param>
+/// <param name="bytesPerKeyMax">The space for one author's refusals. The default is enough for about 50,000 ordinary rounds.</param>
+internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPerKeyMax = 16 << 20)
+{
+    private readonly Dictionary<KeyId, AuthorIndex> _authors = [];
+
+    private sealed class AuthorIndex
+    {
+        public HashSet<ContentHash> Roots { get; } = [];
+
+        public long Bytes { get; private set; }
+
+        public void Add(ContentHash root, int bytes)
+        {
+            Roots.Add(root);
+            Bytes += bytes + JournalEntry.OverheadBytes;
+        }
+    }
+
+    /// <summary>Returns the round that has refused an entry for good, or null if the entry is still undecided.</summary>
+    public RefusalRound? Find(KeyId author, ContentHash entry)
+    {
+        var index = IndexOf(author);
+        if (index.Roots.Contains(entry) && journal.TryGetSetting(PrefixOf(author) + entry, out var stored)) return RefusalRound.FromBytes(stored.Span);
+        return index.Bytes < bytesPerKeyMax ? null : new([new(entry, "", TooManyRefusals)], IsKeyRetired: false);
+    }
+
+    /// <summary>Stores a round. It is durable when the call returns.</summary>
+    public void Add(KeyId author, RefusalRound round)
+    {
+        byte[] bytes = round.ToBytes();
+        var index = IndexOf(author);
+        // A write that throws may have been stored all the same. The index is then read again.
+        _authors.Remove(author);
+        journal.PutSetting(PrefixOf(author) + round.Root, bytes);
+        index.Add(round.Root, bytes.Length);
+        _authors.Add(author, index);
+    }
+
+    private AuthorIndex IndexOf(KeyId author)
+    {
+        if (_authors.TryGetValue(author, out var index)) return index;
+        index = new();
+        foreach (var (root, round) in journal.SettingsById(PrefixOf(author))) index.Add(root, round.Length);
+        return _authors[author] = index;
+    }
+
+    private string PrefixOf(KeyId author) => $"{CheckKeys.Refusals(id)}{author}/";
+
+    private const string TooManyRefusals = "Too many writes of this device were refused. Sign out, and log in again.";
+}

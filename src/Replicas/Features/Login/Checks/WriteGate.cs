@@ -1,0 +1,246 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>On an app's server, admits a device's entry to an object only after the app's check has approved it.</summary>
+/// <remarks>
+/// <para>
+/// Inputs: entries from devices, receipts, headers that prove lost history, and the answers of the <see cref="IObjectCheck"/>.
+/// Outputs: admitted entries, refusals for the check to send, and <see cref="ObjectEffect"/>s.
+/// </para>
+/// <para>
+/// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because the check or the store has failed.
+/// Refused and postponed entries leave the server's memory. The sync state machine fetches them again later, if the device still has them.
+/// For the same reason, nothing is lost when the object stops during a check.
+/// </para>
+/// <para>
+/// Invariants: one check runs at a time, against all admitted entries, stored or not. A refusal is stored before it is sent.
+/// Only two kinds of entries need no approval: those that the server has signed, and those below a receipt.
+/// </para>
+/// <para>Threading: not thread-safe. It never waits, and asks the driver to call it again with <see cref="ObjectEffect.Await"/>.</para>
+/// <para>
+/// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, <see cref="RefusalStore"/> remembers refusals,
+/// and <see cref="AcceptedHistory"/> evaluates receipts.
+/// </para>
+/// </remarks>
+/// <param name="local">The object.</param>
+/// <param name="check">The app's rules.</param>
+/// <param name="setup">The driver's settings and callbacks.</param>
+/// <param name="carryOut">Carries out each effect.</param>
+/// <param name="commit">Has the admitted entries stored.</param>
+internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMachineSetup setup, Action<ObjectEffect> carryOut, Action commit)
+{
+    private readonly OfferQueue _queue = new(local.Replica.Log);
+    private readonly RefusalStore _refusals = new(local.Journal, local.Replica.Id);
+    private readonly AcceptedHistory _history = new(local);
+    private EntryReview? _review;
+    private object? _sync;   // The sender of the entries, which gets the results.
+    private bool _isRunning;   // True from the start of Run until no entry is ready, also while a task is awaited.
+    private bool _hasTakenHistory;
+    private bool _isCommitScheduled;
+    private bool _isClosed;
+
+    /// <summary>True if no entry awaits its verdict.</summary>
+    public bool IsEmpty => _queue.IsEmpty;
+
+    /// <summary>True while the app is being asked.</summary>
+    public bool IsChecking => _review is not null;
+
+    private ReplicatedObject Target => local.Replica.Object!;
+
+    /// <summary>Queues the entries that a device has sent. See <see cref="ObjectMachine.Judge"/>.</summary>
+    public void Offer(IReadOnlyList<Entry> entries, object from, KeyId device, Func<Entry, Judgement>? admit)
+    {
+        _sync = from;
+        foreach (var entry in entries)
+        {
+            var signature = entry.Payload is Literal.Map payload ? Target.Scope.VerifiedSignatures.Find(payload) : null;
+            _queue.Add(new(entry, device, signature, admit));
+        }
+        if (!_isRunning) Run();
+    }
+
+    public void OnReceipt(ObjectProtocol.ShowReceipt receipt) => _history.AddReceipt(receipt.Device, receipt.Heads);
+
+    public void OnHeaders(SyncEffect.HeadersFetched fetched)
+    {
+        _history.EndRequest(fetched.Peer, fetched.Headers);
+        if (fetched.Headers is null) Postpone(fetched.Peer);
+        if (!_isRunning) Run();
+    }
+
+    public void OnCommitTimer()
+    {
+        _isCommitScheduled = false;
+        commit();
+    }
+
+    /// <summary>Stops judging. The answer of a running check is ignored, because the object's next owner decides again.</summary>
+    public void Close() => _isClosed = true;
+
+    private void Run()
+    {
+        if (_isClosed) return;
+        _isRunning = true;
+        Task? awaited = null;
+        try
+        {
+            awaited = JudgeReadyEntries();
+            EndHistory();
+        }
+        finally
+        {
+            _isRunning = awaited is not null;
+        }
+        if (awaited is not null) carryOut(new ObjectEffect.Await(awaited, Run));
+        CommitOrSchedule();
+    }
+
+    // Returns the task after which to go on, or null if no entry is ready.
+    private Task? JudgeReadyEntries()
+    {
+        for (int count = 0; count < BatchEntriesMax; count++)
+        {
+            if (_review is not null && ContinueReview(_review) is { } answer) return answer;
+            if (_isClosed || _queue.Peek(_history.IsWaitingFor) is not { } next) return null;
+            Judge(next);
+        }
+        return Task.CompletedTask;   // Let the object's other requests have a turn.
+    }
+
+    private void Judge(OfferedEntry offer)
+    {
+        var entry = offer.Entry;
+        var author = EntryReview.AuthorOf(entry);
+        if (local.Replica.Check(entry, offer.Signature) is { } notNew) Finish(offer, _ => notNew);
+        else if (author == setup.Identity.KeyId || _history.Contains(entry.Hash)) AdmitHistory(offer);
+        else if (author is null) Postpone(offer.Device, "the collection was made without permissions, so its writes have no author");
+        else if (!TryRequestProof(offer.Device)) StartReview(offer, author.Value);
+    }
+
+    private bool TryRequestProof(KeyId device)
+    {
+        if (_history.StartRequest(device) is not { } start) return false;
+        Report(new([], [], []) { WantedHeaders = (device, start) });
+        return true;
+    }
+
+    private void StartReview(OfferedEntry offer, KeyId author)
+    {
+        EndHistory();
+        try
+        {
+            if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, earlier);
+            else _review = new(Target, check, offer, author, _queue);
+        }
+        catch (JournalException failure)
+        {
+            Postpone(offer.Device, failure.Message);
+        }
+    }
+
+    // Returns the app's pending answer, or null if the review has ended.
+    private Task? ContinueReview(EntryReview review)
+    {
+        try
+        {
+            if (review.Continue() is { } answer) return answer;
+        }
+        // A damaged record must reach the driver, which repairs the object by loading it again.
+        catch (Exception failure) when (failure is not JournalException { Fault: JournalFault.DamagedRecord })
+        {
+            _review = null;
+            Postpone(review.Offer.Device, failure.Message);
+            return null;
+        }
+        _review = null;
+        if (review.Round is { } round) Refuse(review, round);
+        else AdmitApproved(review.Offer);
+        return null;
+    }
+
+    private void AdmitApproved(OfferedEntry offer)
+    {
+        check.Preview.AroundAdmission(local, setup.Identity);
+        Finish(offer, offer.Admit);
+        check.Preview.AroundAdmission(local, setup.Identity);
+    }
+
+    private void AdmitHistory(OfferedEntry offer)
+    {
+        _hasTakenHistory = true;
+        Finish(offer, offer.Admit);
+    }
+
+    private void EndHistory()
+    {
+        if (_hasTakenHistory) check.Preview.AfterHistory(local, setup.Identity);
+        _hasTakenHistory = false;
+    }
+
+    // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
+    private void Finish(OfferedEntry offer, Func<Entry, Judgement>? admit)
+    {
+        _queue.RemoveFirst(offer.Device);
+        var judged = local.Judge([offer.Entry], admit);
+        if (local.Replica.Log.Contains(offer.Entry.Hash)) _history.Remove(offer.Entry.Hash);
+        if (!judged.IsEmpty) Report(judged);
+    }
+
+    private void Refuse(EntryReview review, RefusalRound round)
+    {
+        var offer = review.Offer;
+        // A receipt or an import may have arrived during the check. The entry then stays queued, and is judged again.
+        if (_history.Contains(round.Root) || local.Replica.Log.Contains(round.Root) || TryRequestProof(offer.Device)) return;
+        try
+        {
+            _refusals.Add(review.Author, round);
+            SendRefusal(offer, round);
+        }
+        catch (JournalException failure)
+        {
+            Postpone(offer.Device, failure.Message);
+        }
+    }
+
+    private void SendRefusal(OfferedEntry offer, RefusalRound stored)
+    {
+        // A node that took the object over before the refusal was stored may accept the entry. Every later owner finds the refusal.
+        setup.RequireOwnership?.Invoke();
+        _queue.RemoveFirst(offer.Device);
+        Report(new([], [], []) { Declined = [offer.Entry.Hash] });
+        check.OnRefused(offer.Device, stored);
+    }
+
+    // Gives back all queued entries of a device. Otherwise each of them could make the other devices wait for a timeout.
+    private void Postpone(KeyId device, string? failure = null)
+    {
+        if (failure is not null) carryOut(CannotCheck(failure));
+        if (_queue.RemoveAll(device) is { Count: > 0 } entries) Report(new([], [], []) { Postponed = entries });
+    }
+
+    /// <summary>Returns the warning for entries that are postponed after a failure.</summary>
+    public static ObjectEffect.Warn CannotCheck(string failure) => new($"a device's write cannot be checked now, and stays unsaved: {failure}");
+
+    private void Report(ObjectProtocol.Judged judged) => carryOut(new ObjectEffect.Gossip(judged, _sync));
+
+    // Checks finish one by one. So while more are to come, approved entries wait a moment to share one flush.
+    private void CommitOrSchedule()
+    {
+        if (!local.HasUnstored) return;
+        if (!_isRunning || local.Unstored.Count >= BatchEntriesMax) commit();
+        else if (!_isCommitScheduled)
+        {
+            _isCommitScheduled = true;
+            carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Commit, CommitDelay));
+        }
+    }
+
+    private const int BatchEntriesMax = 512;
+    private static readonly TimeSpan CommitDelay = TimeSpan.FromMilliseconds(50);
+}
