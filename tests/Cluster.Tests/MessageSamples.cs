@@ -54,6 +54,8 @@ internal static class MessageSamples
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },
         new UserChanged(Id),
+        WatchGrowth.Instance,
+        new ObjectsGrew([Id]),
         new VisitProtocol.EndVisit(Id, new(Other), VisitKind.Reminder), new VisitProtocol.Look(Id, new(Other), VisitKind.Transfer),
         new VisitProtocol.GetSources(Id), new VisitProtocol.GetSources(null), new VisitProtocol.Sources([new(new(Id), true, TimeSpan.MaxValue, CopyRank.Relay)]),
         new VisitProtocol.Seen(null), new VisitProtocol.Seen(new()), new VisitProtocol.Seen(new() { Answer = VisitAnswer.NoRoom, Told = Model.Dag.Position.Of(Id), SentBytes = 7 }),

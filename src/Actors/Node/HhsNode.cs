@@ -765,9 +765,20 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     internal void NotifyOtherNodes(UserChanged change)
     {
-        foreach (var other in _settings.Singletons.OtherNodes(System))
-            System.ActorSelection(_client.Node.Path.ToStringWithAddress(other)).Tell(change);
+        foreach (var other in OtherNodes()) other.Tell(change);
     }
+
+    /// <summary>Makes history, authors and changes carry user ids. The function finds the user for an object and a signing key.</summary>
+    internal void UseUserIds(Func<ContentHash, KeyId, string?> userIdOf) => _client.UserIdOf = userIdOf;
+
+    /// <summary>Subscribes to the ids of the objects that store new entries, on any node of the cluster.</summary>
+    internal GrowthSubscription WatchGrowth() => new(System, () => [_client.Node, .. OtherNodes()]);
+
+    /// <summary>The tokens that end a stream, because the node or its host is stopping.</summary>
+    internal CancellationToken[] StreamStopTokens => _client.PresenceStopTokens;
+
+    private IEnumerable<ActorSelection> OtherNodes() =>
+        _settings.Singletons.OtherNodes(System).Select(other => System.ActorSelection(_client.Node.Path.ToStringWithAddress(other)));
 
     // The following members implement the interfaces through which the Device class uses this node.
 

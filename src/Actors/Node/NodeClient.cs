@@ -211,6 +211,8 @@ internal sealed class NodeClient : IObjectHost
         }
     }
 
+    public Func<ContentHash, KeyId, string?>? UserIdOf { get; set; }
+
     public IOwnNotes Notes => Facade!.KeyUpkeep.Notes;
 
     // This is always the system clock, because the actors' timers use real time. The replaceable clock in HhsSettings only supplies dates.

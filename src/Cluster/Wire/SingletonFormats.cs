@@ -45,6 +45,8 @@ internal static class SingletonFormats
         Of<RelayProtocol.Hosted>("hosted-2",
             (m, to) => { to.Put(m.Objects, item => Put(to, item)); to.Put(m.Refused, item => Put(to, item)); },
             from => new(from.ReadList(() => ReadHostedObject(from))) { Refused = from.ReadList(() => ReadRefusedKey(from)) }),
+        Of("watch-growth-1", WatchGrowth.Instance),
+        Of<ObjectsGrew>("objects-grew-1", (m, to) => to.Put(m.Ids, id => to.Put(id)), from => new(from.ReadList(from.ReadHash))),
         Of<UserChanged>("user-changed-1", (m, to) => to.Put(m.User), from => new(from.ReadHash())),
         Of<VisitProtocol.EndVisit>("end-visit-1",
             (m, to) => { to.Put(m.Id); to.Put(m.Peer.Hash); to.Write((byte)m.Kind); },

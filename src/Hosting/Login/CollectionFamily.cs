@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;
@@ -20,6 +21,11 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
         [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
 
+    /// <summary>Returns a collection only for its serializer. Nothing is stored for a collection until it is used.</summary>
+    protected TCollection Unopened() => create(family);
+
+    protected FamilyFeed<T> FeedOf<T>(Func<string, byte[], T> deserialize) where T : notnull => new(family, host, deserialize);
+
     // Returns the collection name for a key. The key must be in Unicode normal form (NFC).
     // Otherwise two different key strings could name the same stored collection.
     private string NameOf(string key)
@@ -32,14 +38,35 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     }
 }
 
-internal sealed class MapFamily<T>(string family, HostedNode host, Func<string, IReplicatedMap<T>> create)
-    : CollectionFamily<IReplicatedMap<T>>(family, host, create), IReplicatedMaps<T> where T : notnull;
+internal sealed class MapFamily<T>(string family, HostedNode host, Func<string, ReplicatedMap<T>> create)
+    : CollectionFamily<IReplicatedMap<T>>(family, host, create), IReplicatedMaps<T> where T : notnull
+{
+    public IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default)
+    {
+        var format = ((ReplicatedMap<T>)Unopened()).Format;
+        return FeedOf((key, json) => format.Read(new StoredItem(key, json))).ReadAsync(cursors, cancel);
+    }
+}
 
-internal sealed class ListFamily<T>(string family, HostedNode host, Func<string, IReplicatedList<T>> create)
-    : CollectionFamily<IReplicatedList<T>>(family, host, create), IReplicatedLists<T> where T : notnull;
+internal sealed class ListFamily<T>(string family, HostedNode host, Func<string, ReplicatedList<T>> create)
+    : CollectionFamily<IReplicatedList<T>>(family, host, create), IReplicatedLists<T> where T : notnull
+{
+    public IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default)
+    {
+        var format = ((ReplicatedMap<T>)Unopened().Items).Format;
+        return FeedOf((key, json) => format.Read(new StoredItem(key, json))).ReadAsync(cursors, cancel);
+    }
+}
 
-internal sealed class LogFamily<T>(string family, HostedNode host, Func<string, IReplicatedLog<T>> create)
-    : CollectionFamily<IReplicatedLog<T>>(family, host, create), IReplicatedLogs<T> where T : notnull;
+internal sealed class LogFamily<T>(string family, HostedNode host, Func<string, ReplicatedLog<T>> create)
+    : CollectionFamily<IReplicatedLog<T>>(family, host, create), IReplicatedLogs<T> where T : notnull
+{
+    public IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default)
+    {
+        var format = ((ReplicatedLog<T>)Unopened()).Format;
+        return FeedOf((_, json) => format.Read(LiteralReader.ReadTrusted(json))).ReadAsync(cursors, cancel);
+    }
+}
 
 internal sealed class TextFamily(string family, HostedNode host, INamedObjects objects) : CollectionFamily<string>(family, host, name => name), IReplicatedTexts
 {

@@ -408,8 +408,12 @@ public sealed partial class ObjectHandle
     internal async Task<T> QueryHistoryAsync<T>(Func<long, IObjectQuery> query, Position? at, CancellationToken cancel)
     {
         await RequireHistoryAsync(cancel).ConfigureAwait(false);
-        return await AskAsync<T>(query(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()), at, cancel).ConfigureAwait(false);
+        object result = await AskAsync<object>(query(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()), at, cancel).ConfigureAwait(false);
+        return (T)UserIds().Fill(result);
     }
+
+    /// <summary>Returns a new lookup for the users behind this object's signing keys.</summary>
+    internal UserIdLookup UserIds() => new(Root, _host.UserIdOf);
 
     // Methods that undo changes (docs/undo.md).
 

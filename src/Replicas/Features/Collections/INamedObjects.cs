@@ -14,6 +14,9 @@ internal interface INamedObjects
     /// <param name="cancel">Cancels the wait.</param>
     Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
 
+    /// <summary>Returns true if this is an app's server, and its logged-in users can open the name.</summary>
+    bool IsServed(string name) => false;
+
     /// <summary>Starts to sync the object of an invitation. The data arrives when a peer that has the object is connected.</summary>
     /// <param name="invitation">The invitation. A partial copy trusts the snapshots of its peers.</param>
     /// <param name="name">The local name for the object, or null. If another object has the name, all collections opened by the name switch over.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
@@ -70,4 +71,8 @@ public sealed record ListChange<T>(string Key, int Index, T? Item)
 
     /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>
     public string? Problem { get; init; }
+
+    /// <inheritdoc cref="ItemChange{T}.UserId"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? UserId { get; init; }
 }

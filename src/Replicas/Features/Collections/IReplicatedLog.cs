@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
@@ -65,4 +66,8 @@ public sealed record LogItem<T>(ContentHash Id, int Index, T? Item, string? Auth
 {
     /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>On an app's server, the id of the logged-in user who appended the item; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? UserId { get; init; }
 }

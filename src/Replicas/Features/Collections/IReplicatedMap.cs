@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Text.Json.Serialization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 
@@ -174,6 +175,13 @@ public sealed record ItemChange<T>(string Key, T? Item, bool IsRemoved)
 {
     /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>
+    /// On an app's server, the id of the logged-in user who made the change; otherwise null.
+    /// If several writes are reported as one change, it names the last writer. A family's feed reports each write.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? UserId { get; init; }
 }
 
 /// <summary>A batch of changes. After you have handled them, store the version, and pass it to <c>ChangesSinceAsync</c> to resume.</summary>

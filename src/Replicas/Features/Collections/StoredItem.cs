@@ -36,6 +36,10 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>The item's version (see <see cref="ItemVersions"/>), or null if the version was not requested.</summary>
     public string? Version { get; private set; }
 
+    /// <summary>In a reported change, the user who made it. The subscriber's node sets it: see <see cref="ChangesWithAuthors"/>.</summary>
+    [field: NonSerialized]
+    public string? UserId { get; set; }
+
     /// <summary>The amounts to add to counters when the item is written.</summary>
     public IReadOnlyList<AdditionMessages.Addition> Additions { get; init; } = [];
 

@@ -134,5 +134,7 @@ internal sealed class EntryStamps
 
     private const int CharacterWeight = 3;
     private const int ArrivalsBetweenMax = 64;
-    private const long SkewMax = 5 * 60_000;   // The milliseconds by which a writer's clock may be ahead of the local clock.
+
+    /// <summary>The milliseconds by which a writer's clock may be ahead of the local clock.</summary>
+    public const long SkewMax = 5 * 60_000;
 }

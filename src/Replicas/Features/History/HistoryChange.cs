@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 
@@ -20,4 +21,12 @@ public sealed record HistoryChange(
 /// <summary>A writer in an object's history.</summary>
 /// <param name="Name">The name that the writer claims, without control characters; null for none.</param>
 /// <param name="KeyId">The signing key, which in a private object is the person's key; null if writes are not signed.</param>
-public sealed record ChangeAuthor(string? Name, KeyId? KeyId);
+public sealed record ChangeAuthor(string? Name, KeyId? KeyId)
+{
+    /// <summary>
+    /// The id of the logged-in user who signed the write. Only the app's server knows it. Null for the server's own writes, and if the user is unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [field: NonSerialized]   // The calling node fills it in, so the format of messages in a cluster stays the same.
+    public string? UserId { get; init; }
+}

@@ -17,6 +17,17 @@ public interface IReplicatedMaps<T> : IReplicatedFamily where T : notnull
     /// name. The collection is created on first use.
     /// </summary>
     IReplicatedMap<T> this[string key] { get; }
+
+    /// <summary>Streams each stored change of all collections of this family, including later ones, until it is cancelled or the host stops.</summary>
+    /// <remarks>
+    /// To handle each change exactly once, save a batch's effects and its <see cref="FeedBatch{T}.To"/> in one transaction.
+    /// The changes of one collection come in order, and there is no order across collections. Source: docs/feed.md.
+    /// </remarks>
+    /// <param name="cursors">The latest saved cursor for each <see cref="FeedBatch{T}.Name"/>. A collection without one is read from its start.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <exception cref="ArgumentException">A cursor is neither empty nor the <see cref="FeedBatch{T}.To"/> of a batch.</exception>
+    IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this family does not implement FeedAsync");
 }
 
 /// <summary>A family of lists on an app's server, with one list for each key.</summary>
@@ -24,6 +35,10 @@ public interface IReplicatedLists<T> : IReplicatedFamily where T : notnull
 {
     /// <inheritdoc cref="IReplicatedMaps{T}.this"/>
     IReplicatedList<T> this[string key] { get; }
+
+    /// <inheritdoc cref="IReplicatedMaps{T}.FeedAsync"/>
+    IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this family does not implement FeedAsync");
 }
 
 /// <summary>A family of logs on an app's server, with one log for each key.</summary>
@@ -31,6 +46,10 @@ public interface IReplicatedLogs<T> : IReplicatedFamily where T : notnull
 {
     /// <inheritdoc cref="IReplicatedMaps{T}.this"/>
     IReplicatedLog<T> this[string key] { get; }
+
+    /// <inheritdoc cref="IReplicatedMaps{T}.FeedAsync"/>
+    IAsyncEnumerable<FeedBatch<T>> FeedAsync(IReadOnlyDictionary<string, string> cursors, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this family does not implement FeedAsync");
 }
 
 /// <summary>A family of texts on an app's server, with one text for each key.</summary>

@@ -1,0 +1,118 @@
+using System.Runtime.CompilerServices;
+using Akka.Event;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+
+namespace Hhs.Hosting;
+
+/// <summary>Implements <see cref="IReplicatedMaps{T}.FeedAsync"/> for a family of maps, lists or logs. Source: docs/feed.md.</summary>
+/// <remarks>
+/// <para>
+/// The input is the app's cursors. <see cref="FeedQueue"/> chooses a collection that is behind, <see cref="FeedReader"/> reads the next page
+/// where the object lives, and this class turns the page into a batch of the app's type.
+/// </para>
+/// <para>
+/// The logs are the feed, so the server stores nothing for it, and any number of feeds can run at once.
+/// A feed works only while the app asks for the next batch, so a slow app causes no backlog in memory.
+/// </para>
+/// <para>Invariant: a collection's batch begins at the cursor where its previous batch ended. A failed read is logged and repeated, never skipped.</para>
+/// </remarks>
+/// <param name="family">The prefix of the collections' names.</param>
+/// <param name="host">Supplies the node.</param>
+/// <param name="deserialize">Converts a key and JSON to an item. It throws <see cref="HhsException"/> if the JSON does not fit.</param>
+internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string, byte[], T> deserialize) where T : notnull
+{
+    public async IAsyncEnumerable<FeedBatch<T>> ReadAsync(IReadOnlyDictionary<string, string> cursors, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var queue = new FeedQueue(family, cursors);
+        // Leave the caller's thread, because a scan blocks on the store.
+        var node = await host.NodeAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
+        using var growth = node.WatchGrowth();
+        while (!end.IsCancellationRequested)
+        {
+            var (grown, mayHaveMissed) = growth.Take();
+            queue.Add(grown, mayHaveMissed);
+            if (await TryNextAsync(node, queue, end.Token).ConfigureAwait(false) is { } batch) yield return batch;
+            else if (queue.IsEmpty) await growth.WaitAsync(queue.UntilScan, end.Token).ConfigureAwait(false);
+        }
+        cancel.ThrowIfCancellationRequested();
+    }
+
+    // Reads the next collection in the queue. Returns null if there is none, if it has nothing new, or if the read fails.
+    private async Task<FeedBatch<T>?> TryNextAsync(HhsNode node, FeedQueue queue, CancellationToken end)
+    {
+        string? name = null;
+        try
+        {
+            if (queue.UntilScan == TimeSpan.Zero) queue.Scan(node.Journal);
+            name = queue.Dequeue();
+            if (name is null) return null;
+            var (batch, hasMore) = await ReadBatchAsync(node, name, queue.CursorOf(name), end).ConfigureAwait(false);
+            queue.Advance(name, batch.To, hasMore);
+            return batch.To == batch.From ? null : batch;
+        }
+        catch (Exception) when (end.IsCancellationRequested)
+        {
+            return null;
+        }
+        catch (Exception failure) when (failure is HhsException or JournalException)
+        {
+            Logging.GetLogger(node.System, typeof(HhsNode)).Warning("The feed cannot read '{0}', and will try again: {1}", name ?? family, failure.Message);
+            if (name is not null) queue.RetryLater(name);
+            return null;
+        }
+    }
+
+    private async Task<(FeedBatch<T> Batch, bool HasMore)> ReadBatchAsync(HhsNode node, string name, string from, CancellationToken cancel)
+    {
+        // Look the name up each time, because the collection can be deleted, or its name given to another object.
+        bool exists = new LocalNames(node.Journal).TryFind(name, out var id) && node.Journal.Contains(id, id);
+        if (!exists) return (new(name, from, "", []) { IsReset = true }, false);
+
+        var handle = await node.OpenAsync(id, cancel).ConfigureAwait(false);
+        var page = await handle.AskAsync<FeedMessages.Page>(new FeedMessages.Read(from), null, cancel).ConfigureAwait(false);
+        // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
+        if (page.IsBehindCursor && node.Journal.Contains(id, FeedCursor.Parse(from)!.Last))
+            throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
+
+        var users = handle.UserIds();
+        Change<T>[] changes = [.. page.Changes.Select(item => ToChange(name, item, users)).OfType<Change<T>>()];
+        return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset }, page.HasMore);
+    }
+
+    // An item that does not fit the class counts as absent, as in ToDictionaryAsync. So its removal is no change, and returns null.
+    private Change<T>? ToChange(string name, FeedMessages.Item item, UserIdLookup users)
+    {
+        bool hasBefore = TryRead(item.Key, item.Before, out var before, out _);
+        if (!hasBefore && item.After is null) return null;
+        bool hasAfter = TryRead(item.Key, item.After, out var after, out string? problem);
+        bool isInFuture = item.Time > DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + EntryStamps.SkewMax;
+        return new(name, item.Key, users.Of(item.Author), before, after)
+        {
+            IsAdded = !hasBefore,
+            IsRemoved = !hasAfter,
+            Time = isInFuture ? null : EntryStamps.TimeOf(item.Time),
+            Problem = problem,
+        };
+    }
+
+    private bool TryRead(string key, byte[]? json, out T? item, out string? problem)
+    {
+        (item, problem) = (default, null);
+        if (json is null) return false;
+        try
+        {
+            item = deserialize(key, json);
+            return true;
+        }
+        catch (HhsException unreadable)
+        {
+            problem = unreadable.Message;
+            return false;
+        }
+    }
+}

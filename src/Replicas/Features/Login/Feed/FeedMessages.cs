@@ -1,0 +1,52 @@
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The query by which a feed reads one collection, and its result. Source: docs/feed.md.</summary>
+internal static class FeedMessages
+{
+    /// <summary>A query for the <see cref="Page"/> that follows a cursor.</summary>
+    /// <param name="Cursor">The text of a <see cref="FeedCursor"/>. If it is empty or does not fit the log, the page begins at the log's start.</param>
+    public sealed record Read(string Cursor) : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            FeedSource? source = target switch
+            {
+                { Scope.PartialData: not null } => null,
+                ReplicatedRecord record => new MapFeedSource(record, at),
+                ReplicatedLog log => new LogFeedSource(log),
+                _ => null,
+            };
+            return source is null ? NoFeed : new FeedReader(source, at).ReadAfter(FeedCursor.Parse(Cursor));
+        }
+    }
+
+    /// <summary>The next changes of a collection.</summary>
+    /// <param name="Changes">The changes, in the order of the log.</param>
+    /// <param name="To">The cursor after the changes.</param>
+    /// <param name="HasMore">True if more of the log follows.</param>
+    public sealed record Page(IReadOnlyList<Item> Changes, FeedCursor To, bool HasMore)
+    {
+        /// <summary>True if the query's cursor did not fit the log.</summary>
+        public bool IsReset { get; init; }
+
+        /// <summary>True if the loaded log lacks the last entry of the query's cursor.</summary>
+        public bool IsBehindCursor { get; init; }
+    }
+
+    /// <summary>A change of one item.</summary>
+    /// <param name="Key">The item's key.</param>
+    /// <param name="Before">The item's JSON before the change, or null if the item did not exist.</param>
+    /// <param name="After">The item's JSON after the change, or null if the item was removed.</param>
+    /// <param name="Author">The id of the signing key, or null in an object without permissions.</param>
+    /// <param name="Time">The Unix time in milliseconds that the writer claims, or 0.</param>
+    public sealed record Item(string Key, byte[]? Before, byte[]? After, string? Author, long Time);
+
+    private static readonly Reject NoFeed = new(RejectCode.InvalidOperation, "only a full copy of a map, list or log has a feed");
+}

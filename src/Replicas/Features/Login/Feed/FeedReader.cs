@@ -1,0 +1,81 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Reads one page of a collection's feed from its log.</summary>
+/// <remarks>
+/// <para>
+/// The reader takes the stored entries one by one, in the order of their arrival. For each entry, it compares the affected items with and
+/// without that entry. So it reports the states that the server went through: a write that lost a conflict or does not count changes nothing,
+/// and a revocation that cancels earlier writes changes their items back.
+/// </para>
+/// <para>The result depends only on the log and the cursor, so every instance of an app gets the same changes.</para>
+/// <para>It runs on the object's thread. A page is small, so that writes do not wait long behind it.</para>
+/// </remarks>
+/// <param name="source">Reads the items of the collection.</param>
+/// <param name="stored">The version of all stored entries.</param>
+internal sealed class FeedReader(FeedSource source, DagVersion stored)
+{
+    private readonly DagLog _log = source.Target.Scope.Log;
+    private readonly int _storedCount = stored.Tips[^1] + 1;
+    private readonly List<FeedMessages.Item> _changes = [];
+    // The latest JSON of the items that this page has read, which saves reading an item again as the next change's Before.
+    private readonly Dictionary<string, byte[]?> _latest = new(StringComparer.Ordinal);
+    private int _itemsRead;
+    private long _bytesRead;
+
+    private bool IsFull => _itemsRead >= ItemsMax || _bytesRead >= BytesMax;
+
+    /// <summary>Returns the page after a cursor, or the first page if the cursor is null or does not fit. Call it only once.</summary>
+    public FeedMessages.Page ReadAfter(FeedCursor? cursor)
+    {
+        if (cursor is null) return Read(first: 0, skip: 0);
+        if (cursor.Fits(_log, _storedCount)) return Read(cursor.ItemsOfLast > 0 ? cursor.Entries - 1 : cursor.Entries, cursor.ItemsOfLast);
+        bool hasLast = _log.TryIndex(cursor.Last, out int last) && last < _storedCount;
+        return Read(first: 0, skip: 0) with { IsReset = true, IsBehindCursor = !hasLast };
+    }
+
+    private FeedMessages.Page Read(int first, int skip)
+    {
+        var version = _log.VersionWithout([], first);
+        int end = Math.Min(_storedCount, first + EntriesMax), entry = first;
+        for (; entry < end && !IsFull; entry++)
+        {
+            var step = new FeedStep(entry, version, _log.MinimalVersionOf([.. version.Tips, entry]));
+            version = step.After;
+            int stoppedAt = ReadItems(step, entry == first ? skip : 0);
+            if (stoppedAt > 0) return new(_changes, FeedCursor.At(_log, version, stoppedAt), HasMore: true);
+        }
+        return new(_changes, FeedCursor.At(_log, version), HasMore: entry < _storedCount);
+    }
+
+    // Adds the changes of one entry. If the page fills up first, returns the index of the first item that is left; otherwise 0.
+    private int ReadItems(FeedStep step, int skip)
+    {
+        string[] moved = [.. source.MovedBy(step)];
+        bool isMove = moved.Length > 0;
+        string[] keys = [.. (isMove ? moved : source.AffectedBy(step)).Distinct().Order(StringComparer.Ordinal)];
+        if (keys.Length == 0) return 0;
+        string? author = source.Target.AuthorOf(step.Entry);
+        long time = Stamp.In(source.Target.Scope.PayloadOf(step.Entry))?.Time ?? 0;
+        for (int index = skip; index < keys.Length; index++)
+        {
+            if (IsFull) return index;
+            string key = keys[index];
+            byte[]? before = _latest.TryGetValue(key, out byte[]? known) ? known : source.Read(key, step.Before);
+            byte[]? after = isMove ? before : source.Read(key, step.After);
+            _latest[key] = after;
+            _itemsRead++;
+            _bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
+            // A list places a new key before it stores the item. That is no move, because the item does not exist yet.
+            bool isChange = isMove ? after is not null : !before.AsSpan().SequenceEqual(after);
+            if (isChange) _changes.Add(new(key, before, after, author, time));
+        }
+        return 0;
+    }
+
+    private const int ItemsMax = 500;
+    private const int EntriesMax = 500;
+    private const int BytesMax = 1 << 20;
+}

@@ -1,0 +1,64 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The arrival of one entry, with the versions of the whole log just before and after it.</summary>
+internal readonly record struct FeedStep(int Entry, DagVersion Before, DagVersion After);
+
+/// <summary>Gives a <see cref="FeedReader"/> the items of one kind of collection.</summary>
+internal abstract class FeedSource(GuardedObject target)
+{
+    public GuardedObject Target { get; } = target;
+
+    /// <summary>Returns the keys of the items that an entry may have changed.</summary>
+    /// <remarks>
+    /// A change of permissions can cancel earlier writes, so only a comparison of both versions finds its items.
+    /// Other entries skip that comparison, because its cost grows with the number of concurrent entries.
+    /// </remarks>
+    public IEnumerable<string> AffectedBy(FeedStep step) =>
+        Target.Scope.TagsOf(step.Entry, ObjectAuthority.RefVersionKey).Any() ? Differing(step.Before, step.After) : WrittenBy(step.Entry);
+
+    /// <summary>Returns the keys whose place in a list an entry has changed.</summary>
+    public virtual IEnumerable<string> MovedBy(FeedStep step) => [];
+
+    /// <summary>Returns an item's JSON at a version, or null if the item does not exist there.</summary>
+    public abstract byte[]? Read(string key, DagVersion version);
+
+    protected abstract IEnumerable<string> WrittenBy(int entry);
+
+    protected abstract IEnumerable<string> Differing(DagVersion before, DagVersion after);
+}
+
+/// <summary>The items of a map or list.</summary>
+internal sealed class MapFeedSource(ReplicatedRecord record, DagVersion stored) : FeedSource(record)
+{
+    private readonly MapItems _items = MapItems.At(record, stored);
+
+    public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);
+
+    public override byte[]? Read(string key, DagVersion version) => _items.GetEarlier(key, version)?.ToText();
+
+    protected override IEnumerable<string> WrittenBy(int entry) => MapItems.KeysOf([.. record.FieldsOf([entry])]);
+
+    protected override IEnumerable<string> Differing(DagVersion before, DagVersion after) => MapItems.KeysOf(record.FieldsBetween(before, after));
+}
+
+/// <summary>The items of a log. An item's key is the hash of its entry.</summary>
+internal sealed class LogFeedSource(ReplicatedLog log) : FeedSource(log)
+{
+    public override byte[]? Read(string key, DagVersion version) =>
+        log.Scope.Log.TryIndex(ContentHash.Parse(key), out int entry) && log.View(version).Has(entry) ? JsonText.Write(log.RecordOf(entry).Value) : null;
+
+    protected override IEnumerable<string> WrittenBy(int entry) =>
+        log.Scope.TagsOf(entry, ReplicatedLog.AppendTag.Key).Select(_ => log.Scope.Log.HashOf(entry).ToString());
+
+    protected override IEnumerable<string> Differing(DagVersion before, DagVersion after)
+    {
+        var delta = log.Delta(before, after);
+        return delta.Added.Concat(delta.Removed).Select(each => each.Record.Entry.ToString());
+    }
+}
