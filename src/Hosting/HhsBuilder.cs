@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
@@ -13,7 +14,10 @@ namespace Hhs.Hosting;
 /// </remarks>
 public sealed class HhsBuilder
 {
-    internal HhsBuilder(IServiceCollection services) => Services = services;
+    // The collection or family whose registration returned this builder, if devices can open it.
+    private readonly ServedName? _registered;
+
+    internal HhsBuilder(IServiceCollection services, ServedName? registered = null) => (Services, _registered) = (services, registered);
 
     /// <summary>The host's services.</summary>
     public IServiceCollection Services { get; }
@@ -25,7 +29,8 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, such as <c>AppJson.Default.Todo</c>, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel)).Serve(name, "map");
+        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel))
+            .Serve(ItemsNamed(name, "map", isFamily: false, type));
 
     /// <summary>Registers a list whose order users choose, injected as <see cref="IReplicatedList{T}"/>.</summary>
     /// <param name="name">The list's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new list.</param>
@@ -33,14 +38,15 @@ public sealed class HhsBuilder
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel))
-            .Serve(name, "list");
+            .Serve(ItemsNamed(name, "list", isFamily: false, type));
 
     /// <summary>Registers an append-only log, injected as <see cref="IReplicatedLog{T}"/>.</summary>
     /// <param name="name">The log's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new log.</param>
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel)).Serve(name, "log");
+        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel))
+            .Serve(ItemsNamed(name, "log", isFamily: false, type));
 
     /// <summary>Registers an end-to-end encrypted map that only its members can read, injected as <see cref="IReplicatedMap{T}"/>.</summary>
     /// <remarks>
@@ -116,27 +122,61 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
-        family, "map", (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        ItemsNamed(family, "map", isFamily: true, type),
+        (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>
     /// Registers a family of lists, which is any number of lists whose names share a prefix. It is injected as <see cref="IReplicatedLists{T}"/>.
     /// </summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
-        family, "list", (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        ItemsNamed(family, "list", isFamily: true, type),
+        (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>
     /// Registers a family of logs, which is any number of logs whose names share a prefix. It is injected as <see cref="IReplicatedLogs{T}"/>.
     /// </summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
-        family, "log", (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        ItemsNamed(family, "log", isFamily: true, type),
+        (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>
     /// Registers any number of shared texts whose names start with the prefix <paramref name="family"/>.
     /// They are injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.
     /// </summary>
-    public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new TextFamily(family, host, objects));
+    public HhsBuilder AddTexts(string family) =>
+        AddFamily<IReplicatedTexts>(new(family, "text", IsFamily: true), (host, objects) => new TextFamily(family, host, objects));
+
+    /// <summary>Checks each write that a device makes to the collection or family that was just registered. Source: docs/rules.md.</summary>
+    /// <remarks>
+    /// A refused write is never stored on the server, and its device lists it as rejected. The server's own writes are not checked.
+    /// The callback can run several times for one write, so it must have no side effects. If it throws or hangs, the write is tried again later.
+    /// </remarks>
+    /// <param name="check">
+    /// Returns null to accept a write, or else the reason for the user, directly or as a task. Its parameters can be the <see cref="Change{T}"/>
+    /// (for spaces, the <c>SpaceChange</c>), the writer's <see cref="ClaimsPrincipal"/>, a <see cref="CancellationToken"/> and services.
+    /// </param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <exception cref="ArgumentException">The callback does not return a string, or takes a change of another item type.</exception>
+    /// <exception cref="InvalidOperationException">The collection cannot be checked, or already has a check.</exception>
+    public HhsBuilder Check(Delegate check, CheckOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(check);
+        if (_registered is not { CreateReader: { } createReader } served)
+        {
+            throw new InvalidOperationException("call Check on the result of AddMaps, AddLists, AddLogs, AddSpaces, AddMap, AddList or AddLog. "
+                + "Texts, private collections and a single AddSpace cannot be checked");
+        }
+        if (served.Rule?.Callback is not null) throw new InvalidOperationException($"'{served.Name}' has a check already: put all its rules into one");
+        served.Rule = new(served.Name, createReader(options ?? new()), check);
+        return this;
+    }
+
+    private static ServedName ItemsNamed<T>(string name, string kind, bool isFamily, JsonTypeInfo<T>? type) where T : notnull => new(name, kind, isFamily)
+    {
+        CreateReader = options => new ItemChangeReader<T>(new(isFamily ? ItemOptions.ForWeb(type) : type), isList: kind == "list", options),
+    };
 
     private HhsBuilder Add<TCollection>(
         string name, Func<INamedObjects, TCollection> create, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false)
@@ -161,26 +201,31 @@ public sealed class HhsBuilder
         Services.AddKeyedSingleton(name, (services, _) => create(services));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TCollection>(name));
         Services.AddSingleton(services => new OpenedCollection(cancel => open(services.GetRequiredKeyedService<TCollection>(name), cancel)));
-        return this;
+        return new(Services);
     }
 
-    private HhsBuilder AddFamily<TFamily>(string family, string kind, Func<HostedNode, INamedObjects, TFamily> create) where TFamily : class
+    internal HhsBuilder AddFamily<TFamily>(ServedName served, Func<HostedNode, INamedObjects, TFamily> create) where TFamily : class
     {
-        if (LocalNames.WhyInvalid(family) is { } why) throw new ArgumentException(why, nameof(family));
-        Serve(family, kind, isFamily: true);
+        string family = RequireFamilyName(served.Name);
+        var builder = Serve(served);
         Services.AddKeyedSingleton(family, (services, _) => create(services.GetRequiredService<HostedNode>(), services.GetRequiredService<INamedObjects>()));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TFamily>(family));
-        return this;
+        return builder;
     }
 
-    private HhsBuilder Serve(string name, string kind, bool isFamily = false)
+    private static string RequireFamilyName(string family) =>
+        LocalNames.WhyInvalid(family) is { } why ? throw new ArgumentException(why, nameof(family)) : family;
+
+    private HhsBuilder Serve(ServedName name)
     {
-        var served = new ServedName(NameNormalizer.Composed(name), kind, isFamily);
+        var served = name with { Name = NameNormalizer.Composed(name.Name) };
         var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<ServedName>();
         if (others.FirstOrDefault(other => Overlaps(served, other) || Overlaps(other, served)) is { } taken)
-            throw new ArgumentException($"'{name}' overlaps with '{taken.Name}': give one of them another name", nameof(name));
+            throw new ArgumentException($"'{name.Name}' overlaps with '{taken.Name}': give one of them another name", nameof(name));
+        // A collection can be registered twice, and a check of either registration must apply.
+        if (others.FirstOrDefault(other => other.Name == served.Name && other.IsFamily == served.IsFamily) is { } same) return new(Services, same);
         Services.AddSingleton(served);
-        return this;
+        return new(Services, served);
 
         static bool Overlaps(ServedName family, ServedName other) => family.IsFamily && family.Covers(other.IsFamily ? $"{other.Name}/x" : other.Name);
     }

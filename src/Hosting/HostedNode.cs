@@ -26,6 +26,9 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private Task<HhsNode>? _node;
     private bool _ended;
 
+    /// <summary>The node, or null if it has not started yet.</summary>
+    public HhsNode? Running => _node is { IsCompletedSuccessfully: true } started ? started.Result : null;
+
     /// <summary>Starts the node if necessary, and returns it once it runs.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     public Task<HhsNode> NodeAsync(CancellationToken cancel)
@@ -86,6 +89,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private async Task<HhsNode> StartNodeAsync()
     {
         var settings = options.Value.Settings;
+        settings = settings with { Checks = CheckFinder.Create(services, settings.Singletons.IsShared) };
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
         var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);

@@ -133,6 +133,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             // The sending actor counts its unsent bytes, and waits for TopicDrained before it sends more.
             // So report a discarded message as drained too, or the sender would wait forever.
             if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
+            else (_connection as ILoginConnection)?.OnSending(send.TopicText, send.Message);
         });
         Receive<MeshProtocol.Offer>(offer =>
         {

@@ -31,7 +31,7 @@ public sealed class HhsLoginOptions
     /// <summary>The interval at which the access callback is called again for each open collection.</summary>
     public TimeSpan CheckEvery { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time limit of the access callback. A slower call is treated as if it had thrown an exception.</summary>
+    /// <summary>The time limit of the access callback, and of each call of a check. A slower call is treated as if it had thrown an exception.</summary>
     public TimeSpan CallbackTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The folder with <c>hhs.js</c> and its runtime, or null to use the files of the package.</summary>

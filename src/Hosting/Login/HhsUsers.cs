@@ -19,6 +19,7 @@ public sealed class HhsUsers
     // Locks that let only one change of a user's rights run at a time. The hash of the user's id selects the lock.
     private readonly SemaphoreSlim[] _userLocks = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
     private int _isListening;
+    private long _loginCount;
 
     internal HhsUsers(HostedNode host, ServedObjects served, HhsLoginOptions options, TimeProvider time) =>
         (_host, _served, Options, Time) = (host, served, options, time);
@@ -26,6 +27,9 @@ public sealed class HhsUsers
     internal HhsLoginOptions Options { get; }
 
     internal TimeProvider Time { get; }
+
+    /// <summary>The number of logins that this instance has stored. Cached claims may be outdated once it changes.</summary>
+    internal long LoginCount => Interlocked.Read(ref _loginCount);
 
     /// <summary>
     /// Calls the app's access callback again for all collections of a user, even for offline devices. Call this method after you change a user's rights.
@@ -53,8 +57,18 @@ public sealed class HhsUsers
     internal void Add(LoginSocket socket, ContentHash user, HhsNode node)
     {
         _sockets[socket] = user;
-        if (Interlocked.Exchange(ref _isListening, 1) == 0 && node.IsShared)
-            node.System.EventStream.Subscribe(node.System.ActorOf(Props.Create(() => new NewsActor(this)), "hhs-users"), typeof(UserChanged));
+        if (Interlocked.Exchange(ref _isListening, 1) != 0 || !node.IsShared) return;
+        var listener = node.System.ActorOf(Props.Create(() => new NewsActor(this)), "hhs-users");
+        node.System.EventStream.Subscribe(listener, typeof(UserChanged));
+        node.System.EventStream.Subscribe(listener, typeof(CheckReported));
+    }
+
+    internal void CountLogin() => Interlocked.Increment(ref _loginCount);
+
+    /// <summary>Passes a result of the app's check to the device's sockets on all cluster nodes. It does not block.</summary>
+    internal void Report(CheckReported report)
+    {
+        ReportToSockets(report);
     }
 
     internal void Remove(LoginSocket socket) => _sockets.TryRemove(socket, out _);
@@ -84,7 +98,7 @@ public sealed class HhsUsers
         new LoginRecords((await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).Journal).Revoke(user, end);
         var remaining = end - Time.GetUtcNow();
         var secondOver = Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
-        await ChangeAsync(user, rights => rights.RevokeAsync(_ => true)).ConfigureAwait(false);
+        await ChangeAsync(user, rights => rights.RevokeAllAsync()).ConfigureAwait(false);
         await secondOver.ConfigureAwait(false);
     }
 
@@ -105,14 +119,24 @@ public sealed class HhsUsers
         return CheckAsync(user);
     }
 
-    private Task CheckAsync(ContentHash user) => Task.WhenAll(SocketsOf(user).Select(socket => Task.Run(() => socket.CheckAsync(haveRightsChanged: true))));
+    private Task CheckAsync(ContentHash user) =>
+        Task.WhenAll(SocketsOf(user).Select(socket => Task.Run(() => socket.Session.RecheckAsync(haveRightsChanged: true))));
+
+    private void ReportToSockets(CheckReported report)
+    {
+        foreach (var (socket, _) in _sockets)
+        {
+            if (socket.Session.Key == report.Device) socket.Checks.Report(report);
+        }
+    }
 
     private sealed class NewsActor : ReceiveActor
     {
         public NewsActor(HhsUsers users)
         {
-            ActorNote.Begin(Context, "hears from other nodes that a user's rights have changed");
+            ActorNote.Begin(Context, "hears from other nodes of changed rights and refused writes");
             Receive<UserChanged>(changed => { _ = users.CheckAsync(changed.User); });
+            Receive<CheckReported>(users.ReportToSockets);
         }
     }
 }

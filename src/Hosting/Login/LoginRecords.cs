@@ -21,24 +21,36 @@ internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal 
 /// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>
 internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer);
 
+/// <summary>Allows a device to repeat the unsaved writes of a retired key. See <see cref="ReplayPermits"/>.</summary>
+internal sealed record ReplayPermit(KeyId Device, string Name, KeyId Writer);
+
 /// <summary>Stores devices and their rights. Each record is a separate setting in the store, so cluster nodes never overwrite each other's records.</summary>
 internal sealed class LoginRecords(IJournal journal)
 {
     public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. ReadAll($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
-    // Stores a device with the claims of its login.
-    // Claims whose type ends in "token" are left out, and so is ClaimsIdentity.BootstrapContext, because both can contain the bearer token itself.
-    public void Put(LoginDevice device)
-    {
-        using var bytes = new MemoryStream();
-        using var writer = new BinaryWriter(bytes);
-        new ClaimsPrincipal(device.Claims.Identities.Select(identity => new ClaimsIdentity(
-            identity.Claims.Where(claim => !claim.Type.EndsWith("token", StringComparison.OrdinalIgnoreCase)),
-            identity.AuthenticationType, identity.NameClaimType, identity.RoleClaimType))).WriteTo(writer);
-        Put($"device/{device.User}/{device.Key}", $"{device.Issued?.UtcTicks} {device.Used.UtcTicks} {Convert.ToBase64String(bytes.ToArray())}");
-    }
+    public LoginDevice? FindDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is { } text ? ReadDevice(user, $"{key}", text) : null;
+
+    public void Put(LoginDevice device) => Put($"device/{device.User}/{device.Key}", WriteDevice(device));
 
     public void Delete(LoginDevice device) => Put($"device/{device.User}/{device.Key}", null);
+
+    public IReadOnlyList<LoginDevice> RetiredDevicesOf(ContentHash user) =>
+        [.. ReadAll($"retired/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
+
+    public LoginDevice? FindRetiredDevice(ContentHash user, KeyId key) => Get($"retired/{user}/{key}") is { } text ? ReadDevice(user, $"{key}", text) : null;
+
+    public void PutRetired(LoginDevice device) => Put($"retired/{device.User}/{device.Key}", WriteDevice(device));
+
+    public void DeleteRetired(LoginDevice device) => Put($"retired/{device.User}/{device.Key}", null);
+
+    /// <summary>Returns a user's replay permits in one collection, or in all collections if the name is null.</summary>
+    public IReadOnlyList<ReplayPermit> PermitsOf(ContentHash user, string? name = null) =>
+        [.. ReadByCollection($"replay/{user}/", name).Select(found => new ReplayPermit(KeyId.Parse(found.Text), found.Name, found.Key))];
+
+    public void Put(ContentHash user, ReplayPermit permit) => Put($"replay/{user}/{permit.Name}\t{permit.Writer}", $"{permit.Device}");
+
+    public void Delete(ContentHash user, ReplayPermit permit) => Put($"replay/{user}/{permit.Name}\t{permit.Writer}", null);
 
     public ContentHash? OwnerOf(KeyId key) => Get($"owner/{key}") is { } user ? ContentHash.Parse(user) : null;
 
@@ -48,6 +60,11 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"owner/{key}", user?.ToString());
     }
 
+    /// <summary>Returns the name of the collection that an object holds, or null if none is recorded.</summary>
+    public string? NameOf(ContentHash objectId) => Get($"collection/{objectId}");
+
+    public void SetName(ContentHash objectId, string name) => Put($"collection/{objectId}", name);
+
     /// <summary>Returns the id of the user who wrote to an object with a key, or null if it is unknown. The record outlasts the key's permission.</summary>
     public string? UserIdOf(ContentHash objectId, KeyId writer) => Get($"author/{objectId}/{writer}");
 
@@ -55,8 +72,7 @@ internal sealed class LoginRecords(IJournal journal)
 
     /// <summary>Returns the rights of all devices of a user in one collection, or in all collections if the name is null.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
-        [.. ReadAll($"right/{user}/{(name is null ? "" : $"{name}\t")}")
-            .Select(found => ReadRight(name is null ? found.Name : $"{name}\t{found.Name}", found.Text))];
+        [.. ReadByCollection($"right/{user}/", name).Select(found => ReadRight(found.Key, found.Name, found.Text))];
 
     public void Put(ContentHash user, DeviceRight right)
     {
@@ -103,6 +119,18 @@ internal sealed class LoginRecords(IJournal journal)
         if (ReferenceMarkers.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
     }
 
+    // Encodes a device with the claims of its login.
+    // Claims whose type ends in "token" are left out, and so is ClaimsIdentity.BootstrapContext, because both can contain the bearer token itself.
+    private static string WriteDevice(LoginDevice device)
+    {
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes);
+        new ClaimsPrincipal(device.Claims.Identities.Select(identity => new ClaimsIdentity(
+            identity.Claims.Where(claim => !claim.Type.EndsWith("token", StringComparison.OrdinalIgnoreCase)),
+            identity.AuthenticationType, identity.NameClaimType, identity.RoleClaimType))).WriteTo(writer);
+        return $"{device.Issued?.UtcTicks} {device.Used.UtcTicks} {Convert.ToBase64String(bytes.ToArray())}";
+    }
+
     private static LoginDevice ReadDevice(ContentHash user, string key, string text)
     {
         string[] parts = text.Split(' ');
@@ -110,10 +138,21 @@ internal sealed class LoginRecords(IJournal journal)
         return new(user, KeyId.Parse(key), new(claims), ParseTime(parts[0]), ParseTime(parts[1])!.Value);
     }
 
-    private static DeviceRight ReadRight(string key, string text)
+    private static DeviceRight ReadRight(KeyId device, string name, string text)
     {
-        var (names, ids) = (key.Split('\t'), text.Split(' '));
-        return new(KeyId.Parse(names[1]), names[0], ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null);
+        string[] ids = text.Split(' ');
+        return new(device, name, ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null);
+    }
+
+    // Reads records whose keys end in a collection's name, a tab and a key id.
+    private IEnumerable<(string Name, KeyId Key, string Text)> ReadByCollection(string prefix, string? name)
+    {
+        string filter = name is null ? "" : $"{name}\t";
+        foreach (var (rest, text) in ReadAll(prefix + filter))
+        {
+            string[] parts = (filter + rest).Split('\t');
+            yield return (parts[0], KeyId.Parse(parts[1]), text);
+        }
     }
 
     private static DateTimeOffset? ParseTime(string? text) => ParseNumber(text) is { } ticks ? new(ticks, TimeSpan.Zero) : null;

@@ -2,33 +2,15 @@ using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Model.Types.Log;
-using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Text;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Hosting;
-
-/// <summary>
-/// The name of a collection that logged-in users can open. If <c>IsFamily</c> is true, it is the shared prefix of many such names.
-/// <c>Kind</c> is the collection's type as web pages name it, such as "map".
-/// </summary>
-internal sealed record ServedName(string Name, string Kind, bool IsFamily)
-{
-    public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;
-
-    public Literal.Map Create(string seed) => Kind switch
-    {
-        "log" => LogPayloads.Create(seed),
-        "text" => TextPayloads.Create(seed),
-        _ => RecordPayloads.Create(seed),
-    };
-}
 
 /// <summary>
 /// Opens and creates the replicated objects that a server shares with its logged-in users.
@@ -51,10 +33,12 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var node = await host.NodeAsync(cancel).ConfigureAwait(false);
-        bool isServed = !isPrivate && names.Any(served => served.Covers(name) && (Callback is not null || served.IsFamily));
-        if (isServed && LocalNames.WhyInvalid(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
+        var served = isPrivate ? null : names.FirstOrDefault(one => one.Covers(name) && (Callback is not null || one.IsFamily || one.IsChecked));
+        if (served is { Kind: ServedSpace.Kind }) create = seed => served.Create(seed, node.PublicKey);
+        if (served is not null && LocalNames.WhyInvalid(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
         {
-            var payloads = PayloadsOf(node, name, create);
+            var payloads = PayloadsOf(node, name, served, create);
+            new LoginRecords(node.Journal).SetName(IdOf(payloads[^1]), NameNormalizer.Composed(name));
             foreach (var payload in payloads)
             {
                 await node.Peers.OfferToAsync(IdOf(payload), new Audience.Keys([node.KeyId]), cancel).ConfigureAwait(false);
@@ -69,17 +53,22 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     /// Returns the id of the object that stores the write permissions for the collection <paramref name="id"/>.
     /// Returns null if this server did not create the collection for logged-in users, for example because it came from an invitation.
     /// </summary>
-    public static ContentHash? PermissionsOf(HhsNode node, ContentHash id, string name, ServedName served) =>
-        PayloadsOf(node, name, served.Create) is [var permissions, var governed] && IdOf(governed) == id ? IdOf(permissions) : null;
+    public static ContentHash? PermissionsOf(HhsNode node, ContentHash id, string name, ServedName served)
+    {
+        var payloads = PayloadsOf(node, name, served, seed => served.Create(seed, node.PublicKey));
+        return IdOf(payloads[^1]) == id ? IdOf(payloads[0]) : null;
+    }
 
     public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
         host.JoinAsync(invitation, name, part, cancel);
 
     public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
 
-    private static Literal.Map[] PayloadsOf(HhsNode node, string name, Func<string, Literal.Map> create)
+    // Returns the create payloads of the permissions and of the data. A space is one object that holds both.
+    private static Literal.Map[] PayloadsOf(HhsNode node, string name, ServedName served, Func<string, Literal.Map> create)
     {
         string seed = NodeActor.SeedOf(node.Identity, NameNormalizer.Composed(name));
+        if (served.Kind == ServedSpace.Kind) return [create(seed)];
         const string write = WriterMessages.Permission;
         var permissions = CapabilityPayloads.Create(CapabilityType.Ours, seed, [node.PublicKey], new Dictionary<string, string[]> { [write] = [] });
         var rules = new AuthorityRules($"{IdOf(permissions)}", new Dictionary<string, string> { [AuthorityRules.All] = write }, [], RefAdvanceCreators: true);

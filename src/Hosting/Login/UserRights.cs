@@ -19,6 +19,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
 {
     private readonly LoginRecords _records = new(node.Journal);
 
+    private ReplayPermits Permits => new(_records, user);
+
     /// <summary>True if this instance has revoked a key, so that the user's sockets must check their rights again.</summary>
     public bool HasRevoked { get; private set; }
 
@@ -33,57 +35,61 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     {
         RequireOwnKey(device.Key);
         var others = _records.DevicesOf(user).Where(other => other.Key != device.Key).ToList();
-        if (others.Count >= options.DevicesMax)
-        {
-            var oldest = others.Where(other => !connected.Contains(other.Key)).MinBy(other => other.Used);
-            await RetireAsync(oldest
-                ?? throw HhsException.Invalid($"you have {options.DevicesMax} devices connected: close one of them")).ConfigureAwait(false);
-        }
-        _records.Put(device);
-        _records.SetOwner(device.Key, user);
+        int excess = others.Count + 1 - options.DevicesMax;
+        var evicted = others.Where(other => !connected.Contains(other.Key)).OrderBy(other => other.Used).Take(excess).ToList();
+        if (evicted.Count < excess) throw HhsException.Invalid($"you have {options.DevicesMax} devices connected: close one of them");
+        foreach (var other in evicted) await RetireAsync(other).ConfigureAwait(false);
+        Register(device);
     }
 
+    /// <summary>Removes a device whose user keeps all rights. The device, or a copy of it, can return and repeat its unsaved writes.</summary>
     public async Task RetireAsync(LoginDevice device)
     {
-        await RevokeAsync(right => right.Device == device.Key).ConfigureAwait(false);
+        await RemoveAsync(_records.RightsOf(user).Where(right => right.Device == device.Key), mayReplay: true).ConfigureAwait(false);
+        Permits.KeepClaimsOf(device);
         _records.SetOwner(device.Key, null);
         _records.Delete(device);
     }
 
-    /// <summary>Revokes the user's rights that match a condition, in one collection or in all.</summary>
-    public async Task RevokeAsync(Func<DeviceRight, bool> matches, string? name = null)
+    /// <summary>Revokes the rights of all the user's devices.</summary>
+    public Task RevokeAllAsync()
     {
-        foreach (var right in _records.RightsOf(user, name).Where(matches))
-        {
-            await RevokeWriterAsync(right).ConfigureAwait(false);
-            _records.Delete(user, right);
-        }
+        Permits.EndAll();
+        return RemoveAsync(_records.RightsOf(user), mayReplay: false);
     }
 
     /// <summary>Sets a device's access to a collection, after the app's access callback has decided it. Returns the response for the device.</summary>
     /// <exception cref="HhsException">A limit is reached, or read-only access is requested for a collection that cannot restrict writing.</exception>
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
     {
+        // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
+        if (_records.FindDevice(user, device.Key) is null) Register(device);
         var old = _records.RightsOf(user, name).FirstOrDefault(right => right.Device == device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
-        else if (old is not null && old.Writer != writer.KeyId) await RevokeWriterAsync(old).ConfigureAwait(false);
+
         var none = new LoginMessage.Opened(name, Access.None, "", []);
         var existingId = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
         if (served.Find(name) is not { } type || (existingId is null && access == Access.None)) return none;
-        if (existingId is null && !_records.TryCountCreated(user, options.NamesMax))
-            throw HhsException.Invalid($"you have created {options.NamesMax} collections, which is the limit");
-        var id = existingId ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Current.Object.Id;
+        var id = existingId ?? await CreateAsync(name, type).ConfigureAwait(false);
         var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
         if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))
-            return new LoginMessage.Retired(name, writer.KeyId);
+            return new LoginMessage.Retired(name, writer.KeyId) { MayReplay = access == Access.Write && Permits.Has(name, writer.KeyId) };
         if (access == Access.None) return none;
+
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
+        if (permissions is null && type.IsChecked) throw HhsException.Invalid($"'{name}' was made without permissions, so its writes cannot be checked");
         RequireOwnKey(writer.KeyId);
-        _records.Put(user, new(device.Key, name, id, access == Access.Write ? writer.KeyId : null));
-        if (access == Access.Write) _records.SetUserId(id, writer.KeyId, device.UserId!);
-        if (permissions is null) return new LoginMessage.Opened(name, access, type.Kind, [id]);
-        if (access == Access.Write) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
-        return new LoginMessage.Opened(name, access, type.Kind, [id, permissions.Id]);
+        await type.PrepareAsync(node, id).ConfigureAwait(false);
+        if (access == Access.Read) _records.Put(user, new DeviceRight(device.Key, name, id, null));
+        else
+        {
+            if (old is not null && old.Writer != writer.KeyId) await RevokeWriterAsync(old, mayReplay: true).ConfigureAwait(false);
+            _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId));
+            _records.SetUserId(id, writer.KeyId, device.UserId!);
+            if (permissions is not null) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
+        }
+        // A space holds its own permissions.
+        return new LoginMessage.Opened(name, access, type.Kind, permissions is null || permissions.Id == id ? [id] : [id, permissions.Id]);
     }
 
     /// <summary>
@@ -100,24 +106,52 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
             var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
+        await Permits.ReviewAsync(served.Callback!).ConfigureAwait(false);
+    }
+
+    private void Register(LoginDevice device)
+    {
+        RequireOwnKey(device.Key);
+        _records.Put(device);
+        _records.SetOwner(device.Key, user);
+        _records.DeleteRetired(device);
+    }
+
+    private async Task<ContentHash> CreateAsync(string name, ServedName type)
+    {
+        if (!_records.TryCountCreated(user, options.NamesMax))
+            throw HhsException.Invalid($"you have created {options.NamesMax} collections, which is the limit");
+        return (await served.OpenAsync(name, seed => type.Create(seed, node.PublicKey), false, default).ConfigureAwait(false)).Current.Object.Id;
+    }
+
+    private async Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay)
+    {
+        foreach (var right in rights)
+        {
+            await RevokeWriterAsync(right, mayReplay).ConfigureAwait(false);
+            _records.Delete(user, right);
+        }
     }
 
     // Lowers a device's access to read-only or none.
     // This device could still send entries signed with the keys of the user's other devices, so their write permissions are revoked too.
     // Another device is spared if the app's callback still lets it write.
     // When this device's access is first lowered, only devices with a newer login can be spared.
+    // An older login that may still write loses only its key: its device repeats the unsaved writes with a new one.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
         bool isNewlyLowered = access == Access.None ? old is not null : old is not { Writer: null };
         foreach (var right in _records.RightsOf(user, name).Where(right => right.Writer is not null))
         {
-            var other = _records.DevicesOf(user).FirstOrDefault(one => one.Key == right.Device && one.Key != device.Key);
-            bool usesOwnClaims = other is not null && (!isNewlyLowered || other.Issued > device.Issued);
-            if (usesOwnClaims && await served.Callback!.GetAccessAsync(other!.Claims, name).ConfigureAwait(false) == Access.Write) continue;
-            await RevokeWriterAsync(right).ConfigureAwait(false);
+            var other = right.Device == device.Key ? null : _records.FindDevice(user, right.Device);
+            bool mayWrite = other is not null && await served.Callback!.GetAccessAsync(other.Claims, name).ConfigureAwait(false) == Access.Write;
+            if (mayWrite && (!isNewlyLowered || other!.Issued > device.Issued)) continue;
+            await RevokeWriterAsync(right, mayReplay: mayWrite).ConfigureAwait(false);
             _records.Put(user, right with { Writer = null });
         }
-        if (access == Access.None) await RevokeAsync(right => right.Device == device.Key, name).ConfigureAwait(false);
+        if (access == Access.None)
+            await RemoveAsync(_records.RightsOf(user, name).Where(right => right.Device == device.Key), mayReplay: false).ConfigureAwait(false);
+        await Permits.ReviewAsync(served.Callback!, name).ConfigureAwait(false);
     }
 
     private async Task GrantAsync(CapabilitiesHandle permissions, ContentHash id, PublicKey writer)
@@ -131,12 +165,16 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         await AdvanceAsync(id, writer.KeyId, mayWrite: true).ConfigureAwait(false);
     }
 
-    private async Task RevokeWriterAsync(DeviceRight right)
+    private async Task RevokeWriterAsync(DeviceRight right, bool mayReplay)
     {
         if (right.Writer is not { } writer || await PermissionsAsync(right.Object, right.Name).ConfigureAwait(false) is not { } permissions) return;
         HasRevoked = true;
         if (await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false))
+        {
+            // The permit comes first, because a device on another instance can learn of the revocation at once.
+            if (mayReplay) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
             await permissions.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
+        }
         await AdvanceAsync(right.Object, writer, mayWrite: false).ConfigureAwait(false);
         if (writer != right.Device) _records.SetOwner(writer, null);
     }

@@ -18,6 +18,9 @@ internal interface ILoginConnection : IFrameConnection
 
     /// <summary>Returns true if the attachment may be synced with this peer: see <see cref="Protocols.Session.IOpenTopics.Shares"/>.</summary>
     bool Shares(ContentHash file, bool isVisited);
+
+    /// <summary>Called with each outgoing sync message, before its encrypted frame is sent. The connection can send a receipt first.</summary>
+    void OnSending(string topic, ReadOnlyMemory<byte> message);
 }
 
 /// <summary>The objects that the peer of an <see cref="ILoginConnection"/> may sync from now on.</summary>

@@ -1,0 +1,23 @@
+using Hhs.Actors.Singletons;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Mesh;
+
+/// <summary>Event: the app's check has a result that a device must hear. In a cluster, the device's socket can be on any node.</summary>
+/// <param name="Device">The key of the device.</param>
+/// <param name="Name">The collection.</param>
+/// <param name="Outcome">The result.</param>
+/// <param name="Round">The encoded round of refusals; empty for the other results.</param>
+internal sealed record CheckReported(KeyId Device, string Name, CheckOutcome Outcome, byte[] Round) : ISingletonMessage;
+
+internal enum CheckOutcome
+{
+    /// <summary>Writes were refused.</summary>
+    Refused,
+
+    /// <summary>The app's callback has thrown an exception or timed out, so a write stays unsaved.</summary>
+    Failed,
+
+    /// <summary>The callback has returned again after a failure.</summary>
+    Recovered,
+}

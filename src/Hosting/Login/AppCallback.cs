@@ -1,0 +1,93 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.Hosting;
+
+/// <summary>A delegate of the app whose parameters are bound by their types, as in a minimal API. It returns its result directly or as a task.</summary>
+/// <remarks>Services come from a new dependency injection scope for each call.</remarks>
+internal sealed class AppCallback<TResult>
+{
+    private readonly Delegate _callback;
+    private readonly MethodInvoker _invoker;
+    private readonly Parameter[] _parameters;
+    private readonly bool _usesServices;
+
+    /// <summary>Binds the parameters of a delegate.</summary>
+    /// <param name="callback">The app's delegate, for which <see cref="HasResultType"/> is true.</param>
+    /// <param name="argumentTypes">The types of the arguments of each call. A <see cref="CancellationToken"/> is always available too.</param>
+    public AppCallback(Delegate callback, params Type[] argumentTypes)
+    {
+        // DynamicInvoke would wrap the app's exception in a TargetInvocationException.
+        var invoke = callback.GetType().GetMethod(nameof(Action.Invoke))!;
+        (_callback, _invoker) = (callback, MethodInvoker.Create(invoke));
+        Type[] supplied = [.. argumentTypes, typeof(CancellationToken)];
+        // The delegate of an extension method has already bound the method's first parameter.
+        var declared = callback.Method.GetParameters().TakeLast(invoke.GetParameters().Length);
+        _parameters = [.. declared.Select(info => new Parameter(info, Array.FindIndex(supplied, info.ParameterType.IsAssignableFrom)))];
+        _usesServices = _parameters.Any(parameter => parameter.IsService);
+    }
+
+    public static bool HasResultType(Delegate callback)
+    {
+        var result = callback.Method.ReturnType;
+        return result == typeof(TResult) || result == typeof(Task<TResult>) || result == typeof(ValueTask<TResult>);
+    }
+
+    /// <summary>Returns a parameter that is neither an argument nor a registered service, or null if all parameters can be bound.</summary>
+    public ParameterInfo? FindUnboundParameter(IServiceProvider services)
+    {
+        // Not every container can report its registrations.
+        if (services.GetService<IServiceProviderIsKeyedService>() is not { } registered) return null;
+        return Array.Find(_parameters, parameter => parameter.IsService && !registered.IsKeyedService(parameter.Type, parameter.ServiceKey))?.Info;
+    }
+
+    /// <summary>Calls the delegate on the thread pool. Throws the delegate's exception, or a <see cref="TimeoutException"/>.</summary>
+    public async Task<TResult> CallAsync(IServiceProvider services, TimeSpan timeout, params object[] arguments)
+    {
+        using var deadline = new CancellationTokenSource();
+        var cancel = deadline.Token;
+        try
+        {
+            return await Task.Run(() => InvokeAsync(services, arguments, cancel), cancel).WaitAsync(timeout, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            await deadline.CancelAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Calls the delegate on the caller's thread, without a time limit.</summary>
+    public async Task<TResult> InvokeAsync(IServiceProvider services, object[] arguments, CancellationToken cancel)
+    {
+        if (!_usesServices) return await Invoke(services, [.. arguments, cancel]).ConfigureAwait(false);
+        await using var scope = services.CreateAsyncScope();
+        return await Invoke(scope.ServiceProvider, [.. arguments, cancel]).ConfigureAwait(false);
+    }
+
+    private ValueTask<TResult> Invoke(IServiceProvider services, object[] arguments)
+    {
+        var values = Array.ConvertAll<Parameter, object?>(_parameters, parameter => parameter.Bind(services, arguments));
+        return _invoker.Invoke(_callback, values.AsSpan()) switch
+        {
+            ValueTask<TResult> pending => pending,
+            Task<TResult> task => new(task),
+            null when _callback.Method.ReturnType != typeof(TResult) => throw new InvalidOperationException("the callback returned null instead of a task"),
+            var result => new((TResult)result!),
+        };
+    }
+
+    private sealed record Parameter(ParameterInfo Info, int ArgumentIndex)
+    {
+        public object? ServiceKey { get; } = Info.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key;
+
+        public Type Type => Info.ParameterType;
+
+        // A parameter can also have the app's own subclass of ClaimsPrincipal as its type, which only the value reveals.
+        public object Bind(IServiceProvider services, object[] arguments) => IsService
+            ? Array.Find(arguments, Type.IsInstanceOfType) ?? services.GetRequiredKeyedService(Type, ServiceKey)
+            : arguments[ArgumentIndex];
+
+        public bool IsService => ArgumentIndex < 0;
+    }
+}

@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Runs the app's check for the writes to one collection, and reports refusals and failures to the devices.</summary>
+/// <remarks>
+/// <para>
+/// The object's actor calls this class on the instance where the object is loaded, which need not have the writer's socket.
+/// So the user is found in the store, by the key that signed the write, and reports go through <see cref="HhsUsers"/>.
+/// </para>
+/// <para>The app's code runs on the thread pool. If it throws or times out, the write is neither accepted nor refused.</para>
+/// </remarks>
+internal sealed partial class CollectionCheck(string name, ContentHash id, CheckRule rule, LoginRecords records, IServiceProvider services) : IObjectCheck
+{
+    private readonly HhsUsers _users = services.GetRequiredService<HhsUsers>();
+    private readonly ILogger _log = services.GetRequiredService<ILogger<HhsUsers>>();
+    // The devices that were told of a failure, by the keys that signed their writes.
+    private readonly ConcurrentDictionary<KeyId, KeyId> _waitingDevices = new();
+    private volatile Author? _lastAuthor;
+
+    public IWritePreview Preview { get; } = rule.Reader.CreatePreview();
+
+    public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
+    {
+        using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
+        try
+        {
+            var refusals = await Task.Run(() => AskAppAsync(author, changes, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
+            if (_waitingDevices.TryRemove(author, out var device)) _users.Report(new(device, name, CheckOutcome.Recovered, []));
+            return refusals;
+        }
+        catch (Exception failure)
+        {
+            ReportFailure(author, failure, timeout.IsCancellationRequested);
+            throw;
+        }
+    }
+
+    public void OnRefused(KeyId device, RefusalRound round) => _users.Report(new(device, name, CheckOutcome.Refused, round.ToBytes()));
+
+    private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
+    {
+        var cancel = timeout.Token;
+        var login = FindLogin(author);
+        var refusals = new List<ItemRefusal>();
+        foreach (var proposed in changes)
+        {
+            if (refusals is [.., var last] && last.Key == proposed.Key) continue;
+            cancel.ThrowIfCancellationRequested();
+            // Each item gets the whole time. Otherwise a write with many items could never pass.
+            timeout.CancelAfter(_users.Options.CallbackTimeout);
+            string? reason = rule.Reader.Read(proposed, name, login.UserId!, out object? change);
+            if (reason is null && rule.Callback is { } callback)
+                reason = await callback.InvokeAsync(services, [login.Claims, change!], cancel).ConfigureAwait(false);
+            if (reason is not null) refusals.Add(new(proposed.Key, string.IsNullOrWhiteSpace(reason) ? "the server has refused this write" : reason));
+        }
+        return refusals;
+    }
+
+    // Returns the latest login of the device that writes with a key. A backlog has many writes by one key, so the result is cached.
+    // A new login at this instance ends the cache at once. The time limit covers logins at other instances.
+    private LoginDevice FindLogin(KeyId key)
+    {
+        long loginCount = _users.LoginCount;
+        if (_lastAuthor is { } last && last.Key == key && last.LoginCount == loginCount && Stopwatch.GetElapsedTime(last.ReadAt) < CacheLifetime)
+            return last.Login;
+        var login = ReadLogin(key) ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
+        _lastAuthor = new(key, login, loginCount, Stopwatch.GetTimestamp());
+        return login;
+    }
+
+    private LoginDevice? ReadLogin(KeyId key)
+    {
+        if (records.UserIdOf(id, key) is not { } userId) return null;
+        var user = HhsUsers.HashOf(userId);
+        if (records.RightsOf(user, name).FirstOrDefault(right => right.Writer == key) is not { } held) return null;
+        return records.FindDevice(user, held.Device) is { } device ? device with { UserId = userId } : null;
+    }
+
+    private void ReportFailure(KeyId author, Exception failure, bool isTimeout)
+    {
+        if (isTimeout) LogTimeout(_log, name, _users.Options.CallbackTimeout);
+        else LogFailure(_log, failure, name);
+        if (_lastAuthor is not { } last || last.Key != author) return;
+        _waitingDevices[author] = last.Login.Key;
+        _users.Report(new(last.Login.Key, name, CheckOutcome.Failed, []));
+    }
+
+    [LoggerMessage(6, LogLevel.Error, "The check of '{Name}' has failed. The write stays unsaved, and is tried again")]
+    private static partial void LogFailure(ILogger log, Exception failure, string name);
+
+    [LoggerMessage(7, LogLevel.Error, "The check of '{Name}' has not returned within {CallbackTimeout}. The write stays unsaved, and is tried again")]
+    private static partial void LogTimeout(ILogger log, string name, TimeSpan callbackTimeout);
+
+    private sealed record Author(KeyId Key, LoginDevice Login, long LoginCount, long ReadAt);
+
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(250);
+}

@@ -1,0 +1,23 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Hosting;
+
+/// <summary>Converts the writes to a map, list or log into <see cref="Change{T}"/>.</summary>
+internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isList, CheckOptions options) : IChangeReader where T : notnull
+{
+    private readonly StrictItemReader<T> _items = new(serializer, options.AllowUnknownProperties);
+
+    public Type ChangeType => typeof(Change<T>);
+
+    public IWritePreview CreatePreview() => new CollectionPreview(isList);
+
+    public string? Read(IProposedChange proposed, string name, string userId, out object? change)
+    {
+        change = null;
+        var item = (ItemChange)proposed;
+        if (_items.Read(item, out var before, out var after) is { } reason) return reason;
+        change = new Change<T>(name, item.Key, userId, before, after) { IsAdded = item.Before is null, IsRemoved = item.After is null };
+        return null;
+    }
+}

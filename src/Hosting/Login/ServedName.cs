@@ -1,0 +1,56 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Hosting;
+
+/// <summary>
+/// The name of a collection that logged-in users can open. If <c>IsFamily</c> is true, it is the shared prefix of many such names.
+/// <c>Kind</c> is the collection's type as web pages name it, such as "map".
+/// </summary>
+internal sealed record ServedName(string Name, string Kind, bool IsFamily)
+{
+    /// <summary>Creates the reader for the app's check. It is null if this kind of collection cannot be checked.</summary>
+    public Func<CheckOptions, IChangeReader>? CreateReader { get; init; }
+
+    /// <summary>The check of the writes from devices, or null if there is none. It is set only while the app registers its services.</summary>
+    public CheckRule? Rule { get; set; }
+
+    /// <summary>Completes the collection's object before a device opens it, or null if there is nothing to complete.</summary>
+    public Func<ObjectHandle, Task>? Prepare { get; init; }
+
+    public bool IsChecked => Rule is not null;
+
+    public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;
+
+    public Literal.Map Create(string seed, PublicKey server) => Kind switch
+    {
+        "log" => LogPayloads.Create(seed),
+        "text" => TextPayloads.Create(seed),
+        ServedSpace.Kind => ServedSpace.Create(seed, server),
+        _ => RecordPayloads.Create(seed),
+    };
+
+    /// <summary>Completes the collection's object. Call it before a device gets access.</summary>
+    public async Task PrepareAsync(HhsNode node, ContentHash id)
+    {
+        var prepare = Kind == "list" && IsChecked ? CreateOrderAsync : Prepare;
+        if (prepare is not null) await prepare(await node.OpenAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    // If two devices each created a list's order, one would replace the other, and the check would see a move of every item.
+    // The entry has a fixed predecessor and nonce, so that two instances, or a restored server, create the same order.
+    private static async Task CreateOrderAsync(ObjectHandle list)
+    {
+        if (await list.AskAsync<bool>(new ListMessages.HasOrder()).ConfigureAwait(false)) return;
+        await list.ApplyAsync(new ObjectMessages.At(Position.Of(list.Id), new ObjectMessages.Marked("", new ListMessages.Begin()))).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,43 @@
+using Hhs.Actors.Transport;
+using Hhs.Model;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Holds the unverified receipts that a device has shown, until it gets access to their collection. Any thread may call this class.</summary>
+/// <param name="namesMax">The number of collections that the device may have open.</param>
+internal sealed class ShownReceipts(int namesMax)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, List<LoginMessage.Receipt>> _byName = new(StringComparer.Ordinal);
+    private long _size;
+
+    /// <summary>Adds a receipt. Only the latest receipts of each name are kept, because a device repeats them with each request.</summary>
+    /// <exception cref="FrameFaultException">The device has shown more receipts than its collections can need.</exception>
+    public void Add(LoginMessage.Receipt receipt)
+    {
+        lock (_lock)
+        {
+            List<LoginMessage.Receipt> kept = [.. Take(receipt.Name).Where(other => other != receipt).TakeLast(LoginMessage.Receipt.CountMax - 1), receipt];
+            _byName[receipt.Name] = kept;
+            _size += kept.Sum(SizeOf);
+            if (_size > BaseBytes + (BytesPerName * namesMax)) throw new FrameFaultException(RejectCode.OverLimit, "too many receipts");
+        }
+    }
+
+    /// <summary>Removes and returns the receipts for a collection.</summary>
+    public IReadOnlyList<LoginMessage.Receipt> Take(string name)
+    {
+        lock (_lock)
+        {
+            if (!_byName.Remove(name, out var receipts)) return [];
+            _size -= receipts.Sum(SizeOf);
+            return receipts;
+        }
+    }
+
+    // Estimates the memory of a receipt in bytes.
+    private static long SizeOf(LoginMessage.Receipt receipt) => 200 + (2 * receipt.Name.Length) + (32 * receipt.Heads.Count);
+
+    private const long BaseBytes = 1 << 20, BytesPerName = 8 << 10;
+}

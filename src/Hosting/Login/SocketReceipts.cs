@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>The receipts of one socket: those that the server issues for checked collections, and those that the device shows when it opens one.</summary>
+/// <remarks>Each receipt goes out directly before the sync frame that it covers, so a device never holds accepted entries without a receipt.</remarks>
+internal sealed class SocketReceipts(HhsNode node)
+{
+    private readonly ReceiptIssuer _issuer = new(node.Identity);
+    // A collection stays here when it closes, because the session may still be sending its entries.
+    private readonly ConcurrentDictionary<string, Collection> _byTopic = new(StringComparer.Ordinal);
+    private readonly ConcurrentQueue<(long Frame, Collection Collection, ReadOnlyMemory<byte> Message)> _pending = new();
+    private long _queuedFrames;    // Only the session's actor uses this field.
+    private long _writtenFrames;   // Only the socket's writer uses this field.
+
+    /// <summary>Starts issuing receipts for a collection, and passes the device's own receipts to its object. Call it before the device may sync.</summary>
+    public async Task OpenAsync(string name, ContentHash id, KeyId device, IEnumerable<LoginMessage.Receipt> shown)
+    {
+        _byTopic[id.ToString()] = new(name, id);
+        var heads = Position.Of([.. shown.Where(receipt => _issuer.Verify(id, receipt)).SelectMany(receipt => receipt.Heads).Distinct()]);
+        // The store lacks accepted entries only after a restore.
+        if (heads.All(head => node.Journal.Contains(id, head))) return;
+        var handle = await node.OpenAsync(id).ConfigureAwait(false);
+        await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(device, heads), CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Notes a sync message that the next queued frame carries.</summary>
+    public void OnSending(string topic, ReadOnlyMemory<byte> message)
+    {
+        if (_byTopic.TryGetValue(topic, out var collection)) _pending.Enqueue((_queuedFrames, collection, message));
+    }
+
+    public void OnFrameQueued() => _queuedFrames++;
+
+    /// <summary>Returns the receipts to write before the next frame. Call it once for each frame.</summary>
+    public List<LoginMessage.Receipt> TakeForNextFrame()
+    {
+        var receipts = new List<LoginMessage.Receipt>();
+        while (_pending.TryPeek(out var next) && next.Frame <= _writtenFrames)
+        {
+            _pending.TryDequeue(out _);
+            foreach (var receipt in _issuer.IssueFor(next.Collection.Name, next.Collection.Id, next.Message))
+            {
+                if (receipt != next.Collection.LastReceipt) receipts.Add(receipt);
+                next.Collection.LastReceipt = receipt;
+            }
+        }
+        _writtenFrames++;
+        return receipts;
+    }
+
+    private sealed record Collection(string Name, ContentHash Id)
+    {
+        public LoginMessage.Receipt? LastReceipt { get; set; }
+    }
+}
