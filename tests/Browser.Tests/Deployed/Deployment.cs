@@ -160,7 +160,7 @@ internal sealed class Deployment : IDisposable
     private string At(string name) => Path.Combine(_folder, name);
 
     // Below the ports that the system gives out, so no other test is given it before it is used.
-    private static int FreePort(int above)
+    internal static int FreePort(int above)
     {
         for (int port = above + 1; ; port++)
         {
