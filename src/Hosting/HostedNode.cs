@@ -93,6 +93,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
         var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
+        node.UseUserIds(new LoginRecords(node.Journal).UserIdOf);
         if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
         else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
         LogStarted(node.KeyId.ToString(), node.Listening.Count == 0 ? "no address" : string.Join(", ", node.Listening));

@@ -30,10 +30,12 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     public ServedName? Find(string name) =>
         LocalNames.WhyInvalid(name) is null && NameNormalizer.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
 
+    public bool IsServed(string name) => RegistrationOf(name) is not null;
+
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var node = await host.NodeAsync(cancel).ConfigureAwait(false);
-        var served = isPrivate ? null : names.FirstOrDefault(one => one.Covers(name) && (Callback is not null || one.IsFamily || one.IsChecked));
+        var served = isPrivate ? null : RegistrationOf(name);
         if (served is { Kind: ServedSpace.Kind }) create = seed => served.Create(seed, node.PublicKey);
         if (served is not null && LocalNames.WhyInvalid(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
         {
@@ -63,6 +65,10 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         host.JoinAsync(invitation, name, part, cancel);
 
     public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
+
+    // A single collection without a check is served only if the app has called MapHhs.
+    private ServedName? RegistrationOf(string name) =>
+        names.FirstOrDefault(one => one.Covers(name) && (Callback is not null || one.IsFamily || one.IsChecked));
 
     // Returns the create payloads of the permissions and of the data. A space is one object that holds both.
     private static Literal.Map[] PayloadsOf(HhsNode node, string name, ServedName served, Func<string, Literal.Map> create)
