@@ -32,6 +32,9 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
 
     public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => RestrictToPrivate((await TargetAsync(cancel).ConfigureAwait(false)).Current.Object);
 
+    /// <summary>Returns a new lookup for the users behind signing keys. The object must have been opened.</summary>
+    public UserIdLookup UserIds() => _target!.Current.Object.UserIds();
+
     public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).AskAsync<T>(query, null, cancel).ConfigureAwait(false);
 
@@ -121,16 +124,18 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel, Position? from = null)
     {
         var named = await TargetAsync(cancel).ConfigureAwait(false);
+        if (objects.IsServed(name)) delta = new ChangesWithAuthors(delta);
         while (true)
         {
             var (target, replaced) = named.Current;
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, replaced);
             target = RestrictToPrivate(target);
             var stream = withAll || target.TypeId.Length == 0
-                ? target.ChangesAsync<T>(delta, from ?? Position.Empty, linked.Token)
-                : target.SubscribeAsync<T>(delta, null, linked.Token);
+                ? target.ChangesAsync<object>(delta, from ?? Position.Empty, linked.Token)
+                : target.SubscribeAsync<object>(delta, null, linked.Token);
             await using var changes = stream.GetAsyncEnumerator(linked.Token);
-            while (await NextAsync(changes, replaced, cancel).ConfigureAwait(false)) yield return changes.Current;
+            while (await NextAsync(changes, replaced, cancel).ConfigureAwait(false))
+                yield return (T)ChangesWithAuthors.Unwrap(changes.Current, target);
             if (!replaced.IsCancellationRequested) yield break;
             (withAll, from) = (true, null);
         }

@@ -84,7 +84,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<Lis
     private IEnumerable<ListChange<T>> Read(IReadOnlyList<ListMessages.Placed> changes) =>
         from placed in changes
         let change = _items.ToChange(placed.Item)
-        select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
+        select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem, UserId = change.UserId };
 
     // Inserts items, and returns their keys. It first writes the keys into the list's order, and then writes the items.
     // Readers skip a key until its item exists. If the items were written first, they would briefly appear at the end of the list.

@@ -45,13 +45,13 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         ArgumentOutOfRangeException.ThrowIfNegative(skip);
         ArgumentOutOfRangeException.ThrowIfNegative(take);
         var records = await _log.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(skip, take), cancel).ConfigureAwait(false);
-        return [.. records.Select((record, i) => ItemOf(skip + i, record))];
+        return [.. ItemsOf(records.Select((record, i) => (skip + i, record)))];
     }
 
     public async IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         await foreach (var delta in _log.ChangesAsync<LogDelta>(new ObjectMessages.Changes(), withAll, cancel).ConfigureAwait(false))
-            foreach (var (index, record) in delta.Added) yield return ItemOf(index, record);
+            foreach (var item in ItemsOf(delta.Added)) yield return item;
     }
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
@@ -59,7 +59,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
 
     public IAsyncEnumerable<ChangeBatch<LogItem<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel) =>
         _log.BatchesAsync(
-            new ObjectMessages.Changes(), version, (LogDelta delta) => delta.Added.Select(added => ItemOf(added.Index, added.Record)), startsAtOnce, cancel);
+            new ObjectMessages.Changes(), version, (LogDelta delta) => ItemsOf(delta.Added), startsAtOnce, cancel);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 
@@ -72,6 +72,12 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         _log.JoinAsync(invitation, new LogMessages.GetCount(), ArgumentChecks.NotNull(part), cancel);
 
     public async Task<LogHandle> LogAsync(CancellationToken cancel = default) => new(await _log.OpenAsync(cancel).ConfigureAwait(false));
+
+    private IEnumerable<LogItem<T>> ItemsOf(IEnumerable<(int Index, LogRecord Record)> records)
+    {
+        var users = _log.UserIds();
+        return records.Select(each => ItemOf(each.Index, each.Record) with { UserId = users.Of(each.Record.Author) });
+    }
 
     private LogItem<T> ItemOf(int index, LogRecord record)
     {

@@ -213,9 +213,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     /// <summary>Converts a changed item to the change that the app receives.</summary>
     internal ItemChange<T> ToChange(StoredItem item)
     {
-        if (item.Itself is null) return new(item.Key, default, IsRemoved: true);
-        if (format.TryRead(item, out var value, out string why)) return new(item.Key, value, IsRemoved: false);
-        return new(item.Key, default, IsRemoved: false) { Problem = why };
+        if (item.Itself is null) return new(item.Key, default, IsRemoved: true) { UserId = item.UserId };
+        if (format.TryRead(item, out var value, out string why)) return new(item.Key, value, IsRemoved: false) { UserId = item.UserId };
+        return new(item.Key, default, IsRemoved: false) { Problem = why, UserId = item.UserId };
     }
 
     // Methods that list and resolve conflicts.
