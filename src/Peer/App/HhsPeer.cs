@@ -270,10 +270,28 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     {
         var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
         var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
-        await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false)) yield return state;
+        await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
+            yield return _guard?.Refusal is null ? state : state with { Refused = [] };   // The items are not for another user's eyes.
     }
 
-    /// <summary>Clears the <see cref="SyncState.Rejected"/> list of a collection.</summary>
+    /// <summary>Returns the writes to a collection that the <see cref="Server"/> did not accept, with the reasons. Source: docs/rejected-writes.md.</summary>
+    /// <remarks>They stay on the device until <see cref="DismissRejectedAsync"/>. <see cref="SyncStatesAsync"/> reports when there are new ones.</remarks>
+    /// <param name="name">The name of the map, list, log or text.</param>
+    /// <param name="type">The source-generated JSON metadata of an item. For a text, pass that of <see cref="string"/>.</param>
+    /// <param name="cancel">Cancels the call.</param>
+    /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
+    public async Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
+        var writes = await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
+        var serializer = new ItemSerializer<T>(ItemOptions.ForWeb(type));
+        return [.. writes.Select(write => write.Read(serializer))];
+    }
+
+    /// <summary>Clears the lists <see cref="SyncState.Rejected"/> and <see cref="SyncState.Refused"/> of a collection.</summary>
     public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
     {
         var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
@@ -357,7 +375,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     // Returns true if the app's server hosts the collection.
     // In that case it also records the name, so that SyncAsync fetches the collection even before its first use.
-    private bool RegisterIfOfServer(string name, string kind, bool isPrivate)
+    internal bool RegisterIfOfServer(string name, string kind, bool isPrivate)
     {
         if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
         bool isOfServer = Server is not null && !isPrivate;

@@ -45,6 +45,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override void Handle(object message, object sender)
     {
+        if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll && TryHold(message, sender)) return;
         // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
         // refuses those entries.
         if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
@@ -116,6 +117,12 @@ internal sealed class FullCopyDriver : ObjectDriver
             default: base.Execute(effect); break;
         }
     }
+
+    // A held write goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.
+    private bool TryHold(object write, object sender) => Objects.TryHoldWrite?.Invoke(Id, () =>
+    {
+        if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.GetOrOpen(Id).Handle(write, sender);
+    }) == true;
 
     // Requests the object from peers without a timeout, for as long as this peer runs.
     private void Seek()

@@ -22,7 +22,11 @@ internal abstract class ObjectDriver
     {
         (Id, Topic, Objects) = (id, id.ToString(), objects);
         _timers = new(Loop, timer => Advance(new SyncInput.TimerFired(timer, Loop.Now)));
-        _waiters = new(GetProgress, (sender, progress) => Respond(sender, progress), after => Loop.Schedule(after, () => RespondToWaiters(isTimedOut: true)));
+        // A closed object reports no progress. Its callers then ask again, and reach the reopened object.
+        _waiters = new(
+            keys => _isClosed ? default : GetProgress(keys),
+            (sender, progress) => Respond(sender, progress),
+            after => Loop.Schedule(after, () => _waiters.Answer(isTimeUp: true)));
     }
 
     public ContentHash Id { get; }
@@ -107,7 +111,7 @@ internal abstract class ObjectDriver
         if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.OnSyncActivity?.Invoke(Id);
         // Answer the callers that wait for sync progress in a later work item.
         // An answer resumes its caller synchronously, and the caller's code must not run while the sync state machine is handling an input.
-        if (!_waiters.IsEmpty) Loop.Post(() => RespondToWaiters(isTimedOut: false));
+        if (!_waiters.IsEmpty) Loop.Post(() => _waiters.Answer(isTimeUp: false));
     }
 
     protected virtual void Execute(ObjectEffect effect)
@@ -160,11 +164,6 @@ internal abstract class ObjectDriver
             if (sender is ChangeSubscription reader && request is ObjectProtocol.Ask) RunInitialQuery(reader);
             else Handle(request, sender);
         }
-    }
-
-    private void RespondToWaiters(bool isTimedOut)
-    {
-        if (!_isClosed) _waiters.Answer(isTimedOut);
     }
 
     // Runs the query that gives a new subscription its starting value. The query must see only stored entries.

@@ -93,6 +93,9 @@ internal sealed class OpenObjects(
     /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
     public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
 
+    /// <summary>Called before each write to an object. If it returns true, it has taken over the action that submits the write later.</summary>
+    public Func<ContentHash, Action, bool>? TryHoldWrite { get; set; }
+
     /// <summary>Called with the id of an object after a sync input, such as new entries or a message from a peer.</summary>
     public Action<ContentHash>? OnSyncActivity { get; set; }
 
@@ -158,6 +161,20 @@ internal sealed class OpenObjects(
         if (TryStore(() => ReplicaStorage.SaveOriginalVersion(journal, driver.Id, original)) is { } storeError) return new(storeError);
         Reload(driver, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
         return null;
+    }
+
+    /// <summary>Loads an object again after entries of its stored log were replaced. The caller moves the subscribers.</summary>
+    /// <param name="old">The open object. All its entries must have been stored.</param>
+    /// <param name="added">The new entries.</param>
+    /// <param name="whileClosed">Runs after the old object is closed, and before the new one opens.</param>
+    public ObjectDriver Reopen(FullCopyDriver old, IReadOnlyList<JournalEntry> added, Action whileClosed)
+    {
+        foreach (var (request, sender) in old.Machine.TakeWaiting()) loop.Post(() => GetOrOpen(old.Id).Handle(request, sender));
+        Reload(old, new(RejectCode.Declined, "the server has refused a write"));
+        whileClosed();
+        foreach (var entry in added) OwnEntries.Add(entry.Entry);
+        if (ReferenceMarkers.Has(journal, old.Id)) MayReferenceAttachments?.Invoke(old.Id);
+        return GetOrOpen(old.Id);
     }
 
     /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>

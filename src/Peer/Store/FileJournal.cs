@@ -19,7 +19,7 @@ namespace Hhs.Peer.Store;
 /// The class is thread-safe. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </para>
 /// </remarks>
-internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine
+internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine, IReplacingJournal
 {
     private readonly Lock _lock = new();
     private readonly IStoreFile _file;
@@ -117,6 +117,18 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         foreach (var run in runs) _pieces.Apply(run);
         foreach (var run in runs) _pieces.BackUpSlots(_pieces.Chains[run.Id]);
         foreach (var batch in batches) ClearMissing(batch);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks><see cref="BytesMax"/> does not apply, because a store at its limit must still get its unsaved writes to the server.</remarks>
+    public void Replace(LogReplacement replacement)
+    {
+        using var locked = _lock.EnterScope();
+        _memory.Validate(replacement);
+        var change = new StoredChange.Replaced(replacement);
+        Write(change);
+        Apply(change);
+        CompactIfNeeded();
     }
 
     /// <inheritdoc/>
@@ -305,6 +317,9 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
                 _memory.PutSetting(name, value);
                 _missing.RemoveSetting(name);
                 break;
+            case StoredChange.Replaced(var replacement):
+                Apply(replacement);
+                break;
             case StoredChange.Dropped(var id):
                 _garbageBytes += _memory.BytesOf(id);   // Count the deleted object's bytes as reclaimable, as Drop did before the restart.
                 _memory.Drop(id);
@@ -315,6 +330,17 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
                 foreach (var (objectId, entry) in ids) _missing.Add(objectId, entry);
                 break;
         }
+    }
+
+    // The parts are applied one by one, because damage elsewhere in the file may have taken the predecessors of the new entries.
+    private void Apply(LogReplacement replacement)
+    {
+        long before = _memory.BytesOf(replacement.ObjectId);
+        ((IReplacingJournal)_memory).Replace(replacement with { Added = [], Settings = [] });
+        _garbageBytes += before - _memory.BytesOf(replacement.ObjectId);
+        foreach (var entry in replacement.Removed) _missing.Remove(entry);
+        Apply(new ObjectBatch(replacement.ObjectId, replacement.Added));
+        foreach (var (name, value) in replacement.Settings) Apply(new StoredChange.Setting(name, value?.AsMemory()));
     }
 
     private void Apply(ObjectBatch batch)

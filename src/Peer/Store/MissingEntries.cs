@@ -42,6 +42,9 @@ internal sealed class MissingEntries(MemoryJournal stored)
                 foreach (var batch in batches) AddDamaged(batch);
                 foreach (var run in runs) _gaps.Add(new(run.Id, [run.Id]));
                 break;
+            case StoredChange.Replaced({ Added.Count: > 0 } replacement):
+                AddDamaged(new ObjectBatch(replacement.ObjectId, replacement.Added));
+                break;
             case StoredChange.Setting(var name, _):
                 _gaps.Add(new(default, []) { Setting = name });
                 break;

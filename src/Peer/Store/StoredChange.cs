@@ -25,6 +25,9 @@ internal abstract record StoredChange
     /// <summary>A new value of a setting. A null value removes the setting.</summary>
     public sealed record Setting(string Name, ReadOnlyMemory<byte>? Value) : StoredChange;
 
+    /// <summary>The replacement of some entries of an object, together with settings.</summary>
+    public sealed record Replaced(LogReplacement Replacement) : StoredChange;
+
     /// <summary>The deletion of an object.</summary>
     public sealed record Dropped(ContentHash ObjectId) : StoredChange;
 
@@ -53,6 +56,10 @@ internal abstract record StoredChange
                 buffer.Add(value is null ? RemovedKind : SettingKind);
                 buffer.AddLengthPrefixed(Encoding.UTF8.GetBytes(name));
                 if (value is { } bytes) buffer.AddLengthPrefixed(bytes.Span);
+                break;
+            case Replaced(var replacement):
+                buffer.Add(ReplacedKind);
+                Write(replacement, buffer);
                 break;
             case Dropped(var id):
                 buffer.Add(DroppedKind);
@@ -94,6 +101,7 @@ internal abstract record StoredChange
                 return new Entries(batches) { Runs = runs };
             case SettingKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), reader.Bytes());
             case RemovedKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), null);
+            case ReplacedKind: return new Replaced(reader.Replacement());
             case DroppedKind: return new Dropped(reader.Hash());
             case MissingKind:
                 var missing = new (ContentHash, ContentHash)[reader.Count()];
@@ -113,6 +121,22 @@ internal abstract record StoredChange
         buffer.AddLengthPrefixed(entry.Payload.Span);
     }
 
+    private static void Write(LogReplacement replacement, JsonBuffer buffer)
+    {
+        buffer.AddHash(replacement.ObjectId);
+        Varint.Write(replacement.Removed.Count, buffer);
+        foreach (var entry in replacement.Removed) buffer.AddHash(entry);
+        Varint.Write(replacement.Added.Count, buffer);
+        foreach (var entry in replacement.Added) Write(entry, buffer);
+        Varint.Write(replacement.Settings.Count, buffer);
+        foreach (var (name, value) in replacement.Settings)
+        {
+            buffer.AddLengthPrefixed(Encoding.UTF8.GetBytes(name));
+            buffer.Add(value is null ? RemovedKind : SettingKind);
+            if (value is not null) buffer.AddLengthPrefixed(value);
+        }
+    }
+
     // Serializes one attachment change. The fields, in order: the attachment's id; a flag byte, followed by the create entry if the flag is
     // 1; the index of the first piece; the number of pieces; the slot and length of each piece; the hash of the last entry.
     private static void Write(PieceRun run, JsonBuffer buffer)
@@ -130,7 +154,7 @@ internal abstract record StoredChange
         buffer.AddHash(run.Last);
     }
 
-    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5;
+    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5, ReplacedKind = 6;
 
     private struct Reader(ReadOnlyMemory<byte> body)
     {
@@ -163,6 +187,17 @@ internal abstract record StoredChange
             for (int i = 0; i < prev.Length; i++) prev[i] = Hash();
             var tags = Bytes();
             return new(new Header(payload, Position.Of(prev), name), Bytes(), tags);
+        }
+
+        public LogReplacement Replacement()
+        {
+            var (id, removed) = (Hash(), new HashSet<ContentHash>());
+            for (int left = Count(); left > 0; left--) removed.Add(Hash());
+            var added = new JournalEntry[Count()];
+            for (int i = 0; i < added.Length; i++) added[i] = Entry();
+            var settings = new (string, byte[]?)[Count()];
+            for (int i = 0; i < settings.Length; i++) settings[i] = (Encoding.UTF8.GetString(Bytes().Span), Byte() == RemovedKind ? null : Bytes().ToArray());
+            return new(id, removed, added, settings);
         }
 
         public PieceRun Run()

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Journal;
 
 /// <summary>An in-memory store, for tests and for nodes that need no persistence.</summary>
-[EditorBrowsable(Never)] public sealed class MemoryJournal : IJournal
+[EditorBrowsable(Never)] public sealed class MemoryJournal : IJournal, IReplacingJournal
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, StoredObject> _objects = [];
@@ -66,8 +66,54 @@ namespace Hhs.Actors.Journal;
         }
     }
 
+    /// <inheritdoc/>
+    void IReplacingJournal.Replace(LogReplacement replacement)
+    {
+        var id = replacement.ObjectId;
+        lock (_lock)
+        {
+            var removed = Validate(replacement);
+            if (_objects.TryGetValue(id, out var stored)) Remove(stored, removed);
+            foreach (var entry in replacement.Added) Store(id, entry);
+            foreach (var (name, value) in replacement.Settings)
+            {
+                if (value is null) _settings.Remove(name);
+                else _settings[name] = [.. value];
+            }
+        }
+    }
+
+    /// <summary>Throws if a new entry would lack a predecessor. Returns the entries that the replacement removes, with their descendants.</summary>
+    internal HashSet<ContentHash> Validate(LogReplacement replacement)
+    {
+        using var locked = _lock.EnterScope();
+        var removed = replacement.Removed.ToHashSet();
+        foreach (var entry in _objects.GetValueOrDefault(replacement.ObjectId)?.Entries ?? [])
+        {
+            if (removed.Overlaps(entry.Header.PrevEntryHashes)) removed.Add(entry.Entry);
+        }
+        RefuseMissingPredecessors([new(replacement.ObjectId, replacement.Added)], removed);
+        return removed;
+    }
+
+    private static void Remove(StoredObject stored, HashSet<ContentHash> removed)
+    {
+        foreach (var hash in removed) if (stored.ByHash.Remove(hash, out var entry)) stored.Bytes -= SizeOf(entry);
+        stored.Entries.RemoveAll(entry => removed.Contains(entry.Entry));
+        stored.Tips.Clear();
+        foreach (var entry in stored.Entries) MoveTips(stored, entry);
+    }
+
+    private static void MoveTips(StoredObject stored, JournalEntry appended)
+    {
+        stored.Tips.ExceptWith(appended.Header.PrevEntryHashes);
+        stored.Tips.Add(appended.Entry);
+    }
+
+    private static long SizeOf(JournalEntry entry) => entry.Payload.Length + entry.Tags.Length + JournalEntry.OverheadBytes;
+
     // Check all batches before storing any entry, so that a failed call stores nothing.
-    private void RefuseMissingPredecessors(IReadOnlyList<ObjectBatch> batches)
+    private void RefuseMissingPredecessors(IReadOnlyList<ObjectBatch> batches, HashSet<ContentHash>? removed = null)
     {
         var earlier = new HashSet<(ContentHash Object, ContentHash Entry)>();
         foreach (var batch in batches)
@@ -77,7 +123,7 @@ namespace Hhs.Actors.Journal;
             {
                 foreach (var prev in entry.Header.PrevEntryHashes)
                 {
-                    if (earlier.Contains((batch.ObjectId, prev)) || (o is not null && o.ByHash.ContainsKey(prev))) continue;
+                    if (earlier.Contains((batch.ObjectId, prev)) || (o is not null && o.ByHash.ContainsKey(prev) && removed?.Contains(prev) != true)) continue;
                     throw JournalException.MissingPredecessor(batch.ObjectId, entry.Entry, prev);
                 }
                 earlier.Add((batch.ObjectId, entry.Entry));
@@ -96,9 +142,8 @@ namespace Hhs.Actors.Journal;
         var stored = entry with { Payload = entry.Payload.ToArray(), Tags = entry.Tags.ToArray() };
         if (!o.ByHash.TryAdd(entry.Entry, stored)) return;
         o.Entries.Add(stored);
-        o.Bytes += stored.Payload.Length + stored.Tags.Length + JournalEntry.OverheadBytes;
-        o.Tips.ExceptWith(entry.Header.PrevEntryHashes);
-        o.Tips.Add(entry.Entry);
+        o.Bytes += SizeOf(stored);
+        MoveTips(o, stored);
     }
 
     /// <inheritdoc/>

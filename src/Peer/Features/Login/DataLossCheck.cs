@@ -59,7 +59,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
         var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
-            .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(item => item.Key, item => item.Value.RejectedFiles)))
+            .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)))
             .ConfigureAwait(false);
         var losses = await Task.WhenAll(others.Select(other => device.LossByDropAsync(other.Id, default))).ConfigureAwait(false);
         int sharedFiles = await device.Attachments.CountSharedLocalOnlyAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
@@ -92,7 +92,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
             var states = collections.Select(collection => (collection.Name, State: tracker.ComputeState(collection))).ToList();
             int unsaved = unsavedFiles + states.Sum(item => item.State?.Unsaved ?? 0);
             if (unsaved > 0) return $"the server has not saved {unsaved} of your changes and files yet: connect first";
-            if (states.Find(item => item.State?.Rejected.Count > 0).Name is { } name) return $"'{name}' has rejected changes: dismiss them first";
+            if (states.Find(item => item.State is { Rejected.Count: > 0 } or { Refused.Count: > 0 }).Name is { } name)
+                return $"'{name}' has rejected changes: dismiss them first";
             bool isOtherServer = login.Failure?.Status == SyncStatus.OtherServer && (only is null || states.Count > 0);
             return !serverHadAnswered || collections.Any(IsAwaitingServer) || isOtherServer ? "the server has not saved your data yet: connect first" : null;
         };

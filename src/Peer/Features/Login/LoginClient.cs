@@ -32,7 +32,7 @@ namespace Hhs.Peer.Login;
 /// </para>
 /// <para>
 /// <see cref="ServerCollection"/> holds the state of one collection, and <see cref="SyncStateTracker"/> computes its sync state.
-/// <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
+/// <see cref="Replayer"/> handles refused writes and retired keys. <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
 internal sealed class LoginClient
@@ -48,7 +48,7 @@ internal sealed class LoginClient
     // The socket to the server. It is null until the server has confirmed that the logged-in user is the owner of this store.
     private LoginFrames? _socket;
     private (SyncStatus Status, string Why)? _failure;
-    private bool _isSignedOut, _isRevoked;
+    private bool _isSignedOut, _isRevoked, _serverTakesReceipts;
 
     public LoginClient(OpenObjects objects, Connections connections, Device device)
     {
@@ -57,11 +57,8 @@ internal sealed class LoginClient
         _lossCheck = new(this, _states, objects, device);
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
-        foreach (var (key, value) in Journal.Settings(CollectionPrefix))
-        {
-            var stored = ServerCollection.Read(key[CollectionPrefix.Length..], objects.Identity, value.Span);
-            _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
-        }
+        objects.TryHoldWrite = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
+        foreach (var stored in ServerCollection.ReadAll(objects, connections)) _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
         if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
             _owner = welcome as LoginMessage.Welcome;
     }
@@ -184,7 +181,7 @@ internal sealed class LoginClient
         ServerCollection collection = null!;
         await Loop.InvokeAsync(() =>
         {
-            if (!_byName.TryGetValue(name, out collection!)) _byName[name] = collection = new(name, _objects.Identity);
+            if (!_byName.TryGetValue(name, out collection!)) _byName[name] = collection = new(name, _objects, _connections);
             if (!_states.IsDownloaded(collection)) RequestOpen(collection);
         }).ConfigureAwait(false);
         string refusal = await _states.WaitUntilAsync(() => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
@@ -199,18 +196,8 @@ internal sealed class LoginClient
     /// <inheritdoc cref="SyncStateTracker.Dismiss"/>
     public void Dismiss(ContentHash id) => _states.Dismiss(id);
 
-    /// <summary>
-    /// Persists a collection's state if it has changed: the user's access, the signing key in use, and the version that the server has saved.
-    /// </summary>
-    /// <remarks>
-    /// If the store is full, the error is ignored so that the sync continues. The server sends this information again on the next connection.
-    /// </remarks>
-    public void Save(ServerCollection collection)
-    {
-        byte[] bytes = collection.ToBytes();
-        bool isUnchanged = Journal.TryGetSetting(CollectionPrefix + collection.Name, out var stored) && stored.Span.SequenceEqual(bytes);
-        if (collection.Id is not null && !isUnchanged) OpenObjects.TryStore(() => Journal.PutSetting(CollectionPrefix + collection.Name, bytes));
-    }
+    /// <inheritdoc cref="SyncStateTracker.ListRejected"/>
+    public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id) => _states.ListRejected(id);
 
     /// <summary>Refuses all further writes, and asks the server to forget this device. The caller then deletes the store.</summary>
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
@@ -237,7 +224,7 @@ internal sealed class LoginClient
     {
         if (_isSignedOut) return null;
         if (!_byId.TryGetValue(id, out var collection)) return _objects.Identity;
-        return collection.Access == Access.Write ? collection.Writer : null;
+        return collection.Access == Access.Write ? collection.Keys.Signing : null;
     }
 
     private string? GetOpenError(ServerCollection collection)
@@ -256,13 +243,22 @@ internal sealed class LoginClient
             case null:
                 _socket = null;
                 foreach (var collection in _byName.Values) (collection.IsAnswered, collection.Error) = (false, null);
+                foreach (var collection in _byName.Values) collection.Replayer.OnDisconnected();
                 break;
+            // These two messages are frequent, so they do not refresh the states of other collections.
+            case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):
+                OnReceipt(collection, receipt);
+                return;
+            case LoginMessage.Refused refused when _byName.TryGetValue(refused.Name, out var collection):
+                collection.Replayer.Add(refused);
+                if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ReplayAndRefresh(collection));
+                return;
             case LoginMessage.Opened opened when _byName.TryGetValue(opened.Name, out var collection):
                 OnOpened(collection, opened);
                 break;
-            case LoginMessage.Retired(var name, var writer) when _byName.TryGetValue(name, out var collection):
-                if (writer == collection.Writer.KeyId) collection.RetireWriter();
-                Save(collection);
+            case LoginMessage.Retired(var name, var writer) retired when _byName.TryGetValue(name, out var collection):
+                if (writer == collection.Keys.Current.KeyId) collection.Keys.Retire(retired.MayReplay && collection.Access == Access.Write);
+                collection.Save();
                 RequestOpen(collection);
                 break;
             case LoginMessage.Trouble("", var why):
@@ -292,6 +288,8 @@ internal sealed class LoginClient
             return;
         }
         (_socket, _failure) = (socket, null);
+        _serverTakesReceipts = welcome.Version > LoginMessage.FirstVersion;
+        if (_serverTakesReceipts) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion));
         foreach (var collection in _byName.Values) collection.OutdateState();
         foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);
         foreach (var collection in _byName.Values) RequestOpen(collection);
@@ -301,31 +299,42 @@ internal sealed class LoginClient
     {
         (collection.IsAnswered, collection.Error, collection.Access) = (true, null, opened.Access);
         _isRevoked = false;
+        if (opened.Access != Access.Write) collection.Keys.ReplacedCount = 0;
         if (opened.Objects is [var id, ..] && id != collection.Id)
         {
             foreach (var objectId in opened.Objects) _objects.AllowLists.Set(objectId, [_owner!.Server]);
             (collection.Id, collection.Kind, _byId[id]) = (id, opened.Kind, collection);
         }
-        Save(collection);
+        collection.Save();
         foreach (var objectId in opened.Objects) _objects.Follow(objectId);
+    }
+
+    // The entries that a receipt covers follow it on the socket. They must not be stored without it, so a full store ends the connection.
+    private void OnReceipt(ServerCollection collection, LoginMessage.Receipt receipt)
+    {
+        _objects.Commit();   // Only stored entries may make an older receipt unnecessary.
+        var log = collection.Id is { } id ? _objects.Find(id)?.Local?.Replica.Log : null;
+        bool coversNewEntries = log is null || !receipt.Heads.All(log.Contains);
+        if (collection.Receipts.Add(receipt, log) is { } error && coversNewEntries) _connections.Pause(error);
     }
 
     private void RevokeAccess(ServerCollection collection)
     {
-        if (collection.Access == Access.Write) collection.RetireWriter();
+        if (collection.Access == Access.Write) collection.Keys.Retire(mayReplay: false);
         collection.Access = Access.None;
-        Save(collection);
+        collection.Save();
     }
 
     private void RequestOpen(ServerCollection collection)
     {
         if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
-        _socket?.Send(LoginMessage.Open.By(collection.Name, collection.Writer, _objects.Identity.KeyId));
+        foreach (var receipt in _serverTakesReceipts ? collection.Receipts.All : []) _socket?.Send(receipt);
+        _socket?.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId));
     }
 
     public const string NoAccess = "you have no access to it";
     public const string Revoked = "your login was revoked: log in again";
 
-    private const string OwnerKey = StoreKeys.Login + "server", CollectionPrefix = StoreKeys.Login + "name/";
+    private const string OwnerKey = StoreKeys.Login + "server";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 }

@@ -1,32 +1,36 @@
 using System.Text;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
 using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.Login;
 
 /// <summary>
 /// The device's state for one collection of an app's server: the user's access, the signing keys, and the writes that the server has saved.
 /// </summary>
-internal sealed class ServerCollection(string name, SecretKey deviceKey)
+internal sealed class ServerCollection(string name, OpenObjects objects, Connections connections)
 {
-    // This device's signing keys for the collection, oldest first. The last key signs new writes. The server no longer accepts the earlier keys.
-    private readonly List<SecretKey> _writers = [deviceKey];
-    private (object Of, IReadOnlyList<(Position, Position)> Runs) _rejected = (0, []);
-    private (ContentHash Id, VoidedWrites Writes)? _voided;
+    private VoidedWrites? _voided;
+    private RefusedWrites? _refused;
+    private WriteTally? _tally;
 
     public string Name => name;
 
     /// <summary>The id of the object; null until the server has granted access for the first time.</summary>
-    public ContentHash? Id { get; set; }
+    public ContentHash? Id
+    {
+        get;
+        set => (field, _voided, _refused, _tally) = (value, null, null, null);
+    }
 
     public string Kind { get; set; } = "";
 
@@ -34,7 +38,7 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
     public Access Access { get; set; }
 
     /// <summary>The version that the server is known to have stored.</summary>
-    public Position Saved { get; set; } = Position.Empty;
+    public Position Saved { get; private set; } = Position.Empty;
 
     /// <summary>
     /// The length of the collection's log when the user last dismissed the rejected writes. Rejected writes before this log index are no longer reported.
@@ -43,6 +47,9 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
 
     /// <summary>Whether the server has answered the request for this collection on the current connection.</summary>
     public bool IsAnswered { get; set; }
+
+    /// <summary>Whether the log was replaced on the current connection, so that its sync has restarted without a loss of contact.</summary>
+    public bool IsReplayed { get; private set; }
 
     public string? Error { get; set; }
 
@@ -58,39 +65,54 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
     /// </summary>
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
-    /// <summary>
-    /// The attachments that are referenced only by writes that the server has rejected.
-    /// Such files are not counted as unsaved, because the rejected writes are already reported to the user.
-    /// </summary>
-    public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
-
     /// <summary>Whether this device has write access now, or had it earlier.</summary>
-    public bool MayHaveWritten => Access == Access.Write || _writers.Count > 1;
+    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1;
 
     public int RefreshCount { get; set; }
 
-    public SecretKey Writer => _writers[^1];
+    public WriterKeys Keys { get; } = new(name, objects.Identity);
+
+    public IReplayRules Rules => Kind == "space" ? SpaceRules : CollectionRules;
+
+    public StoredReceipts Receipts => field ??= new(name, Journal);
+
+    public Replayer Replayer => field ??= new(this, objects, connections);
+
+    public RefusedWrites Refused => _refused ??= new(Id!.Value, Journal);
+
+    public VoidedWrites Voided => _voided ??= new(Id!.Value, Journal, author => Keys.RoleOf(author) != KeyRole.Foreign);
+
+    public WriteTally Tally => _tally ??= new(this);
+
+    /// <summary>Reads all collections that the store knows.</summary>
+    public static IEnumerable<ServerCollection> ReadAll(OpenObjects objects, Connections connections)
+    {
+        foreach (var (key, value) in objects.Journal.Settings(Prefix))
+        {
+            var collection = new ServerCollection(key[Prefix.Length..], objects, connections);
+            collection.Read(Encoding.UTF8.GetString(value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries));
+            yield return collection;
+        }
+    }
+
+    /// <summary>Returns a collection's object, or null while the object or its permissions have not arrived.</summary>
+    public static ReplicatedObject? ReadableObjectOf(ObjectDriver driver)
+    {
+        if (driver is not { IsStored: true, Object: (GuardedObject or ReplicatedSpace) and { } target }) return null;
+        return target.CheckReadable(target.Scope.Log.FrontierVersion) is null ? target : null;
+    }
+
+    /// <summary>Returns whether the local log lets a key write. The server can report an access before the log shows it.</summary>
+    public static bool MayWrite(ReplicatedObject target, SecretKey key) =>
+        (bool)new WriterMessages.MayWrite(key.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
+
+    public KeyRole RoleOf(ReplicatedObject target, int entry) => Keys.RoleOf(Rules.AuthorOf(target, entry));
 
     /// <summary>
     /// Marks the sync state as outdated, because a new connection has started.
     /// Any count of unsaved attachments that is still running will have its result discarded.
     /// </summary>
-    public void OutdateState() => (IsStateCurrent, RefreshCount) = (false, RefreshCount + 1);
-
-    public void RetireWriter() =>
-        _writers.Add(SecretKey.FromSeed(new MemberSecret(deviceKey).Derive("writer", Encoding.UTF8.GetBytes($"{_writers.Count} {name}"))));
-
-    public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Id} {Kind} {(int)Access} {_writers.Count} {DismissedUpTo} {string.Join(' ', Saved)}");
-
-    public static ServerCollection Read(string name, SecretKey deviceKey, ReadOnlySpan<byte> bytes)
-    {
-        string[] parts = Encoding.UTF8.GetString(bytes).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var collection = new ServerCollection(name, deviceKey) { Id = ContentHash.Parse(parts[0]),
-            Kind = parts[1], Access = (Access)int.Parse(parts[2], null) };
-        while (collection._writers.Count < int.Parse(parts[3], null)) collection.RetireWriter();
-        (collection.DismissedUpTo, collection.Saved) = (int.Parse(parts[4], null), Position.Of([.. parts[5..].Select(tip => ContentHash.Parse(tip))]));
-        return collection;
-    }
+    public void OutdateState() => (IsStateCurrent, IsReplayed, RefreshCount) = (false, false, RefreshCount + 1);
 
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void UpdateSaved(Position announced, DagLog log)
@@ -99,69 +121,46 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
         if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
     }
 
-    /// <summary>
-    /// Returns the helper that finds voided writes. A write of another device is voided if it first took effect here, and is now ignored.
-    /// This can happen after the server was restored from a backup.
-    /// </summary>
-    public VoidedWrites GetVoidedWrites(IJournal journal)
+    /// <summary>Takes over the result of a stored replay. The indices of the log's entries have changed.</summary>
+    public void OnReplayed(int dismissedUpTo, IReadOnlyList<RejectedWrite> refused)
     {
-        var id = Id!.Value;
-        if (_voided?.Id != id) _voided = (id, new(id, journal, author => _writers.Exists(key => $"{key.KeyId}" == author)));
-        return _voided!.Value.Writes;
+        (DismissedUpTo, Keys.ReplacedCount, IsReplayed, _tally) = (dismissedUpTo, 0, IsStateCurrent, null);
+        Saved = Position.Of([.. Saved.Where(tip => Journal.Contains(Id!.Value, tip))]);
+        Refused.OnStored(refused);
     }
 
-    /// <summary>Computes the sync state, without the connection status and the attachments. Returns null while the object cannot be read yet.</summary>
-    public SyncState? ComputeState(ObjectDriver replica, IJournal journal)
+    /// <summary>Persists the user's access, the signing keys and the saved version, if they have changed.</summary>
+    /// <remarks>If the store is full, the error is ignored so that the sync continues. The server repeats this information on the next connection.</remarks>
+    public void Save()
     {
-        if (replica is not { IsStored: true, Object: GuardedObject target }) return null;
-        var (log, now) = (target.Scope.Log, target.Scope.Log.FrontierVersion);
-        if (target.CheckReadable(now) is not null) return null;
-        var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
-        var (keys, counts) = (_writers.ConvertAll(key => $"{key.KeyId}"), target.Counts(now));
-        int[] voided = target.Authority is null ? [] : GetVoidedWrites(journal).Find(target.Authority);
-        var cacheKey = (keys.Count, Access, DismissedUpTo, target.Authority?.NamedAt(now), voided);
-        if ((keys.Count > 1 || voided.Length > 0 || _rejected.Runs.Count > 0) && !cacheKey.Equals(_rejected.Of))
-        {
-            var isRejected = Enumerable.Range(0, log.Count).ToLookup(IsRejected);
-            _rejected = (cacheKey, ToRanges(log, isRejected[true].Where(entry => entry >= DismissedUpTo).Concat(voided).Order()));
-            var files = FilesIn(isRejected[true]).ToHashSet();
-            if (files.Count > 0) files.ExceptWith(FilesIn(isRejected[false]));
-            RejectedFiles = files;
-        }
-        int unsaved = log.EntriesBetween(saved, now).Count(entry => (target.Authority is null || KeyOf(entry) >= 0) && !IsRejected(entry));
-        // Check that the local log also grants write permission.
-        // The server can report write access before the granting log entry has arrived, and until then the access is shown as read-only.
-        bool isGranted = (bool)new WriterMessages.MayWrite(Writer.KeyId).Answer(target, now);
-        return new(Access == Access.Write && !isGranted ? Access.Read : Access, SyncStatus.Offline, null, unsaved, _rejected.Runs);
+        if (Id is null) return;
+        var changed = ToSettings(DismissedUpTo, Keys.ReplacedCount).Where(IsChanged).ToList();
+        // The plain form is preferred, because earlier releases can read it.
+        if (changed is [(var key, { } value)]) OpenObjects.TryStore(() => Journal.PutSetting(key, value));
+        else if (changed.Count > 0) OpenObjects.TryStore(() => ((IReplacingJournal)Journal).Replace(LogReplacement.OfSettings(changed)));
 
-        IEnumerable<ContentHash> FilesIn(IEnumerable<int> entries) =>
-            entries.SelectMany(entry => log.PositionOf([entry])).SelectMany(hash => FilesOf(journal, replica.Id, hash));
-
-        int KeyOf(int entry) => keys.IndexOf(target.Authority?.AuthorOf(entry) ?? "");
-
-        // Only a write with one of this device's former keys can be rejected.
-        // Normally the collection's permissions show whether the write is ignored.
-        // But a user without any access never receives the entry that revoked the key.
-        // For that user, every such write counts as rejected unless the server has saved it.
-        bool IsRejected(int entry) => KeyOf(entry) is >= 0 and var key && key < keys.Count - 1
-            && (counts?.Invoke(entry) == false || (Access == Access.None && !log.Includes(saved, entry)));
+        bool IsChanged((string Name, byte[]? Value) setting) =>
+            Journal.TryGetSetting(setting.Name, out var stored) ? !stored.Span.SequenceEqual(setting.Value) : setting.Value is not null;
     }
 
-    private static IEnumerable<ContentHash> FilesOf(IJournal journal, ContentHash id, ContentHash entry)
+    /// <summary>Returns the stored form of the collection. The two values that a replay changes are passed in, so that it can commit them first.</summary>
+    public (string Name, byte[]? Value)[] ToSettings(int dismissedUpTo, int replacedKeys) =>
+    [
+        (Prefix + name, Encoding.UTF8.GetBytes($"{Id} {Kind} {(int)Access} {Keys.Ids.Count} {dismissedUpTo} {string.Join(' ', Saved)}")),
+        (ReplacedKeysPrefix + name, replacedKeys == 0 ? null : Encoding.UTF8.GetBytes($"{replacedKeys}")),
+    ];
+
+    private IJournal Journal => objects.Journal;
+
+    private void Read(string[] parts)
     {
-        if (!journal.TryReadPayload(id, entry, out var bytes) || !LiteralReader.TryRead(bytes.Span, out var payload, out _)) return [];
-        return Attachment.FindIn(payload).SelectMany(file => new[] { file, file.Preview }).OfType<Attachment>().Select(file => file.Id);
+        (Id, Kind, Access) = (ContentHash.Parse(parts[0]), parts[1], (Access)int.Parse(parts[2], null));
+        while (Keys.Ids.Count < int.Parse(parts[3], null)) Keys.Retire(mayReplay: false);
+        (DismissedUpTo, Saved) = (int.Parse(parts[4], null), Position.Of([.. parts[5..].Select(tip => ContentHash.Parse(tip))]));
+        if (Journal.TryGetSetting(ReplacedKeysPrefix + name, out var replaced))
+            Keys.ReplacedCount = Math.Min(int.Parse(replaced.Span, null), Keys.Ids.Count - 1);
     }
 
-    private static List<(Position Before, Position Version)> ToRanges(DagLog log, IEnumerable<int> entries)
-    {
-        var runs = new List<(Position Before, Position Version)>();
-        foreach (int entry in entries)
-        {
-            var (before, version) = (log.PositionOf(log.PrevOf(entry)), log.PositionOf([entry]));
-            if (runs is [.., var last] && last.Version.Equals(before)) runs[^1] = (last.Before, version);
-            else runs.Add((before, version));
-        }
-        return runs;
-    }
+    private const string Prefix = StoreKeys.Login + "name/", ReplacedKeysPrefix = StoreKeys.Login + "replaced-keys/";
+    private static readonly IReplayRules CollectionRules = new CollectionReplayRules(), SpaceRules = new SpaceReplayRules();
 }

@@ -35,10 +35,18 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void Dismiss(ContentHash id)
     {
         var (collection, log) = (GetCollection(id), objects.GetOrOpen(id).Local!.Replica.Log);
+        if (OpenObjects.TryStore(collection.Refused.Dismiss) is { } error) throw new HhsException(error);
         collection.DismissedUpTo = log.Count;
-        collection.GetVoidedWrites(Journal).Dismiss(log.Frontier);
-        login.Save(collection);
+        collection.Voided.Dismiss(log.Frontier);
+        collection.Save();
         Refresh(collection);
+    }
+
+    /// <summary>Returns the rejected writes of a collection that are not dismissed.</summary>
+    public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id)
+    {
+        var collection = GetCollection(id);
+        return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(id).Object!);
     }
 
     /// <summary>Records the collection's current version as a checkpoint. Does nothing if the permissions cannot be read yet.</summary>
@@ -50,7 +58,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         if (!IsDownloaded(collection)) return;
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver { IsStored: true, Object: GuardedObject { Authority: { } authority } }) return;
-        if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) collection.GetVoidedWrites(Journal).AddCheckpoint(authority);
+        if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) collection.Voided.AddCheckpoint(authority);
     }
 
     /// <summary>
@@ -66,14 +74,15 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <remarks>For a user without access, the answer alone is enough, because the server reports no entries to that user.</remarks>
     public bool HasServerAnnounced(ServerCollection collection) =>
         collection.IsAnswered
-        && (collection.Access == Access.None || (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
+        && (collection.Access == Access.None || collection.IsReplayed
+            || (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
 
     /// <summary>Computes the state of a collection, without the connection status and the attachments; null while it cannot be read.</summary>
     public SyncState? ComputeState(ServerCollection collection)
     {
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
         if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced) collection.UpdateSaved(announced, replica.Local.Replica.Log);
-        return collection.ComputeState(replica, Journal);
+        return ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
     }
 
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
@@ -82,8 +91,17 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         if (!login.Collections.TryGetValue(id, out var collection) || !_refreshPending.Add(collection)) return;
         // Refresh at once if there is no state yet, because a caller may be waiting to open the collection.
         // Also refresh at once if the state says that everything is saved, because a new write may have made that untrue.
-        if (collection.State is null or { Unsaved: 0 }) Loop.Post(() => Refresh(collection));
-        else Loop.Schedule(RefreshDelay, () => Refresh(collection));
+        // A replay after a change of keys must not wait either, because the user's writes are invisible until then.
+        if (collection.State is null or { Unsaved: 0 } || collection.Keys.ReplacedCount > 0) Loop.Post(() => ReplayAndRefresh(collection));
+        else Loop.Schedule(RefreshDelay, () => ReplayAndRefresh(collection));
+    }
+
+    /// <summary>Runs a collection's replay if one is due, and refreshes its state. Call it from a work item of its own.</summary>
+    public void ReplayAndRefresh(ServerCollection collection)
+    {
+        _refreshPending.Remove(collection);
+        collection.Replayer.RunIfDue();
+        Refresh(collection);
     }
 
     /// <summary>Returns whether a collection may refer to attachments that this device still has to upload.</summary>
@@ -95,7 +113,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <summary>Counts the attachments of a collection that the server has not confirmed.</summary>
     public Task<int> CountUnsavedFilesAsync(ServerCollection collection) =>
         device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
-            collection.RejectedFiles, canAsk: collection.Access != Access.None);
+            collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None);
 
     /// <summary>Schedules a refresh of all states, and wakes all waiting callers.</summary>
     public void RefreshAll()
@@ -130,17 +148,17 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         // A revoked login is reported as Expired regardless of the connection state, so also while the device reconnects.
         if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };
         if (!login.IsConnected) return state with { Status = login.Failure?.Status ?? SyncStatus.Offline, Trouble = login.Failure?.Why };
+        if (collection.Replayer.Error is { } error) return state with { Trouble = error };
         return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
     }
 
     // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
     // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
     private static bool IsOnline(ServerCollection collection) =>
-        collection is { IsAnswered: true, IsStateCurrent: true } && collection.State?.Access == collection.Access;
+        collection is { IsAnswered: true, IsStateCurrent: true, Keys.ReplacedCount: 0 } && collection.State?.Access == collection.Access;
 
     private void Refresh(ServerCollection collection)
     {
-        _refreshPending.Remove(collection);
         var id = collection.Id!.Value;
         bool isDownloaded = IsDownloaded(collection), isSynced = (objects.Find(id) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
         var state = isDownloaded || isSynced ? ComputeState(collection) : null;
@@ -155,7 +173,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private void Publish(ServerCollection collection, SyncState state)
     {
         if (collection.Access == Access.Write && _savePending.Add(collection))
-            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection)) login.Save(collection); });
+            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection)) collection.Save(); });
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
         if (state.Unsaved > 0 && collection.State is { Unsaved: 0 }) collection.State = state;

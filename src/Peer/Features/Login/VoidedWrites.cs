@@ -46,6 +46,15 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
     /// <summary>Stops reporting the writes that are already ignored at the given version. Later searches compare only against this version.</summary>
     public void Dismiss(Position frontier) => Store([frontier]);
 
+    /// <summary>Moves the checkpoints back to before the given entries. Call it before those entries and their descendants leave the log.</summary>
+    public void Exclude(IReadOnlySet<ContentHash> removed, DagLog log)
+    {
+        _cache = null;
+        if (!_checkpoints.Any(removed.Overlaps)) return;
+        var kept = log.VersionWithout(removed, log.Count);
+        Store([.. _checkpoints.Select(checkpoint => log.TryVersion(checkpoint, out var then) ? log.PositionOf(log.Meet(then, kept)) : checkpoint)]);
+    }
+
     private IEnumerable<int> VoidedSince(Position checkpoint, ObjectAuthority authority)
     {
         var (log, now) = (authority.Scope.Log, authority.Scope.Log.FrontierVersion);

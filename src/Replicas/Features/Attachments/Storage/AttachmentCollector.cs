@@ -99,6 +99,7 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     {
         if (!setup.IsHosted(id) && Journal.Contains(id, id) && !records.IsOtherObject(id)) await queue.Resume(setup.DropAsync(id));
         records.Remove(id);
+        if (RefusedReferences.IsMarked(Journal, id)) Journal.PutSetting(RefusedReferences.MarkerOf(id), null);
     }
 
     private List<AttachmentRecord> UnreferencedRecords()
@@ -124,6 +125,7 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
             found.UnionWith(scanResult.Met.Concat(scanResult.Ids));
             await throttle.AfterWork(scanResult.Work);
         }
+        found.UnionWith(search.FindInRefusedWrites(ids));
         foreach (var id in ids)
         {
             await queue.Resume(ScanChangesAsync());

@@ -84,13 +84,21 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
 
     /// <summary>
     /// Returns those of the given attachment ids that occur in any entry, old or new, of the objects that are flagged as containing references.
+    /// Entries that the app's server has refused count too.
     /// </summary>
     public async Task<HashSet<ContentHash>> FindInHistoryAsync(IReadOnlyList<ContentHash> ids, ScanThrottle throttle)
     {
         var finder = new ReferenceFinder(ids);
         foreach (var id in ids.Count == 0 ? [] : ReferenceMarkers.MarkedObjects(Journal))
             await queue.Resume(ReadAsync(id, payload => finder.SearchPayload(payload.Span), () => finder.FoundIds.Count == ids.Count, throttle));
-        return finder.FoundIds;
+        return [.. finder.FoundIds, .. ids.Where(id => RefusedReferences.IsMarked(Journal, id))];
+    }
+
+    /// <summary>Returns those of the given attachment ids that occur in a refused write which the user has not dismissed.</summary>
+    public HashSet<ContentHash> FindInRefusedWrites(IReadOnlyList<ContentHash> ids)
+    {
+        var writes = Journal.Settings(RefusedReferences.WritesPrefix).Select(setting => Encoding.UTF8.GetString(setting.Value.Span)).ToList();
+        return [.. ids.Where(id => writes.Exists(json => json.Contains(id.ToString(), StringComparison.Ordinal)))];
     }
 
     /// <summary>Searches all stored payloads of an object whose type is unknown to this device.</summary>

@@ -6,7 +6,17 @@ namespace Hhs.Actors.Collections;
 /// <param name="Key">The key of the item or the id of the transaction. It is empty for a log or text.</param>
 /// <param name="Item">The whole item as the user saw it after the write; null if the write was a removal.</param>
 /// <param name="Reason">The reason, as a text for the user.</param>
-public sealed record RejectedWrite(string Key, Literal? Item, string Reason);
+public sealed record RejectedWrite(string Key, Literal? Item, string Reason)
+{
+    internal RejectedWrite<T> Read<T>(ItemSerializer<T> serializer) where T : notnull
+    {
+        if (Item is null) return new(Key, default, IsRemoved: true, Reason);
+        bool fits = Key.Length == 0
+            ? serializer.TryRead(Item, out var item, out string problem)
+            : serializer.TryRead(new StoredItem(Key, JsonText.Write(Item)), out item, out problem);
+        return new(Key, item, IsRemoved: false, Reason) { Problem = fits ? null : problem };
+    }
+}
 
 /// <summary>A write that the app's server did not accept. Source: docs/rejected-writes.md.</summary>
 /// <param name="Key">The key of the item. It is empty for a log or text.</param>

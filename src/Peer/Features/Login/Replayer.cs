@@ -1,0 +1,160 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Replays the unsaved writes of one collection, after the server has refused a write or has retired the device's key.</summary>
+/// <remarks>
+/// <para>
+/// The inputs are the server's refusals, and the collection's <see cref="WriterKeys"/>. <see cref="ReplayPlan"/> chooses the entries, and
+/// <see cref="LogReplay"/> writes them again in memory. The output is one commit with the new log and the <see cref="RefusedWrites"/>.
+/// The object is then reopened, and <see cref="OpenViews"/> carries its subscribers over.
+/// </para>
+/// <para>
+/// A replay is one work item of the event loop, so no write comes in between. After a crash or with a full disk, the old log is still whole.
+/// Refusals are kept only in memory, because the server repeats them when it is offered the same entries again.
+/// </para>
+/// </remarks>
+internal sealed class Replayer(ServerCollection collection, OpenObjects objects, Connections connections)
+{
+    private readonly List<EntryRefusal> _openRound = [];
+    private readonly HashSet<EntryRefusal> _refusals = [];
+    private readonly List<Action> _heldWrites = [];
+    private bool _isPaused;
+
+    /// <summary>The reason why the last replay could not be stored; null if it was stored.</summary>
+    public string? Error { get; private set; }
+
+    /// <summary>Collects a refusal. A round counts only when it is complete, because several refusals can name items of one entry.</summary>
+    public void Add(LoginMessage.Refused refused)
+    {
+        bool isKnown = collection.Id is { } id && objects.Journal.Contains(id, refused.Entry);
+        if (isKnown && _openRound.Count + _refusals.Count < RefusalsMax) _openRound.Add(new(refused.Entry, refused.Key, refused.Reason));
+        if (refused.More) return;
+        _refusals.UnionWith(_openRound);
+        _openRound.Clear();
+    }
+
+    /// <summary>Forgets the refusals of a closed connection. The next connection may reach a restored server, which does not know them.</summary>
+    public void OnDisconnected()
+    {
+        _openRound.Clear();
+        _refusals.Clear();
+        Error = null;
+    }
+
+    /// <summary>Holds a write back while the old key's revocation has arrived, and the new key's grant is on its way. Returns false otherwise.</summary>
+    /// <param name="submit">Submits the write again.</param>
+    public bool TryHold(Action submit)
+    {
+        if (!IsAwaitingGrant || _heldWrites.Count >= HeldWritesMax || FindReadable() is not { Object: { } target }) return false;
+        if (ServerCollection.MayWrite(target, collection.Keys.Signing)) return false;
+        _heldWrites.Add(submit);
+        return true;
+    }
+
+    /// <summary>Replays if that is needed and possible now. Call it from a work item of its own, because it may reopen the object.</summary>
+    public void RunIfDue()
+    {
+        bool isDue = !_isPaused && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
+        if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver)) Run(driver);
+        if (IsAwaitingGrant) return;
+        Action[] held = [.. _heldWrites];
+        _heldWrites.Clear();
+        foreach (var submit in held) submit();
+    }
+
+    private bool IsAwaitingGrant => collection is { Keys.ReplacedCount: > 0, IsAnswered: true } && Error is null;
+
+    private FullCopyDriver? FindReadable() =>
+        objects.Find(collection.Id!.Value) is FullCopyDriver driver && ServerCollection.ReadableObjectOf(driver) is not null ? driver : null;
+
+    // A user who may write must not lose writes only because the log does not show the grant of her key yet.
+    private bool IsKeySettled(FullCopyDriver driver) =>
+        collection.Access != Access.Write || ServerCollection.MayWrite(driver.Object!, collection.Keys.Current);
+
+    private void Run(FullCopyDriver driver)
+    {
+        var (source, log, keys) = (driver.Object!, driver.Local.Replica.Log, collection.Keys);
+        // A refusal of the current key can overtake the message that retires the key. Only that message says whether to replay.
+        var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.KeyRetiredReason).ToList();
+        var isIgnored = keys.ReplacedCount > 0 ? collection.Rules.FindIgnored(source) : null;
+        var plan = new ReplayPlan(source, RoleOf, collection.Receipts.Covered(log), due, isIgnored);
+        if (due.Exists(refusal => log.TryIndex(refusal.Entry, out int entry) && plan.IsAccepted(entry)))
+            objects.Log($"'{collection.Name}' has a saved write that the restored server refuses: it waits for a device with a receipt");
+
+        Error = plan.Originals.Count > 0 ? Replace(driver, plan)?.Detail : null;
+        if (Error is null)
+        {
+            _refusals.ExceptWith(due);
+            keys.ReplacedCount = 0;
+            collection.Save();
+        }
+        else RetryLater(driver.Id);
+
+        KeyRole RoleOf(int entry) => collection.RoleOf(source, entry);
+
+        bool IsOfCurrentKey(EntryRefusal refusal) => log.TryIndex(refusal.Entry, out int entry) && RoleOf(entry) == KeyRole.Current;
+    }
+
+    private Reject? Replace(FullCopyDriver driver, ReplayPlan plan)
+    {
+        var (log, keys, rules) = (driver.Local.Replica.Log, collection.Keys, collection.Rules);
+        var copy = CopyWithout(driver.Id, log, plan.Removed);
+        var writer = new ReplayWriter(copy, keys.Current);
+        new LogReplay(plan, rules, writer)
+        {
+            Grant = keys.ReplacedCount > 0 && !rules.WritesAtHeads ? rules.FindGrant(plan.Source, keys.Current.KeyId) : null,
+            IsSettled = entry => entry < collection.DismissedUpTo || collection.Refused.Repeated.Contains(log.HashOf(entry)),
+        }.Run();
+
+        var removed = plan.Removed.Select(log.HashOf).ToHashSet();
+        var repeated = plan.Originals.Where(entry => plan.RoleOf(entry) == KeyRole.Replaced).Select(log.HashOf).ToList();
+        int dismissedUpTo = collection.DismissedUpTo - plan.Removed.Count(entry => entry < collection.DismissedUpTo);
+        var replacement = new LogReplacement(driver.Id, removed, copy.TakeUnstored(),
+            [.. collection.Refused.SettingsFor(writer.Rejected, repeated), .. collection.ToSettings(dismissedUpTo, replacedKeys: 0)]);
+        var views = OpenViews.Capture(driver.Machine, removed);
+        collection.Voided.Exclude(removed, log);
+        if (OpenObjects.TryStore(() => ((IReplacingJournal)objects.Journal).Replace(replacement)) is { } error) return error;
+
+        collection.OnReplayed(dismissedUpTo, writer.Rejected);
+        views.Detach();
+        views.Attach(objects.Reopen(driver, replacement.Added, () => RestartSync(driver.Topic)).Machine, writer.Replayed);
+        return null;
+    }
+
+    private LocalObject CopyWithout(ContentHash id, DagLog log, HashSet<int> removed)
+    {
+        var payloads = new PayloadStore(id, objects.Journal, PayloadCacheBytes);
+        var index = Enumerable.Range(0, log.Count).Where(entry => !removed.Contains(entry)).Select(entry => (log.HeaderOf(entry), log.TagsOf(entry)));
+        return new(Replica.Reopen(id, index, payloads, objects.Types, objects), payloads) { ReadsUnstored = true, CallFailed = objects.CallFailed };
+    }
+
+    // The server must forget the heads that this device has announced, and its open requests for removed entries.
+    private void RestartSync(string topic)
+    {
+        foreach (var session in connections.Sessions.Where(session => session.HasJoined(topic)).ToList()) session.Reopen(topic);
+    }
+
+    private void RetryLater(ContentHash id)
+    {
+        _isPaused = true;
+        objects.Loop.Schedule(RetryDelay, () =>
+        {
+            _isPaused = false;
+            objects.OnSyncActivity?.Invoke(id);
+        });
+    }
+
+    private const int RefusalsMax = 65_536, HeldWritesMax = 16_384, PayloadCacheBytes = 1 << 20;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+}

@@ -1,0 +1,69 @@
+using Hhs.Actors.Journal;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>The receipts of one collection, with which the device proves to a restored server that entries were accepted before.</summary>
+/// <remarks>
+/// The latest receipt alone is not enough. It arrives before its entries, and proves nothing until the device has its heads.
+/// A restored server also issues receipts that cover less than the earlier ones.
+/// </remarks>
+internal sealed class StoredReceipts(string name, IJournal journal)
+{
+    private List<LoginMessage.Receipt> _receipts = journal.TryGetSetting(Prefix + name, out var stored) ? Parse(stored.Span) : [];
+    private bool _isStored = true;
+
+    /// <summary>The receipts, oldest first.</summary>
+    public IReadOnlyList<LoginMessage.Receipt> All => _receipts;
+
+    /// <summary>Stores a receipt, and drops those that are no longer needed. Returns the store's error, or null on success.</summary>
+    /// <param name="receipt">The new receipt.</param>
+    /// <param name="log">The collection's log, or null if it has not arrived.</param>
+    public Reject? Add(LoginMessage.Receipt receipt, DagLog? log)
+    {
+        if (!_receipts.Contains(receipt)) (_receipts, _isStored) = (Prune([.. _receipts, receipt], log ?? new()), false);
+        if (_isStored) return null;
+        byte[] bytes = [.. _receipts.SelectMany(each => each.ToBytes().Append(Separator))];
+        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, bytes));
+        _isStored = error is null;
+        return error;
+    }
+
+    /// <summary>Returns the part of a log that the receipts prove.</summary>
+    public DagVersion Covered(DagLog log) => log.VersionOf([.. _receipts.SelectMany(receipt => HeadsIn(log, receipt)).Distinct()]);
+
+    // Keeps each receipt that proves an entry which no newer receipt proves, and the newest of those whose heads are still to come.
+    private static List<LoginMessage.Receipt> Prune(List<LoginMessage.Receipt> receipts, DagLog log)
+    {
+        var (kept, covered, awaited) = (new List<LoginMessage.Receipt>(), DagVersion.Empty, 0);
+        foreach (var receipt in Enumerable.Reverse(receipts))
+        {
+            int[] heads = HeadsIn(log, receipt);
+            bool provesMore = heads.Any(head => !log.Includes(covered, head));
+            bool isAwaited = heads.Length < receipt.Heads.Count && awaited++ < AwaitedMax;
+            if (provesMore) covered = log.MinimalVersionOf([.. covered.Tips, .. heads]);
+            if ((provesMore || isAwaited) && kept.Count < LoginMessage.Receipt.CountMax) kept.Insert(0, receipt);
+        }
+        return kept;
+    }
+
+    private static int[] HeadsIn(DagLog log, LoginMessage.Receipt receipt) =>
+        [.. receipt.Heads.Select(head => log.TryIndex(head, out int entry) ? entry : -1).Where(entry => entry >= 0)];
+
+    private static List<LoginMessage.Receipt> Parse(ReadOnlySpan<byte> bytes)
+    {
+        var receipts = new List<LoginMessage.Receipt>();
+        foreach (var line in bytes.Split(Separator))
+        {
+            if (LoginMessage.TryRead(bytes[line], out var message) && message is LoginMessage.Receipt receipt) receipts.Add(receipt);
+        }
+        return receipts;
+    }
+
+    private const string Prefix = StoreKeys.Login + "receipts/";
+    private const byte Separator = (byte)'\n';
+    private const int AwaitedMax = LoginMessage.Receipt.CountMax / 2;
+}

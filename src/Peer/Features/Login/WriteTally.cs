@@ -1,0 +1,101 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Replay;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Counts the unsaved writes in one collection's log, and finds the rejected ones.</summary>
+/// <remarks>It caches log indices, so a replay needs a new instance.</remarks>
+internal sealed class WriteTally(ServerCollection collection)
+{
+    private object? _cacheKey;
+    private int[] _rejected = [];   // The rejected entries that are still in the log, and that are not dismissed.
+    private IReadOnlyList<(Position Before, Position Version)> _ranges = [];
+    private IReadOnlyList<RejectedWrite> _transactions = [];
+
+    /// <summary>
+    /// The attachments that only rejected entries refer to. They are not counted as unsaved, because those writes are already reported to the user.
+    /// </summary>
+    public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
+
+    /// <summary>Computes the sync state, without the connection status and the attachments.</summary>
+    public SyncState ComputeState(ReplicatedObject target)
+    {
+        var log = target.Scope.Log;
+        var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
+        var isIgnored = collection.Rules.FindIgnored(target);
+        UpdateRejected(target, IsRejected);
+
+        bool hasAuthors = target is not GuardedObject { Authority: null };
+        var unsaved = log.EntriesBetween(saved, log.FrontierVersion)
+            .Where(entry => (!hasAuthors || RoleOf(entry) != KeyRole.Foreign) && !IsRejected(entry));
+        // While the key changes, the server may have stored writes that are ignored. They are unsaved until their replays arrive.
+        bool lacksGrant = collection.Access == Access.Write && !ServerCollection.MayWrite(target, collection.Keys.Current);
+        bool awaitsReplay = collection.Keys.ReplacedCount > 0;
+        if (lacksGrant || awaitsReplay)
+            unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
+
+        var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
+        if (target is GuardedObject) return new(access, SyncStatus.Offline, null, unsaved.Count(), _ranges) { Refused = collection.Refused.All };
+        // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
+        if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;
+        return new(access, SyncStatus.Offline, null, unsaved.Count(), []) { Refused = _transactions };
+
+        KeyRole RoleOf(int entry) => collection.RoleOf(target, entry);
+
+        // Normally the collection's permissions show whether the write of a former key is ignored.
+        // But a user without any access never receives the entry that revoked the key.
+        // For that user, every such write counts as rejected unless the server has saved it.
+        bool IsRejected(int entry) =>
+            RoleOf(entry) == KeyRole.Former
+            && !collection.Refused.Repeated.Contains(log.HashOf(entry))
+            && (isIgnored(entry) || (collection.Access == Access.None && !log.Includes(saved, entry)));
+    }
+
+    /// <summary>Returns all rejected writes as of the last <see cref="ComputeState"/>: the refused ones, then those that are still in the log.</summary>
+    public List<RejectedWrite> ListRejected(ReplicatedObject target)
+    {
+        var ignored = _rejected.SelectMany(entry => collection.Rules.Read(target, entry).Select(intent => intent.ToRejected(ReasonOf(entry))));
+        var rolledBack = collection.Rules.FindRolledBack(target, collection.Keys.Ids)
+            .Where(each => each.Entry >= collection.DismissedUpTo && !_rejected.Contains(each.Entry));
+        return [.. collection.Refused.All, .. ignored.OfType<RejectedWrite>(), .. rolledBack.Select(each => each.Write)];
+
+        string ReasonOf(int entry) => collection.RoleOf(target, entry) == KeyRole.Foreign ? LostByRestore : LogReplay.RightLost;
+    }
+
+    // The search reads the whole log, so it is repeated only when the keys or the permissions have changed.
+    private void UpdateRejected(ReplicatedObject target, Func<int, bool> isRejected)
+    {
+        var (log, keys, authority) = (target.Scope.Log, collection.Keys, (target as GuardedObject)?.Authority);
+        int[] voided = authority is null ? [] : collection.Voided.Find(authority);
+        var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, authority?.NamedAt(log.FrontierVersion), voided);
+        bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
+        if (!mayHaveRejected || cacheKey.Equals(_cacheKey)) return;
+
+        var entries = Enumerable.Range(0, log.Count).ToLookup(isRejected);
+        _rejected = [.. entries[true].Where(entry => entry >= collection.DismissedUpTo).Concat(voided).Order()];
+        (_cacheKey, _ranges) = (cacheKey, ToRanges(log, _rejected));
+        var files = FilesIn(entries[true]).ToHashSet();
+        if (files.Count > 0) files.ExceptWith(FilesIn(entries[false]));
+        RejectedFiles = files;
+
+        IEnumerable<ContentHash> FilesIn(IEnumerable<int> some) => some.SelectMany(entry => RefusedWrites.FilesIn(target.Scope.PayloadOf(entry)));
+    }
+
+    private static List<(Position Before, Position Version)> ToRanges(DagLog log, IEnumerable<int> entries)
+    {
+        var runs = new List<(Position Before, Position Version)>();
+        foreach (int entry in entries)
+        {
+            var (before, version) = (log.PositionOf(log.PrevOf(entry)), log.PositionOf([entry]));
+            if (runs is [.., var last] && last.Version.Equals(before)) runs[^1] = (last.Before, version);
+            else runs.Add((before, version));
+        }
+        return runs;
+    }
+
+    private const string LostByRestore = "The server has lost this write of another user, because it was restored from a backup.";
+}

@@ -1,0 +1,66 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Reads an entry of a map or list as additions, edits and removals of items.</summary>
+internal static class ItemIntentReader
+{
+    /// <summary>Returns one intent for each item, or null if the operation writes anything other than items.</summary>
+    public static IReadOnlyList<WriteIntent>? Read(ReplicatedRecord record, int entry, Literal.Map operation) => operation.Text("action") switch
+    {
+        "set" => ReadWrites(record, entry, (Literal.Map)operation["fields"]!),
+        "remove" => ReadRemovals(RecordPayloads.FieldsOf(operation)),
+        _ => null,
+    };
+
+    private static List<WriteIntent>? ReadRemovals(string[] fields)
+    {
+        var parsed = Array.ConvertAll(fields, field => ItemLayout.ParseField(field));
+        return parsed.All(field => field is (not null, "")) ? [.. parsed.Select(field => new ItemRemoval(field.Key!))] : null;
+    }
+
+    private static List<WriteIntent>? ReadWrites(ReplicatedRecord record, int entry, Literal.Map fields)
+    {
+        var log = record.Scope.Log;
+        var after = record.View(log.VersionOf(entry));
+        var before = after.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
+        var propertiesByKey = fields.Entries.ToArray()
+            .Where(field => !IsAmount(fields, field.Key))
+            .Select(field => ItemLayout.ParseField(field.Key))
+            .GroupBy(field => field.Key, field => field.Property);
+        var intents = new List<WriteIntent>();
+        foreach (var properties in propertiesByKey)
+        {
+            if (properties.Key is not { } key || ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
+            var old = ItemHistory.FieldsOf(record, before, key).Read();
+            intents.Add(new ItemWrite(item, old is null ? null : ReadEdit(old, item, properties, fields)));
+        }
+        return intents;
+    }
+
+    // A written property belongs to the edit even if its value is the same, because that is how a conflict is resolved.
+    private static StoredItem ReadEdit(StoredItem old, StoredItem item, IEnumerable<string> written, Literal.Map fields)
+    {
+        var changed = old.Properties.Entries.ToArray().Concat(item.Properties.Entries.ToArray())
+            .Select(property => property.Key)
+            .Where(name => !old.Has(name, ValueOf(name)));
+        string[] names = [.. written.Union(changed).Where(name => name.Length > 0)];
+        var edit = item.With(Literal.Map.Of([.. names.Select(name => (name, ValueOf(name)))]));
+        foreach (string name in names)
+        {
+            string field = ItemLayout.Field(item.Key, name);
+            if (ItemAddition.TryFind(fields, field) is not { Amount: var amount }) continue;
+            // If the item lacked the counter, the stored total reveals the default value that the writer started from.
+            decimal start = !old.Properties.Has(name) && ItemNumber.TryRead(fields[field], out decimal total) ? total - amount : 0;
+            edit = edit.Adding(name, amount, start);
+        }
+        return edit;
+
+        Literal ValueOf(string name) => item.Properties[name] ?? ItemJson.Absent;
+    }
+
+    private static bool IsAmount(Literal.Map fields, string field) =>
+        ItemAddition.PropertyFieldOf(field) is { } counter && ItemAddition.TryFind(fields, counter) is not null;
+}

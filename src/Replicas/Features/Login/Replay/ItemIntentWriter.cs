@@ -1,0 +1,61 @@
+using Hhs.Actors.Collections;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Writes additions, edits and removals of items again.</summary>
+internal static class ItemIntentWriter
+{
+    /// <summary>Writes items in as few entries as possible. An item is never split, because the server would judge each half on its own.</summary>
+    public static void Put(IEnumerable<ItemWrite> intents, ReplayWriter writer)
+    {
+        var record = (ReplicatedRecord)writer.Target;
+        var view = record.View(writer.At);
+        var (batch, batchFields, batchBytes) = (new List<ItemWrite>(), new List<(string, Literal)>(), 0);
+        foreach (var intent in intents)
+        {
+            var fields = new List<(string, Literal)>();
+            if (AddFields(intent, ItemHistory.FieldsOf(record, view, intent.Key), view, fields) is { } refusal)
+            {
+                writer.Reject(intent, refusal.Detail);
+                continue;
+            }
+            int bytes = JsonText.Write(Literal.Map.Of([.. fields])).Length;
+            if (batchFields.Count + fields.Count > RecordPayloads.FieldsMax || batchBytes + bytes > Patch.OperationBytesMax) Flush();
+            batch.Add(intent);
+            batchFields.AddRange(fields);
+            batchBytes += bytes;
+        }
+        Flush();
+
+        void Flush()
+        {
+            if (batch.Count > 0) writer.Write(RecordPayloads.Set([.. batchFields]), batch);
+            (batch, batchFields, batchBytes) = ([], [], 0);
+        }
+    }
+
+    /// <summary>Removes the items that exist. An item whose addition was refused needs no removal.</summary>
+    public static void Remove(IEnumerable<WriteIntent> intents, ReplayWriter writer)
+    {
+        var view = ((ReplicatedRecord)writer.Target).View(writer.At);
+        var present = intents.Where(intent => ItemHistory.Exists(view, intent.Key)).ToList();
+        if (present.Count > 0) writer.Write(RecordPayloads.Remove([.. present.Select(intent => ItemLayout.Field(intent.Key, ""))]), present);
+    }
+
+    private static Reject? AddFields(ItemWrite intent, ItemFields stored, RecordView view, List<(string, Literal)> fields)
+    {
+        // An edit of a missing item becomes its addition. So an item that was refused, and that the user has corrected, passes.
+        if (intent.Edit is not { } edit || !intent.Item.Itself!.Equals(stored.Itself))
+        {
+            stored.Write(intent.Item.WithoutOthers(stored.Names), fields);
+            return null;
+        }
+        stored.Write(edit.With(Literal.Map.Empty), fields);   // The item's main field, which every edit repeats.
+        foreach (var (name, value) in edit.Properties.Entries) fields.Add((ItemLayout.Field(edit.Key, name), value));
+        return edit.Additions.Count == 0 ? null : AdditionMessages.Write(edit, stored, view.Numbers, fields);
+    }
+}
