@@ -90,6 +90,9 @@ internal sealed class FullCopyDriver : ObjectDriver
             // Nothing to do here: OpenObjects notifies the objects that depend on this one, once all objects have processed the commit.
             case ObjectEffect.NotifyDependents: break;
             case ObjectEffect.RetryDeferred: Advance(new SyncInput.RetryDeferred(Loop.Now)); break;
+            case ObjectEffect.Await(var task, var then):
+                task.ContinueWith(_ => Loop.Post(then), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                break;
             case ObjectEffect.Fetch: Seek(); break;
             case ObjectEffect.Store:
                 if (!IsStored) Objects.RegisterIfAttachment(this);
@@ -113,6 +116,7 @@ internal sealed class FullCopyDriver : ObjectDriver
             case SyncEffect.Found(var create): Machine.Create(new(create), caller: null); break;
             case SyncEffect.GaveUp(var why): Machine.FetchFailed(why); break;
             case SyncEffect.Offer offer: ValidateOffered(offer); break;
+            case SyncEffect.HeadersFetched fetched: Machine.OnHeaders(fetched); break;
             case SyncEffect.PartRequested(var from, var asked): Machine.OnPartMessage(from, asked); break;
             default: base.Execute(effect); break;
         }
@@ -143,7 +147,8 @@ internal sealed class FullCopyDriver : ObjectDriver
         else foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
     }
 
-    private void ValidateOffered(SyncEffect.Offer offer) => _intake.Add(offer.Entries, () => Machine.Judge(offer.Entries, from: this));
+    private void ValidateOffered(SyncEffect.Offer offer) =>
+        _intake.Add(offer.Entries, () => Machine.Judge(offer.Entries, from: this, sender: offer.Sender));
 
     private void ExecuteAll(IReadOnlyList<SyncEffect> effects)
     {

@@ -26,7 +26,7 @@ internal abstract class ObjectDriver
         _waiters = new(
             keys => _isClosed ? default : GetProgress(keys),
             (sender, progress) => Respond(sender, progress),
-            after => Loop.Schedule(after, () => _waiters.Answer(isTimeUp: true)));
+            after => Loop.Schedule(after, () => _waiters!.Answer(isTimeUp: true)));
     }
 
     public ContentHash Id { get; }

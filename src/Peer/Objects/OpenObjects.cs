@@ -69,6 +69,7 @@ internal sealed class OpenObjects(
     public ObjectMachineSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsOffline = IsOffline,
+        Checks = environment.Checks,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => WriterOf is null ? identity : WriterOf(id),
         StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),

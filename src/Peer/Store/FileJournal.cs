@@ -27,6 +27,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     private readonly MissingEntries _missing;
     private readonly PieceStore _pieces;
     private RecordFraming _format = null!;
+    private Tombstones _tombstones = new();
     private long _end, _garbageBytes;
     private bool _isDisposed;
 
@@ -140,6 +141,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         Write(new StoredChange.Dropped(objectId));
         _garbageBytes += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
+        _tombstones.AddObject(objectId);
         _missing.RemoveObject(objectId);
         _pieces.Drop(objectId);
         CompactIfNeeded();
@@ -315,6 +317,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
             case StoredChange.Setting(var name, var value):
                 _garbageBytes += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
                 _memory.PutSetting(name, value);
+                if (value is null) _tombstones.AddSetting(name);
                 _missing.RemoveSetting(name);
                 break;
             case StoredChange.Replaced(var replacement):
@@ -323,6 +326,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
             case StoredChange.Dropped(var id):
                 _garbageBytes += _memory.BytesOf(id);   // Count the deleted object's bytes as reclaimable, as Drop did before the restart.
                 _memory.Drop(id);
+                _tombstones.AddObject(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
                 break;
@@ -338,7 +342,11 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         long before = _memory.BytesOf(replacement.ObjectId);
         ((IReplacingJournal)_memory).Replace(replacement with { Added = [], Settings = [] });
         _garbageBytes += before - _memory.BytesOf(replacement.ObjectId);
-        foreach (var entry in replacement.Removed) _missing.Remove(entry);
+        foreach (var entry in replacement.Removed)
+        {
+            _missing.Remove(entry);
+            _tombstones.AddEntry(replacement.ObjectId, entry);
+        }
         Apply(new ObjectBatch(replacement.ObjectId, replacement.Added));
         foreach (var (name, value) in replacement.Settings) Apply(new StoredChange.Setting(name, value?.AsMemory()));
     }
@@ -398,11 +406,13 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         _garbageBytes = 0;
         try
         {
-            _file.Write(_end, all);
-            _end += all.Length;
+            byte[] safetyCopy = [.. _tombstones.Deletions(_memory).SelectMany(deletion => deletion.ToRecord(_format)), .. all];
+            _file.Write(_end, safetyCopy);
+            _end += safetyCopy.Length;
             _file.Write(RecordFraming.FileHeaderBytes, all);
             _file.Truncate(RecordFraming.FileHeaderBytes + all.Length);
             _end = RecordFraming.FileHeaderBytes + all.Length;
+            _tombstones = new();
         }
         catch (IOException)
         {

@@ -86,7 +86,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     {
         var (source, log, keys) = (driver.Object!, driver.Local.Replica.Log, collection.Keys);
         // A refusal of the current key can overtake the message that retires the key. Only that message says whether to replay.
-        var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.KeyRetiredReason).ToList();
+        var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
         var isIgnored = keys.ReplacedCount > 0 ? collection.Rules.FindIgnored(source) : null;
         var plan = new ReplayPlan(source, RoleOf, collection.Receipts.Covered(log), due, isIgnored);
         if (due.Exists(refusal => log.TryIndex(refusal.Entry, out int entry) && plan.IsAccepted(entry)))

@@ -97,5 +97,5 @@ internal sealed class WriteTally(ServerCollection collection)
         return runs;
     }
 
-    private const string LostByRestore = "The server has lost this write of another user, because it was restored from a backup.";
+    private const string LostByRestore = "the server was restored from a backup, and has lost this write of another user";
 }

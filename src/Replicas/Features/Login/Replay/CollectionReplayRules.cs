@@ -44,7 +44,7 @@ internal sealed class CollectionReplayRules : IReplayRules
         // The intents of one entry all have the same type.
         switch (intents[0])
         {
-            case ItemWrite: ItemIntentWriter.Put(intents.Cast<ItemWrite>(), writer); break;
+            case ItemPut: ItemIntentWriter.Put(intents.Cast<ItemPut>(), writer); break;
             case ItemRemoval: ItemIntentWriter.Remove(intents, writer); break;
             case OrderCreation: OrderIntentWriter.EnsureOrder(writer); break;
             case KeyPlacement: OrderIntentWriter.Place([.. intents.Cast<KeyPlacement>()], writer); break;

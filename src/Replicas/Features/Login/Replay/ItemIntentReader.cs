@@ -35,7 +35,7 @@ internal static class ItemIntentReader
         {
             if (properties.Key is not { } key || ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
             var old = ItemHistory.FieldsOf(record, before, key).Read();
-            intents.Add(new ItemWrite(item, old is null ? null : ReadEdit(old, item, properties, fields)));
+            intents.Add(new ItemPut(item, old is null ? null : ReadEdit(old, item, properties, fields)));
         }
         return intents;
     }

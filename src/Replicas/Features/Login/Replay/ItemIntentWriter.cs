@@ -10,11 +10,11 @@ namespace Hhs.Actors.Replay;
 internal static class ItemIntentWriter
 {
     /// <summary>Writes items in as few entries as possible. An item is never split, because the server would judge each half on its own.</summary>
-    public static void Put(IEnumerable<ItemWrite> intents, ReplayWriter writer)
+    public static void Put(IEnumerable<ItemPut> intents, ReplayWriter writer)
     {
         var record = (ReplicatedRecord)writer.Target;
         var view = record.View(writer.At);
-        var (batch, batchFields, batchBytes) = (new List<ItemWrite>(), new List<(string, Literal)>(), 0);
+        var (batch, batchFields, batchBytes) = (new List<ItemPut>(), new List<(string, Literal)>(), 0);
         foreach (var intent in intents)
         {
             var fields = new List<(string, Literal)>();
@@ -46,7 +46,7 @@ internal static class ItemIntentWriter
         if (present.Count > 0) writer.Write(RecordPayloads.Remove([.. present.Select(intent => ItemLayout.Field(intent.Key, ""))]), present);
     }
 
-    private static Reject? AddFields(ItemWrite intent, ItemFields stored, RecordView view, List<(string, Literal)> fields)
+    private static Reject? AddFields(ItemPut intent, ItemFields stored, RecordView view, List<(string, Literal)> fields)
     {
         // An edit of a missing item becomes its addition. So an item that was refused, and that the user has corrected, passes.
         if (intent.Edit is not { } edit || !intent.Item.Itself!.Equals(stored.Itself))

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Replay;
 /// <summary>Adds or edits an item of a map or list.</summary>
 /// <param name="Item">The whole item as the user saw it after the write.</param>
 /// <param name="Edit">The properties that the user set, and the amounts added to counters. Null if the user added the item.</param>
-internal sealed record ItemWrite(StoredItem Item, StoredItem? Edit) : WriteIntent(Item.Key)
+internal sealed record ItemPut(StoredItem Item, StoredItem? Edit) : WriteIntent(Item.Key)
 {
     public override RejectedWrite ToRejected(string reason) => new(Key, LiteralReader.ReadTrusted(Item.ToText()), reason);
 }
@@ -27,7 +27,7 @@ internal sealed record OrderCreation() : WriteIntent("");
 /// <param name="Behind">Some keys before the new place, nearest first. Null for the end of the list.</param>
 internal sealed record KeyPlacement(string Key, StoredItem? Item, bool IsMove, IReadOnlyList<Literal>? Behind) : WriteIntent(Key)
 {
-    public override RejectedWrite? ToRejected(string reason) => Item is null ? null : new ItemWrite(Item, null).ToRejected(reason);
+    public override RejectedWrite? ToRejected(string reason) => Item is null ? null : new ItemPut(Item, null).ToRejected(reason);
 }
 
 /// <summary>Deletes a key from a list's order.</summary>

@@ -45,7 +45,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
     }
 
     /// <summary>The reason for a write whose user had lost the right to write.</summary>
-    public const string RightLost = "You no longer had the right to write here.";
+    public const string RightLost = "the author had lost the right to write";
 
     private DagLog OldLog => plan.Source.Scope.Log;
 
@@ -59,7 +59,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
         if (isOfFormerKey && IsSettled(entry)) return;
         var intents = rules.Read(plan.Source, entry);
-        var refusals = plan.Refusals[OldLog.HashOf(entry)].Where(refusal => refusal.Reason != RefusalRound.KeyRetiredReason).ToList();
+        var refusals = plan.Refusals[OldLog.HashOf(entry)].Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
         if (refusals.Count > 0 && NonceOf(entry) is { } nonce) _refusedNonces.Add(nonce);
 
         // A refusal that names none of the entry's items applies to all of them.

@@ -12,6 +12,9 @@ internal static class OrderIntentWriter
     public static ReplicatedSequence? EnsureOrder(ReplayWriter writer)
     {
         if (FindOrder(writer) is { } order) return order;
+        // A teammate may have begun the list meanwhile. A second order would replace that one.
+        writer.MoveToHeads();
+        if (FindOrder(writer) is { } newer) return newer;
         return writer.TryWrite(new ListMessages.Begin()) is null ? FindOrder(writer) : null;
     }
 

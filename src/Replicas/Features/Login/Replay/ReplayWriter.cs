@@ -40,6 +40,9 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
         _replayed[original] = _written = [];
     }
 
+    /// <summary>Bases the next write on all entries of <see cref="Target"/>.</summary>
+    public void MoveToHeads() => At = Log.FrontierVersion;
+
     /// <summary>Writes an operation with the original's nonce. If the object refuses it, the intents that it stands for are rejected.</summary>
     public void Write(Literal.Map operation, IEnumerable<WriteIntent> intents)
     {
