@@ -22,6 +22,7 @@ using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
@@ -763,9 +764,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     internal void Accept(ILoginConnection connection) => _client.Node.Tell(new MeshActor.Accepted(connection));
 
-    internal void NotifyOtherNodes(UserChanged change)
+    internal void NotifyOtherNodes(ISingletonMessage message)
     {
-        foreach (var other in OtherNodes()) other.Tell(change);
+        foreach (var other in OtherNodes()) other.Tell(message);
     }
 
     /// <summary>Makes history, authors and changes carry user ids. The function finds the user for an object and a signing key.</summary>
