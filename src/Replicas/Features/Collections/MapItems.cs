@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
@@ -164,6 +165,7 @@ internal sealed class MapItems
         var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref payloadEntry, ref payload) is { } unchanged) return unchanged;
         if (new ItemFields(_view.SummedCandidates, key, ChangedPropertiesOf(key)).Read() is not { } item) return [];
+        if (item.Itself is not Literal.Boolean { Value: true }) return item.ToText();   // A plain value hides properties that were left behind.
         // An item can have one property in two spellings, such as "name" and "Name".
         // The deserializer ignores case, and keeps the value that comes last in the JSON.
         // So the spelling that was written most recently must come last.

@@ -30,8 +30,7 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
 
         var mergedMain = MergedMain();
         var writtenMain = WrittenMain(mergedMain);
-        bool writesValues = write.Properties.Values.Any(property => !property.Value.Equals(ItemLayout.Absent));
-        if (writesValues && !HasProperties(writtenMain)) return "Properties were written without an item that can have them.";
+        if (!CanShowProperties(writtenMain)) return "Properties were written without an item that can have them.";
 
         var before = present.Get(write.Key);
         var merged = Read(mergedMain, entry, present.CandidatesOf);
@@ -61,6 +60,10 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         bool isEdit = HasProperties(write.Main) && write.Main.Equals(ItemLayout.AddedValueOf(SeenCandidatesOf(_mainField)));
         return isEdit && HasProperties(merged) ? merged : write.Main;
     }
+
+    // Replacing an object by a plain value, such as a number, removes the object's properties.
+    private bool CanShowProperties(Literal? main) =>
+        HasProperties(main) || write.Properties.Values.All(property => main is not null && property.Value.Equals(ItemLayout.Absent));
 
     private Literal? Read(Literal? main, ProposedEntry proposed, Func<string, IReadOnlyList<ConflictCandidate>> unwritten)
     {

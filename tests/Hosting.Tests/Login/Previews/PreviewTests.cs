@@ -1,0 +1,136 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
+
+namespace Hhs.Hosting.Tests.Login.Previews;
+
+/// <summary>The changes that a check is shown in particular situations.</summary>
+public sealed class PreviewTests
+{
+    private readonly PreviewedRecord _server = new();
+
+    [Fact]
+    public void A_back_dated_edit_is_laid_over_the_present_item()
+    {
+        var open = _server.Write("{'a/':{'closed':false,'note':'x'}}");
+        _server.Write("{'a/closed':true}");
+        var change = Assert.Single(_server.Offer(_server.Sign(Set("{'a/':{'closed':false,'note':'x'},'a/note':'y'}"), open)).Changes);
+        Assert.Equal(new ItemChange("a", Json("{'closed':true,'note':'x'}"), Json("{'closed':true,'note':'y'}")), change);
+    }
+
+    [Fact]
+    public void A_value_that_loses_its_conflict_is_shown_too()
+    {
+        var added = _server.Write("{'a/':true}");
+        _server.Write("{'a/note':'good'}");
+        AssertAfters(Loser("{'a/':true,'a/note':'bad'}", added), "{'note':'bad'}", "{'note':'good'}");
+    }
+
+    [Fact]
+    public void A_removal_that_uncovers_a_hidden_item_shows_that_item()
+    {
+        var visible = _server.Write("{'a/':{'by':'ann'}}");
+        _server.Admit(Loser("{'a/':{'by':'eve'}}", _server.Start));
+        AssertAfters(_server.Sign(RecordPayloads.Remove("a/"), visible), null, "{'by':'eve'}");
+    }
+
+    [Fact]
+    public void A_back_dated_new_item_is_shown_with_the_properties_that_edits_hide()
+    {
+        _server.Write("{'a/':true,'a/note':'good'}");
+        AssertAfters(_server.Sign(Set("{'a/':{'note':'bad'}}"), _server.Start), "{'note':'bad'}", "{'note':'good'}");
+    }
+
+    [Theory, InlineData("{'a/':true,'a/note':'x'}"), InlineData("{'a/note':'x'}")]
+    public void A_write_to_a_removed_item_is_shown_as_a_new_item_with_the_properties_left_behind(string fields)
+    {
+        _server.Write("{'a/':true,'a/paid':true}");
+        _server.Admit(_server.Sign(RecordPayloads.Remove("a/")));
+        Assert.Equal(new ItemChange("a", null, Json("{'note':'x','paid':true}")), Assert.Single(_server.Offer(_server.Sign(Set(fields))).Changes));
+    }
+
+    [Fact]
+    public void The_second_sale_of_the_last_part_shows_a_negative_stock_and_a_stocktake_keeps_both_sales()
+    {
+        var one = _server.Write("{'a/':{'stock':1}}");
+        var sale = new AdditionMessages.Add("a", [("stock", -1)]);
+        AssertAfters(_server.Sign(sale, one), "{'stock':0}");
+        AssertAfters(_server.Sign(sale, one), "{'stock':-1}");
+        AssertAfters(_server.Sign(Set("{'a/stock':10}"), one), "{'stock':8}");
+    }
+
+    [Fact]
+    public void The_start_of_a_missing_counter_is_shown_even_if_it_loses()
+    {
+        var added = _server.Write("{'a/':true}");
+        _server.Write("{'a/':true,'a/n':1,'a/n/+':'1'}");
+        AssertAfters(Loser("{'a/':true,'a/n':1000,'a/n/+':'1'}", added), "{'n':1001}", "{'n':2}");
+    }
+
+    [Fact]
+    public void A_plain_value_does_not_show_properties_left_behind_in_two_spellings()
+    {
+        _server.Write("{'a/':true,'a/n':1,'a/N':2}");
+        AssertAfters(_server.Sign(Set("{'a/':5}")), "5");
+    }
+
+    [Theory]
+    [InlineData("{'a/':{'n':1},'a/note':'x'}", "{'n':1,'note':'x'}")]
+    [InlineData("{'a/':{'n':1},'a/n':50,'a/n/+':'2'}", "{'n':3}")]
+    [InlineData("{'new/':{'n':7}}", "{'n':7}")]
+    [InlineData("{'refused/':{'n':7},'refused/n':8}", null)]
+    [InlineData("{'a/':{'other':1},'a/note':'x'}", null)]
+    [InlineData("['no map']", null)]
+    public void A_descendant_of_a_refused_entry_is_predicted_only_if_its_replay_is_certain(string fields, string? after)
+    {
+        _server.Write("{'a/':{'n':1}}");
+        var preview = new CollectionPreview(isList: false).OfDescendant(_server.Record, _server.Sign(Set(fields)), []);
+        Assert.Equal(after is null ? null : Json(after), preview?.Changes.Cast<ItemChange>().Single().After);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_backlog_of_additions_reads_a_few_payloads_each_however_many_are_concurrent(bool withStocktake)
+    {
+        const int Count = 300;
+        var offline = _server.Write("{'a/':{'stock':0}}");
+        var sale = new AdditionMessages.Add("a", [("stock", -1)]);
+        if (withStocktake) _server.Write("{'a/stock':0}");
+        for (int i = 0; i < Count; i++) _server.Admit(_server.Sign(sale));
+
+        int readsBefore = _server.PayloadReads;
+        for (int i = 1; i <= Count; i++)
+        {
+            var entry = _server.Sign(sale, offline);
+            Assert.Equal(Literal.Map.Of(("stock", -Count - i)), ((ItemChange)Assert.Single(_server.Preview(entry).Changes)).After);
+            offline = _server.Admit(entry);
+        }
+        Assert.InRange((_server.PayloadReads - readsBefore) / Count, 1, 25);
+    }
+
+    [Fact]
+    public void An_edit_and_a_move_read_a_few_payloads_in_a_large_list_with_a_long_history()
+    {
+        _server.Admit(_server.Sign(new ListMessages.Begin()));
+        for (int i = 0; i < 200; i++)
+        {
+            _server.Admit(_server.Sign(new ListMessages.Insert(int.MaxValue, [$"{i}"])));
+            _server.Write($"{{'{i}/':{{'n':0}},'a/':{{'n':0}},'a/n':{i}}}");
+        }
+        Entry[] entries = [_server.Sign(Set("{'a/':{'n':0},'a/n':-1}")), _server.Sign(new ListMessages.Move("7", 100))];
+
+        int readsBefore = _server.PayloadReads;
+        Assert.Equal(["a", "7"], entries.Select(entry => Assert.Single(_server.Preview(entry).Changes).Key));
+        Assert.InRange(_server.PayloadReads - readsBefore, 1, 8);
+    }
+
+    // Signs with new nonces until the entry loses against the latest one.
+    private Entry Loser(string fields, DagVersion at) =>
+        Enumerable.Range(0, 10_000).Select(_ => _server.Sign(Set(fields), at)).First(entry => entry.Hash < _server.Entries[^1].Hash);
+
+    private void AssertAfters(Entry entry, params string?[] expected) => Assert.Equal(
+        expected.Select(item => item is null ? null : Json(item)),
+        _server.Offer(entry).Changes.Cast<ItemChange>().Select(change => change.After));
+}
