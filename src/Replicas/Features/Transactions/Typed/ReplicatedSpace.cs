@@ -162,10 +162,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     private async Task<(SpaceHandle Space, NamedMembers Members)> EnsureMembersAsync(CancellationToken cancel)
     {
         var space = await HandleAsync(cancel).ConfigureAwait(false);
-        var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
-        if (shape.MissingIn(members) is not [_, ..] missing) return (space, members);
-        shape.Check(members);
-        return (space, await members.AddAsync(space, missing, Advice, cancel).ConfigureAwait(false));
+        return (space, await shape.AddMissingAsync(space, cancel).ConfigureAwait(false));
     }
 
     // Looks up the space by its name on each call, because joining another node's space moves the name to that space.
@@ -187,6 +184,4 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     }
 
     private static bool IsNotSyncedYet(HhsException refused) => refused is ObjectNotHereException || refused.Why == NamedMemberMessages.NotCreator;
-
-    private const string Advice = "run this version of the app there, and let the two nodes sync";
 }

@@ -42,6 +42,16 @@ internal sealed class SpaceShape<T> where T : class
         _declared = [.. _constructor.GetParameters().Select(parameter => (NamesOf(parameter), KindOf(parameter)))];
     }
 
+    /// <summary>Adds the declared members that a space lacks, and returns all its members.</summary>
+    public async Task<NamedMembers> AddMissingAsync(Node.SpaceHandle space, CancellationToken cancel)
+    {
+        const string Advice = "run this version of the app there, and let the two nodes sync";
+        var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
+        if (MissingIn(members) is not [_, ..] missing) return members;
+        Check(members);
+        return await members.AddAsync(space, missing, Advice, cancel).ConfigureAwait(false);
+    }
+
     /// <summary>Returns the names and create payloads of the declared members that a space lacks.</summary>
     public IReadOnlyList<(string Name, Literal.Map Create)> MissingIn(NamedMembers members) =>
     [
@@ -54,7 +64,7 @@ internal sealed class SpaceShape<T> where T : class
     /// It runs before missing members are added, so that an incompatible version of the app adds none.
     /// </summary>
     /// <exception cref="Node.HhsException">A member has a different type.</exception>
-    public void Check(NamedMembers members)
+    private void Check(NamedMembers members)
     {
         foreach (var (names, kind) in _declared.Where(member => member.Names.Any(members.Has))) kind.Make(NameIn(members, names, kind), members);
     }
@@ -69,6 +79,9 @@ internal sealed class SpaceShape<T> where T : class
     /// <summary>Returns the declared members of a space, in the order of the constructor's parameters.</summary>
     public object[] ArgumentsOf(NamedMembers members) =>
         [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
+
+    /// <summary>Returns a validator for each result of <see cref="ArgumentsOf"/>. It is null for a member whose items have no class.</summary>
+    public ValidateItems?[] Validators(bool allowUnknownProperties) => [.. _declared.Select(member => member.Kind.Validator?.Invoke(allowUnknownProperties))];
 
     // Chooses among the current and former names of a renamed member.
     // It takes the oldest name that exists in the space, so that old and new versions of the app write to the same member.
@@ -101,19 +114,28 @@ internal sealed class SpaceShape<T> where T : class
     private Kind MapOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = MapMember<TItem>.Checked(SerializerOf(typeInfo));
-        return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format));
+        return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format)) with
+        {
+            Validator = allowUnknown => TransactionItems.MapValidator<TItem>(new(format, allowUnknown)),
+        };
     }
 
     private Kind ListOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = SerializerOf(typeInfo).RequireNoVersion();
-        return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format));
+        return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format)) with
+        {
+            Validator = allowUnknown => TransactionItems.ValuesValidator<TItem>(new(format, allowUnknown), member => ((ListMember<TItem>)member).List),
+        };
     }
 
     private Kind LogOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
         var format = SerializerOf(typeInfo);
-        return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format));
+        return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format)) with
+        {
+            Validator = allowUnknown => TransactionItems.ValuesValidator<TItem>(new(format, allowUnknown), member => ((LogMember<TItem>)member).Log),
+        };
     }
 
     private ItemSerializer<TItem> SerializerOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull =>
@@ -131,7 +153,11 @@ internal sealed class SpaceShape<T> where T : class
     /// Builds the member's create payload from a seed. Null for a group of counters, because each counter is added when its key is first used.
     /// </param>
     /// <param name="Make">Builds the constructor argument from the member's name.</param>
-    private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make);
+    private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make)
+    {
+        /// <summary>Creates the validator of the member's items. The argument allows unknown properties. Null for a member without a class.</summary>
+        public Func<bool, ValidateItems>? Validator { get; init; }
+    }
 
     private static readonly Dictionary<Type, string> GenericFactories = new()
     {

@@ -1,0 +1,48 @@
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Returns the reason to refuse a transaction's items in one member, or null if they fit the member's class.</summary>
+internal delegate string? ValidateItems(TransactionPreview transaction, object member);
+
+/// <summary>Finds and validates the items that a proposed transaction writes to the typed members of a space.</summary>
+/// <remarks>A snapshot omits an item that does not fit its class. Without the validation, such an item would pass the app's check unseen.</remarks>
+internal static class TransactionItems
+{
+    public static IEnumerable<ItemChange> ItemsChangedIn<T>(this TransactionPreview transaction, MapMember<T> map) where T : notnull =>
+        from key in FieldsWrittenIn(transaction, map.Record).Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()
+        let before = ItemChange.ValueOf(transaction.Before.StoredItemOf(map, key))
+        let after = ItemChange.ValueOf(transaction.After.StoredItemOf(map, key))
+        where before is not null || after is not null
+        select new ItemChange(key, before, after);
+
+    /// <summary>Returns the values that the transaction appends to a log, or inserts into a list.</summary>
+    public static IEnumerable<Literal> ValuesAddedTo(this TransactionPreview transaction, SpaceMember member) =>
+        transaction.Operations[member.Id].SelectMany(operation => operation.Text("action") switch
+        {
+            "append" => [operation["value"]!],
+            "insert" => ((Literal.Array)operation["items"]!).Items.ToArray(),
+            _ => [],
+        });
+
+    public static ValidateItems MapValidator<T>(StrictItemReader<T> reader) where T : notnull => (transaction, member) =>
+    {
+        var map = (MapMember<T>)member;
+        if (FieldsWrittenIn(transaction, map.Record).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } other)
+            return $"{map.Record.Name} is a map, and the field '{Reject.Excerpt(other)}' belongs to no item: use 'put' or 'delete'";
+        return FirstProblem(reader, transaction.ItemsChangedIn(map));
+    };
+
+    /// <summary>Returns the validator of a log or list. <paramref name="untyped"/> unwraps the typed member.</summary>
+    public static ValidateItems ValuesValidator<T>(StrictItemReader<T> reader, Func<object, SpaceMember> untyped) where T : notnull => (transaction, member) =>
+        FirstProblem(reader, transaction.ValuesAddedTo(untyped(member)).Select(value => new ItemChange("", null, value) { IsStoredWhole = true }));
+
+    private static string? FirstProblem<T>(StrictItemReader<T> reader, IEnumerable<ItemChange> changes) where T : notnull =>
+        changes.Select(change => reader.Read(change, out _, out _)).FirstOrDefault(problem => problem is not null);
+
+    private static IEnumerable<string> FieldsWrittenIn(TransactionPreview transaction, RecordMember record) =>
+        transaction.Operations[record.Id].SelectMany(RecordPayloads.FieldsOf);
+}
