@@ -403,7 +403,9 @@ namespace Hhs.Actors.Node;
             }));
         Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(SeedOf(_identity, get.Name))));
         Receive<MeshActor.Accepted>(_mesh.Forward);
+        Receive<WatchGrowth>(watch => GrowthActor.ChildOf(Context).Forward(watch));
         Receive<UserChanged>(Context.System.EventStream.Publish);
+        Receive<CheckReported>(Context.System.EventStream.Publish);
         Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
         // The readiness check lives here, and not in the command-line tool. So an app that embeds the node gets the same health check as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>

@@ -5,6 +5,7 @@ using Akka.Event;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
@@ -228,7 +229,7 @@ namespace Hhs.Actors.Objects;
         };
         local.Durable.AdvanceTo(opened.Replica.Log.Count);
         _traced = new(local);
-        _machine = new ObjectMachine(local, _services.SetupWith(_observed), CarryOut)
+        _machine = new ObjectMachine(local, _services.SetupWith(_observed) with { RequireOwnership = RequireOwnership }, CarryOut)
         {
             ReadOnlyReason = _readOnlyReason,
             Admit = _traced.Admit,
@@ -328,6 +329,7 @@ namespace Hhs.Actors.Objects;
     private void OnEntriesStored(IReadOnlyList<JournalEntry> entries)
     {
         ReportGrowth();
+        GrowthActor.Announce(Context.System, _id);
         ReportContradictingSeals();
         foreach (var follower in _followers) follower.Tell(new ObjectProtocol.Grew(_id, Durable.Count, entries));
     }
@@ -401,6 +403,14 @@ namespace Hhs.Actors.Objects;
         _machine.Stored(entries);
         StopIfReleased();
         ReloadIfStored();
+    }
+
+    // The store fences only entries. For a setting that needs the same guarantee, this method fails like a fenced write.
+    private void RequireOwnership()
+    {
+        if (_services.Journal is not IServerStore store || store.IsLatest(_id, _epoch)) return;
+        _stopReason = new(RejectCode.Declined, "another node has taken the object over");
+        throw new NotStoredException(new(Tag: this, JournalFault.Fenced, _stopReason.Detail));
     }
 
     private void OnAppendFailed(JournalProtocol.AppendFailed failed)

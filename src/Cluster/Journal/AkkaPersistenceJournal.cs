@@ -103,6 +103,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return acquired;
     }
 
+    bool IServerStore.IsLatest(ContentHash objectId, Epoch epoch) => ReadStoredHead(objectId).Head.Epoch == epoch.Number;
+
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
@@ -419,6 +421,11 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private (long Last, Head Head) ReadLastHead(ContentHash id)
     {
         if (_states.Find(id) is { } state) lock (state) if (IsOwned(state)) return (state.LastSequence, state.Head);
+        return ReadStoredHead(id);
+    }
+
+    private (long Last, Head Head) ReadStoredHead(ContentHash id)
+    {
         for (int attempt = 0; ; attempt++)
         {
             long last = _streams.LastSequence(IndexStream(id));

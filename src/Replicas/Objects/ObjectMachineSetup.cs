@@ -23,7 +23,7 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>On an app's server, finds the app's rules for entries from peers. If this is null, all valid entries are admitted.</summary>
     public FindCheck? Checks { get; init; }
 
-    /// <summary>Throws a <see cref="Journal.JournalException"/> if another node has taken the object over. Null if the store is not shared.</summary>
+    /// <summary>Throws if another node has taken the object over. Null if that cannot happen.</summary>
     public Action? RequireOwnership { get; init; }
 
     /// <summary>Called with an object's id after it has stored entries that may refer to attachments. Optional.</summary>

@@ -1,3 +1,5 @@
+using Hhs.Model.Hashing;
+
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>
@@ -8,6 +10,9 @@ internal interface IServerStore : IMonitoredJournal
 {
     /// <summary>Tracks whether the server is unreachable.</summary>
     Outage Outage { get; }
+
+    /// <summary>Asks the server whether an epoch is still the object's latest, so that no other writer has acquired the object since.</summary>
+    bool IsLatest(ContentHash objectId, Epoch epoch);
 
     string? IMonitoredJournal.OutageReason => Outage.Reason;
 }

@@ -97,6 +97,9 @@ namespace Hhs.Actors.Journal.Postgres;
         return acquired.Epoch;
     }
 
+    bool IServerStore.IsLatest(ContentHash objectId, Epoch epoch) =>
+        Read(connection => connection.Scalar("SELECT epoch FROM object WHERE hash = $1", objectId.ToBytes())) is long latest && latest == epoch.Number;
+
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
