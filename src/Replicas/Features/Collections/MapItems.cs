@@ -81,11 +81,14 @@ internal sealed class MapItems
     /// Returns an item as it was at an earlier version, or null.
     /// It reads only that item's fields, because switching the whole cache to the earlier version would process every change since then.
     /// </summary>
-    public StoredItem? GetEarlier(string key, DagVersion earlier)
+    public StoredItem? GetEarlier(string key, DagVersion earlier) => ReadAt(_record, earlier, key, ChangedPropertiesOf(key));
+
+    /// <summary>Reads an item at any version without the cache, given the properties that may have fields of their own.</summary>
+    public static StoredItem? ReadAt(ReplicatedRecord record, DagVersion at, string key, IReadOnlyCollection<string> changed)
     {
-        var earlierItems = new MapItems(_record) { _at = earlier, _view = _record.View(earlier) };
-        if (_changedProperties.TryGetValue(key, out var properties)) earlierItems._changedProperties.Add(key, properties);
-        return earlierItems.Read(key) is [_, ..] text ? new(key, text) : null;
+        var items = new MapItems(record) { _at = at, _view = record.View(at) };
+        if (changed.Count > 0) items._changedProperties.Add(key, [.. changed]);
+        return items.Read(key) is [_, ..] text ? new(key, text) : null;
     }
 
     /// <summary>Returns the properties of an item that were ever changed, even if the item has been removed.</summary>
