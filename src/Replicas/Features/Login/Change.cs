@@ -15,6 +15,10 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// <summary>True if there is no item in <see cref="After"/>. Use it for a value type, which cannot be null.</summary>
     public bool IsRemoved { get; init; } = After is null;
 
+    /// <summary>In a check, the changes of other items in the same write that have passed so far. It is empty in a feed.</summary>
+    /// <remarks>The collection does not show them yet. So a rule about several items, such as a unique name, must look here too.</remarks>
+    public IReadOnlyList<Change<T>> Pending { get; init => field = value ?? []; } = [];
+
     /// <summary>The time of the write by the writer's clock, which proves nothing. Null if the write has no time, or one in the future.</summary>
     public DateTimeOffset? Time { get; init; }
 

@@ -19,7 +19,7 @@ internal static class FeedMessages
             FeedSource? source = target switch
             {
                 { Scope.PartialData: not null } => null,
-                ReplicatedRecord record => new MapFeedSource(record, at),
+                ReplicatedRecord record => new MapFeedSource(record),
                 ReplicatedLog log => new LogFeedSource(log),
                 _ => null,
             };

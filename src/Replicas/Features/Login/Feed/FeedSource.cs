@@ -34,13 +34,11 @@ internal abstract class FeedSource(GuardedObject target)
 }
 
 /// <summary>The items of a map or list.</summary>
-internal sealed class MapFeedSource(ReplicatedRecord record, DagVersion stored) : FeedSource(record)
+internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record)
 {
-    private readonly MapItems _items = MapItems.At(record, stored);
-
     public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);
 
-    public override byte[]? Read(string key, DagVersion version) => _items.GetEarlier(key, version)?.ToText();
+    public override byte[]? Read(string key, DagVersion version) => MapItems.ReadAt(record, version, key, PropertyNameIndex.NamesOf(record, key))?.ToText();
 
     protected override IEnumerable<string> WrittenBy(int entry) => MapItems.KeysOf([.. record.FieldsOf([entry])]);
 
