@@ -69,6 +69,7 @@ public sealed class HhsUsers
     internal void Report(CheckReported report)
     {
         ReportToSockets(report);
+        _host.Running?.NotifyOtherNodes(report);
     }
 
     internal void Remove(LoginSocket socket) => _sockets.TryRemove(socket, out _);
