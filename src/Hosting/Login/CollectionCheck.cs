@@ -50,16 +50,19 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         var cancel = timeout.Token;
         var login = FindLogin(author);
         var refusals = new List<ItemRefusal>();
+        var approved = new OrderedDictionary<string, object>(StringComparer.Ordinal);
         foreach (var proposed in changes)
         {
             if (refusals is [.., var last] && last.Key == proposed.Key) continue;
             cancel.ThrowIfCancellationRequested();
             // Each item gets the whole time. Otherwise a write with many items could never pass.
             timeout.CancelAfter(_users.Options.CallbackTimeout);
+            approved.Remove(proposed.Key);   // An item can come twice: as written, and then as merged.
             string? reason = rule.Reader.Read(proposed, name, login.UserId!, out object? change);
             if (reason is null && rule.Callback is { } callback)
-                reason = await callback.InvokeAsync(services, [login.Claims, change!], cancel).ConfigureAwait(false);
-            if (reason is not null) refusals.Add(new(proposed.Key, string.IsNullOrWhiteSpace(reason) ? "the server has refused this write" : reason));
+                reason = await callback.InvokeAsync(services, [login.Claims, rule.Reader.WithPending(change!, approved.Values)], cancel).ConfigureAwait(false);
+            if (reason is null) approved.Add(proposed.Key, change!);
+            else refusals.Add(new(proposed.Key, string.IsNullOrWhiteSpace(reason) ? "the server has refused this write" : reason));
         }
         return refusals;
     }

@@ -13,4 +13,7 @@ internal interface IChangeReader
 
     /// <summary>Converts a change of the preview. Returns null on success, and otherwise the reason for refusing the change. Any thread may call it.</summary>
     string? Read(IProposedChange proposed, string name, string userId, out object? change);
+
+    /// <summary>Returns a converted change that also lists the approved changes of other items in the same write.</summary>
+    object WithPending(object change, IEnumerable<object> approved) => change;
 }

@@ -20,4 +20,6 @@ internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isL
         change = new Change<T>(name, item.Key, userId, before, after) { IsAdded = item.Before is null, IsRemoved = item.After is null };
         return null;
     }
+
+    public object WithPending(object change, IEnumerable<object> approved) => (Change<T>)change with { Pending = approved.Cast<Change<T>>().ToArray() };
 }
