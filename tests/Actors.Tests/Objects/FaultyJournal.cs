@@ -13,6 +13,7 @@ internal sealed class FaultyJournal : IJournal
     public ManualResetEventSlim Writable { get; } = new(initialState: true);   // while it is not set, a write waits
     public ContentHash? DamagedPayload;   // reported once, as a store would that then puts it aside
     public ContentHash? BrokenIndex;
+    public volatile bool LosesSettingResponses;   // a setting is stored, but the call fails
 
     public JournalOpening Opening => _inner.Opening;
     public IReadOnlyList<ObjectSummary> Objects => _inner.Objects;
@@ -46,7 +47,12 @@ internal sealed class FaultyJournal : IJournal
     public JournalVerification VerifyAll(IProgress<long>? progress = null) => _inner.VerifyAll(progress);
     public void ForgetQuarantine() => _inner.ForgetQuarantine();
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _inner.TryGetSetting(name, out value);
-    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => _inner.PutSetting(name, value);
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value)
+    {
+        _inner.PutSetting(name, value);
+        if (LosesSettingResponses) throw new JournalException(JournalFault.InputOutput, "the connection broke");
+    }
+
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _inner.Settings(prefix);
     public void Dispose()
     {

@@ -37,6 +37,8 @@ internal sealed class Host
 
     public List<Entry> Offered { get; } = [];
 
+    public List<SyncEffect.HeadersFetched> Fetched { get; } = [];
+
     public Dictionary<PeerId, int> Charges { get; } = [];
 
     /// <summary>What people are told of peers that did nothing wrong.</summary>
@@ -120,6 +122,7 @@ internal sealed class Host
                 Charges[peer] = ChargeOf(peer) + charge;
                 if (charge == 0) Notes.Add(why);
                 break;
+            case SyncEffect.HeadersFetched fetched: Fetched.Add(fetched); break;
             case SyncEffect.PartRequested(_, var question): PartsAsked.Add(question); break;
             case SyncEffect.Send(var peer, var message):
                 if (PartMessage.TryRead(message, out var part, out _)) PartsSent.Add(part);

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Tests.Contracts;
@@ -29,6 +30,17 @@ public abstract class FencingContract
         Append(Old, newest, chain[3]);
         Fenced(() => Append(New, newer, Entry("late", chain[2].Entry)));
         Assert.Equal(chain.Select(e => e.Entry), New.Names(ObjectId(1)));
+    }
+
+    [Fact]
+    public void A_writer_can_find_out_without_appending_that_it_was_replaced()
+    {
+        var older = Old.Acquire(ObjectId(1));
+        Append(Old, older, Entry("a"));
+        Assert.True(((IServerStore)Old).IsLatest(ObjectId(1), older));
+        var newer = New.Acquire(ObjectId(1));
+        Assert.False(((IServerStore)Old).IsLatest(ObjectId(1), older));
+        Assert.True(((IServerStore)New).IsLatest(ObjectId(1), newer));
     }
 
     [Fact]

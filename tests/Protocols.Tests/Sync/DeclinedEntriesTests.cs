@@ -1,0 +1,79 @@
+using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Protocols.Tests.Sync;
+
+/// <summary>An app's server does not take a device's valid entries.</summary>
+public sealed class DeclinedEntriesTests
+{
+    private readonly Host _host;
+    private readonly PeerId _device;
+    private readonly MemoryReplica _copy;
+
+    public DeclinedEntriesTests() => (_host, _device, _copy) = PeerCopy.Told(entries: 3);
+
+    [Fact]
+    public void Refused_entries_leave_the_buffer_cost_no_penalty_and_keep_their_successors_out()
+    {
+        Decline(isRefused: true);
+        _host.Hear(_device, _copy.Frontier());
+        Assert.Empty(_host.Sent(_device).OfType<SyncMessage.HeaderRequest>());
+
+        _copy.Write("on top");
+        Announce(_device, _copy);
+        Assert.Empty(_host.Offered);
+        Assert.Equal((0, 0), (_host.Sync.PendingEntries, _host.Sync.PendingPayloadBytes));
+        Assert.Empty(_host.Charges);
+    }
+
+    [Theory]
+    [InlineData(true, 30), InlineData(false, 0.5)]
+    public void They_are_fetched_again_after_a_delay_that_doubles(bool isRefused, double seconds)
+    {
+        Decline(isRefused);
+        _host.Pass(TimeSpan.FromSeconds(seconds));
+        Decline(isRefused);
+        _host.Pass(TimeSpan.FromSeconds(seconds));
+        Assert.Empty(_host.Sent(_device).OfType<SyncMessage.HeaderRequest>());
+
+        _host.Pass(TimeSpan.FromSeconds(seconds));
+        _host.Answer(_device, _copy);
+        Assert.Equal(_copy.Frontier, _host.Replica.Frontier);
+    }
+
+    [Fact]
+    public void Another_peer_is_asked_for_them_at_once()
+    {
+        Decline(isRefused: true);
+        Announce(_host.Join("teammate"), _copy);
+        Assert.Equal(_copy.Frontier, _host.Replica.Frontier);
+    }
+
+    [Fact]
+    public void A_device_may_withdraw_an_announced_entry_after_a_refusal()
+    {
+        Decline(isRefused: true);
+        _copy.Write("on top");
+        _host.Hear(_device, _copy.Frontier());
+        var replayed = MemoryReplica.Fresh();
+        replayed.Write("on top");
+        Announce(_device, replayed);
+        Assert.Equal(replayed.Frontier, _host.Replica.Frontier);
+        Assert.Empty(_host.Charges);
+    }
+
+    private void Announce(PeerId peer, MemoryReplica copy)
+    {
+        _host.Hear(peer, copy.Frontier());
+        _host.Answer(peer, copy);
+    }
+
+    private void Decline(bool isRefused)
+    {
+        _host.Judge = _ => null;
+        _host.Answer(_device, _copy);
+        _host.Do(new SyncInput.EntryDeclined(_host.Offered[0].Hash, isRefused, _host.Now));
+        _host.Offered.Clear();
+        _host.Judge = null;
+    }
+}
