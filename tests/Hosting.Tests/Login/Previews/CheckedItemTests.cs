@@ -114,6 +114,31 @@ public sealed class CheckedItemTests
         Assert.Equal((new Part("last"), new Part("last")), (_changes.Last().Before, _changes.Last().After));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_unique_title_holds_against_a_batch_and_a_backlog()
+    {
+        await using var server = await new TeamServer { Collections = AddUniqueParts }.StartAsync();
+        await using var eve = await UserDevice.LogInAsync(server, "eve");
+        var parts = await eve.MapAsync<Part>(Name);
+        await eve.SavedAsync();
+        await eve.LeaveAsync();
+        await parts.PutAsync(new Dictionary<string, Part> { ["a"] = new("pen"), ["b"] = new("pen"), ["c"] = new("ink") });
+        await parts.PutAsync("d", new("ink"));
+        await eve.ComeBackAsync(server);
+
+        Assert.Equal(["b", "d"], (await eve.SavedAsync()).Refused.Select(write => write.Key));
+        Assert.Equal(["a", "c"], (await server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"].ToDictionaryAsync()).Keys.Order());
+    }
+
+    private static void AddUniqueParts(HhsBuilder hhs) =>
+        hhs.AddMaps<Part>("boards").Check(async (Change<Part> change, IReplicatedMaps<Part> boards) =>
+        {
+            if (change.After is not { Title: var title } || title == change.Before?.Title) return null;
+            var saved = await boards[change.Name["boards/".Length..]].WhereAsync(part => part.Title, title);
+            bool isTaken = saved.Count > 0 || change.Pending.Any(other => other.After?.Title == title);
+            return isTaken ? "This title is taken." : null;
+        });
+
     private static IEnumerable<LoginMessage.Refused> RefusalsOf(UserDevice device) => device.Heard.OfType<LoginMessage.Refused>();
 
     private Task<TeamServer> StartAsync(Func<HhsBuilder, HhsBuilder> add) => new TeamServer { Collections = hhs => add(hhs).Check(Check) }.StartAsync();
