@@ -26,6 +26,7 @@ switch (scenario)
     case "akka-journal": AkkaJournalScenario.Run(Console.Out); break;
     case "attachments": await AttachmentsScenario.RunAsync(Console.Out, Number(1, 200), Number(2, 10_000)); break;
     case "attachments-node": await AttachmentsScenario.ServeAsync(args[1]); break;
+    case "checks": await ChecksScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 15)); break;
     case "cluster": await ClusterScenario.RunAsync(Console.Out); break;
     case "coverage": return CoverageScenario.Run(Console.Out, Number(1, 300), Number(2, 10));
     case "dag": DagScenario.Run(Console.Out); break;
@@ -63,6 +64,7 @@ switch (scenario)
     case "phrase": await PhraseScenario.RunAsync(Console.Out, Number(1, 100)); break;
     case "privacy": await PrivacyScenario.RunAsync(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 20_000); break;
     case "private": PrivateScenario.Run(Console.Out, Number(1, 20_000)); break;
+    case "seals": await SealsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "sync": SyncScenario.Run(Console.Out); break;
     case "late": return LateScenario.Run(args.ElementAtOrDefault(1) ?? "Actors", Number(2, 60));
     case "mutants": return MutantsScenario.Run(args.ElementAtOrDefault(1) ?? "", Number(2, 300));
@@ -96,12 +98,13 @@ switch (scenario)
         await LoginScenario.RunAsync(Console.Out, users: 2, boards: 1, TimeSpan.FromMilliseconds(50));
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], cluster, coverage [SEEDS [MINUTES]], "
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], checks [WRITES [ROUNDS]], "
+            + "cluster, coverage [SEEDS [MINUTES]], "
             + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
             + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], login [USERS BOARDS [SECONDS]], maps [ITEMS], micro [FILTER], "
             + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "
             + "signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], "
-            + "space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
+            + "seals [TRANSACTIONS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;
