@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
@@ -84,11 +85,14 @@ internal sealed class MapItems
     public StoredItem? GetEarlier(string key, DagVersion earlier) => ReadAt(_record, earlier, key, ChangedPropertiesOf(key));
 
     /// <summary>Reads an item at any version without the cache, given the properties that may have fields of their own.</summary>
-    public static StoredItem? ReadAt(ReplicatedRecord record, DagVersion at, string key, IReadOnlyCollection<string> changed)
+    /// <remarks><paramref name="candidatesOf"/> can supply the fields' values at that version, if the caller has a faster way to them.</remarks>
+    public static StoredItem? ReadAt(
+        ReplicatedRecord record, DagVersion at, string key, IReadOnlyCollection<string> changed,
+        Func<string, IReadOnlyList<ConflictCandidate>>? candidatesOf = null)
     {
         var items = new MapItems(record) { _at = at, _view = record.View(at) };
         if (changed.Count > 0) items._changedProperties.Add(key, [.. changed]);
-        return items.Read(key) is [_, ..] text ? new(key, text) : null;
+        return items.Read(key, candidatesOf) is [_, ..] text ? new(key, text) : null;
     }
 
     /// <summary>Returns the properties of an item that were ever changed, even if the item has been removed.</summary>
@@ -162,12 +166,12 @@ internal sealed class MapItems
         return payload.TryFind(field, out var map) ? map.ToArray() : null;
     }
 
-    private byte[] Read(string key)
+    private byte[] Read(string key, Func<string, IReadOnlyList<ConflictCandidate>>? candidatesOf = null)
     {
         int payloadEntry = -1;
         var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref payloadEntry, ref payload) is { } unchanged) return unchanged;
-        if (new ItemFields(_view.SummedCandidates, key, ChangedPropertiesOf(key)).Read() is not { } item) return [];
+        if (new ItemFields(candidatesOf ?? _view.SummedCandidates, key, ChangedPropertiesOf(key)).Read() is not { } item) return [];
         if (item.Itself is not Literal.Boolean { Value: true }) return item.ToText();   // A plain value hides properties that were left behind.
         // An item can have one property in two spellings, such as "name" and "Name".
         // The deserializer ignores case, and keeps the value that comes last in the JSON.

@@ -116,6 +116,8 @@ public sealed class PreviewPropertyTests
             var at = RecentVersion(server);
             var author = step < 60 ? Pick(server, server.Writer, server.OtherWriter) : server.Writer;
             if (step == 60) server.ChangePermissions(at, new CapabilityMessages.Revoke(server.OtherWriter.KeyId, "write"));
+            var earlier = new PresentItems(server.Record) { At = at };
+            Assert.Equal(server.Record.View(at).Value("a/n"), earlier.CandidatesOf("a/n") is [.., var winner] ? winner.Value : null);
             var add = new AdditionMessages.Add("a", [("n", Pick(server, 1m, -3m, 0.75m))]);
             if (random.Next(10) == 0) server.Write($"{{'a/':true,'a/n':{random.Next(99)},'a/n/+':{Pick(server, "'2'", "['2']")}}}", at);
             else if (random.Next(8) > 0 && add.Build(server.Record, at, author, out _) is not null)

@@ -108,6 +108,16 @@ public sealed class PreviewTests
             offline = _server.Admit(entry);
         }
         Assert.InRange((_server.PayloadReads - readsBefore) / Count, 1, 25);
+
+        // A feed reads the counter after each of these entries.
+        readsBefore = _server.PayloadReads;
+        int lastOnline = _server.Log.Count - Count - 1;
+        for (int i = 1; i <= Count; i++)
+        {
+            var earlier = new PresentItems(_server.Record) { At = _server.Log.VersionOf(lastOnline, lastOnline + i) };
+            Assert.Equal(Literal.Map.Of(("stock", -Count - i)), earlier.Get("a"));
+        }
+        Assert.InRange((_server.PayloadReads - readsBefore) / Count, 1, 25);
     }
 
     [Fact]

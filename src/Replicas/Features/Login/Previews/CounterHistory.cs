@@ -11,7 +11,8 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal sealed class CounterHistory
 {
-    private static readonly ConditionalWeakTable<ReplicatedRecord, Dictionary<string, CounterHistory>> Caches = [];
+    // A feed reads earlier versions while checks read the latest, so each has its own history.
+    private static readonly ConditionalWeakTable<ReplicatedRecord, Dictionary<(string Field, bool IsLatest), CounterHistory>> Caches = [];
 
     private readonly ReplicatedRecord _record;
     private readonly string _field;
@@ -22,23 +23,24 @@ internal sealed class CounterHistory
     private DagVersion _heads;
     private Func<int, bool>? _isEffective;
 
-    private CounterHistory(ReplicatedRecord record, string field)
+    private CounterHistory(ReplicatedRecord record, string field, DagVersion heads)
     {
         (_record, _field) = (record, field);
         _writes = TagFilter.Of(record.FieldTag(field));
-        _heads = Log.FrontierVersion;
+        _heads = heads;
         _isEffective = record.Counts(_heads);
     }
 
     private DagLog Log => _record.Scope.Log;
 
-    /// <summary>Returns the history of a counter's field, up to the present heads of the log.</summary>
-    public static CounterHistory Of(ReplicatedRecord record, string field)
+    /// <summary>Returns the history of a counter's field, up to a version.</summary>
+    public static CounterHistory Of(ReplicatedRecord record, string field, DagVersion heads)
     {
-        var histories = Caches.GetValue(record, static _ => new(StringComparer.Ordinal));
-        if (histories.TryGetValue(field, out var history) && history.TryCatchUp()) return history;
+        var histories = Caches.GetValue(record, static _ => []);
+        var key = (field, IsLatest: record.Scope.Log.Includes(heads, record.Scope.Log.FrontierVersion));
+        if (histories.TryGetValue(key, out var history) && history.TryCatchUp(heads)) return history;
         if (histories.Count >= CountersMax) histories.Clear();
-        return histories[field] = new(record, field);
+        return histories[key] = new(record, field, heads);
     }
 
     /// <summary>Returns the latest writes that store an exact total, sorted by hash.</summary>
@@ -62,7 +64,7 @@ internal sealed class CounterHistory
     private int FindNearestTally(DagVersion version)
     {
         long size = Log.HistorySizeOf(version);
-        long shortest = Log.Count - size;
+        long shortest = Log.HistorySizeOf(_heads) - size;
         int nearest = -1;
         for (int i = 0; i < _tallies.Count; i++)
         {
@@ -72,10 +74,11 @@ internal sealed class CounterHistory
         return nearest;
     }
 
-    // Returns false after a change of permissions, which can decide anew whether earlier writes count.
-    private bool TryCatchUp()
+    // Returns false for an earlier version, and after a change of permissions, which can decide anew whether earlier writes count.
+    private bool TryCatchUp(DagVersion heads)
     {
-        var (before, heads) = (_heads, Log.FrontierVersion);
+        var before = _heads;
+        if (!Log.Includes(heads, before)) return false;
         if (Log.Includes(before, heads)) return true;
         if (_record.Authority is { } authority && Log.EntriesBetween(before, heads, authority.AdvanceFilter).Count > 0) return false;
         (_heads, _isEffective) = (heads, _record.Counts(heads));

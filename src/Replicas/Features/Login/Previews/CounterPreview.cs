@@ -4,22 +4,22 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Computes one counter's value at the heads of the log, with or without a proposed write.</summary>
+/// <summary>Computes one counter's value at a version, with or without a proposed write.</summary>
 /// <remarks>
 /// The result must equal that of <see cref="ItemCounterReader"/>, which can only read entries in the log.
 /// Both start from the winner among the latest exact totals, and add the amounts that its writer had not seen.
 /// If that writer had missed a write that sets the counter, they start from the winner among such writes instead.
 /// </remarks>
-internal sealed class CounterPreview(ReplicatedRecord record, string field)
+internal sealed class CounterPreview(ReplicatedRecord record, string field, DagVersion at)
 {
-    private readonly CounterHistory _history = CounterHistory.Of(record, field);
+    private readonly CounterHistory _history = CounterHistory.Of(record, field, at);
 
     private DagLog Log => record.Scope.Log;
 
     /// <summary>Returns the winning write with the counter's present value, or no write if none counts.</summary>
     public IReadOnlyList<ConflictCandidate> Present()
     {
-        if (_history.LatestExactWrites() is not [.., var winner]) return record.View(Log.FrontierVersion).SummedCandidates(field);
+        if (_history.LatestExactWrites() is not [.., var winner]) return record.View(at).SummedCandidates(field);
         var start = StartAt(winner, default);
         if (start.Unseen.Sets > 0) start = StartAt(_history.LatestSets()[ConflictWinner.Index], default);
         return [start.Total];

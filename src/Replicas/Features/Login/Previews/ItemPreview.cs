@@ -73,7 +73,8 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         {
             if (field == _mainField) return [CandidateOf(main)];
             if (!write.Properties.TryGetValue(field[_mainField.Length..], out var property)) return unwritten(field);
-            if (property.Addition is not null || present.IsCounter(field)) return [new CounterPreview(present.Record, field).After(proposed, property)];
+            if (property.Addition is not null || present.IsCounter(field))
+                return [new CounterPreview(present.Record, field, present.At).After(proposed, property)];
             return proposed.Merge(present.Log, present.CandidatesOf(field), CandidateOf(property.Value));
         }
     }

@@ -14,7 +14,10 @@ internal sealed class PresentItems(ReplicatedRecord record)
 
     public DagLog Log => record.Scope.Log;
 
-    public RecordView View => field ??= record.View(Log.FrontierVersion);
+    /// <summary>The version to read. A feed sets it to read the items that were present earlier.</summary>
+    public DagVersion At { get; init; } = record.Scope.Log.FrontierVersion;
+
+    public RecordView View => field ??= record.View(At);
 
     /// <summary>Returns an item, or null if it does not exist.</summary>
     public Literal? Get(string key) => Read(key, CandidatesOf, []);
@@ -31,7 +34,7 @@ internal sealed class PresentItems(ReplicatedRecord record)
     {
         if (!record.WasWritten(field)) return [];
         if (_candidates.TryGetValue(field, out var known)) return known;
-        return _candidates[field] = IsCounter(field) ? new CounterPreview(record, field).Present() : View.SummedCandidates(field);
+        return _candidates[field] = IsCounter(field) ? new CounterPreview(record, field, At).Present() : View.SummedCandidates(field);
     }
 
     /// <summary>Returns true if an entry in the log may have added an amount to the field.</summary>
