@@ -89,7 +89,9 @@ internal static partial class Parsers
     {
         var replica = History(Hhs.Model.Types.Text.TextType.Id, 4);
         JournalEntry[] entries = [.. Enumerable.Range(0, replica.Log.Count).Select(i => new JournalEntry(replica.Log.HeaderOf(i), JsonText.Write(replica.PayloadOf(replica.Log.HashOf(i))), TagCode.Encode([new("a", "b")])))];
-        return [new StoredChange.Entries([new(replica.Replica.Id, entries)]), new StoredChange.Setting("name", "value"u8.ToArray()), new StoredChange.Setting("name", null), new StoredChange.Dropped(replica.Replica.Id)];
+        return [new StoredChange.Entries([new(replica.Replica.Id, entries)]), new StoredChange.Setting("name", "value"u8.ToArray()), new StoredChange.Setting("name", null),
+            new StoredChange.Replaced(new(replica.Replica.Id, new HashSet<ContentHash> { entries[^1].Entry }, entries[^1..], [("a", [1]), ("b", null)])),
+            new StoredChange.Dropped(replica.Replica.Id)];
     }
 
     private static byte[] Links()
