@@ -45,7 +45,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override void Handle(object message, object sender)
     {
-        if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll && TryHold(message, sender)) return;
+        if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask && TryHold(message, sender)) return;
         // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
         // refuses those entries.
         if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
@@ -122,10 +122,10 @@ internal sealed class FullCopyDriver : ObjectDriver
         }
     }
 
-    // A held write goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.
-    private bool TryHold(object write, object sender) => Objects.TryHoldWrite?.Invoke(Id, () =>
+    // A held request goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.
+    private bool TryHold(object request, object sender) => sender is not ChangeSubscription && Objects.TryHoldRequest?.Invoke(Id, () =>
     {
-        if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.GetOrOpen(Id).Handle(write, sender);
+        if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.GetOrOpen(Id).Handle(request, sender);
     }) == true;
 
     // Requests the object from peers without a timeout, for as long as this peer runs.

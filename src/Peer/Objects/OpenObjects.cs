@@ -94,8 +94,8 @@ internal sealed class OpenObjects(
     /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
     public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
 
-    /// <summary>Called before each write to an object. If it returns true, it has taken over the action that submits the write later.</summary>
-    public Func<ContentHash, Action, bool>? TryHoldWrite { get; set; }
+    /// <summary>Called before each read or write of an object. If it returns true, it has taken over the action that submits the request later.</summary>
+    public Func<ContentHash, Action, bool>? TryHoldRequest { get; set; }
 
     /// <summary>Called with the id of an object after a sync input, such as new entries or a message from a peer.</summary>
     public Action<ContentHash>? OnSyncActivity { get; set; }

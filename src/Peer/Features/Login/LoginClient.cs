@@ -57,7 +57,7 @@ internal sealed class LoginClient
         _lossCheck = new(this, _states, objects, device);
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
-        objects.TryHoldWrite = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
+        objects.TryHoldRequest = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
         foreach (var stored in ServerCollection.ReadAll(objects, connections)) _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
         if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
             _owner = welcome as LoginMessage.Welcome;

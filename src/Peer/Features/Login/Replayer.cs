@@ -28,7 +28,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
 {
     private readonly List<EntryRefusal> _openRound = [];
     private readonly HashSet<EntryRefusal> _refusals = [];
-    private readonly List<Action> _heldWrites = [];
+    private readonly List<Action> _heldRequests = [];
     private bool _isPaused;
 
     /// <summary>The reason why the last replay could not be stored; null if it was stored.</summary>
@@ -52,13 +52,14 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         Error = null;
     }
 
-    /// <summary>Holds a write back while the old key's revocation has arrived, and the new key's grant is on its way. Returns false otherwise.</summary>
-    /// <param name="submit">Submits the write again.</param>
+    /// <summary>Holds a request back while the old key's revocation has arrived, and the new key's grant is on its way. Returns false otherwise.</summary>
+    /// <remarks>A write would fail at that time, and a read would miss the unsaved writes.</remarks>
+    /// <param name="submit">Submits the request again.</param>
     public bool TryHold(Action submit)
     {
-        if (!IsAwaitingGrant || _heldWrites.Count >= HeldWritesMax || FindReadable() is not { Object: { } target }) return false;
+        if (!IsAwaitingGrant || _heldRequests.Count >= HeldRequestsMax || FindReadable() is not { Object: { } target }) return false;
         if (ServerCollection.MayWrite(target, collection.Keys.Signing)) return false;
-        _heldWrites.Add(submit);
+        _heldRequests.Add(submit);
         return true;
     }
 
@@ -68,8 +69,8 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         bool isDue = !_isPaused && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
         if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver)) Run(driver);
         if (IsAwaitingGrant) return;
-        Action[] held = [.. _heldWrites];
-        _heldWrites.Clear();
+        Action[] held = [.. _heldRequests];
+        _heldRequests.Clear();
         foreach (var submit in held) submit();
     }
 
@@ -155,6 +156,6 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         });
     }
 
-    private const int RefusalsMax = 65_536, HeldWritesMax = 16_384, PayloadCacheBytes = 1 << 20;
+    private const int RefusalsMax = 65_536, HeldRequestsMax = 16_384, PayloadCacheBytes = 1 << 20;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 }

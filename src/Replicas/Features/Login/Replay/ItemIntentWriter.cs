@@ -51,11 +51,16 @@ internal static class ItemIntentWriter
         // An edit of a missing item becomes its addition. So an item that was refused, and that the user has corrected, passes.
         if (intent.Edit is not { } edit || !intent.Item.Itself!.Equals(stored.Itself))
         {
-            stored.Write(intent.Item.WithoutOthers(stored.Names), fields);
+            var item = intent.Item.WithoutOthers(stored.Names);
+            if (item.Properties.Count < RecordPayloads.FieldsMax) stored.Write(item, fields);
+            else stored.Write(item, fields, WideInlineCapacity);
             return null;
         }
         stored.Write(edit.With(Literal.Map.Empty), fields);   // The item's main field, which every edit repeats.
         foreach (var (name, value) in edit.Properties.Entries) fields.Add((ItemLayout.Field(edit.Key, name), value));
         return edit.Additions.Count == 0 ? null : AdditionMessages.Write(edit, stored, view.Numbers, fields);
     }
+
+    // An item with more properties than an entry has fields fits only if its main field takes most of them.
+    private const int WideInlineCapacity = 16 << 10;
 }

@@ -1,7 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Replay;
 
@@ -25,7 +23,8 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
 {
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
-    private readonly HashSet<string> _refusedNonces = new(StringComparer.Ordinal);
+    // The entries of the copy that may be replays, by the id of their write. A copy or backup of this store may have written them.
+    private readonly Dictionary<string, List<ContentHash>> _replays = new(StringComparer.Ordinal);
 
     /// <summary>The entry that lets the current key write; null if the originals already follow it.</summary>
     public int? Grant { get; init; }
@@ -35,11 +34,16 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
 
     public void Run()
     {
+        // A replay is never an ancestor of its original, so the history that all originals share needs no search.
+        var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
+        foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
+        {
+            if (plan.RoleOf(entry) is KeyRole.Replaced or KeyRole.Current) ReplaysOf(entry).Add(OldLog.HashOf(entry));
+        }
         foreach (int entry in plan.Originals)
         {
-            writer.Begin(OldLog.HashOf(entry), NewNonceOf(entry), BaseOf(entry));
-            if (TakeEarlierReplay(entry) is { } copy) writer.Adopt(copy);
-            else Replay(entry);
+            writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry));
+            Replay(entry);
             _successors[entry] = writer.At;
         }
     }
@@ -51,28 +55,36 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
 
     private DagLog NewLog => writer.Target.Scope.Log;
 
-    // The entries by the device's own keys that count, by nonce. A copy or backup of this store may have replayed the same writes already.
-    private Dictionary<string, Queue<int>> EarlierReplays => field ??= FindEarlierReplays();
-
     private void Replay(int entry)
     {
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
         if (isOfFormerKey && IsSettled(entry)) return;
         var intents = rules.Read(plan.Source, entry);
         var refusals = plan.Refusals[OldLog.HashOf(entry)].Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
-        if (refusals.Count > 0 && NonceOf(entry) is { } nonce) _refusedNonces.Add(nonce);
+        var replays = ReplaysOf(entry);
+        var doneKeys = replays.SelectMany(replay => rules.Read(writer.Target, NewIndexOf(replay))).Select(intent => intent.Key).ToHashSet();
+        replays.ForEach(writer.Adopt);
 
         // A refusal that names none of the entry's items applies to all of them.
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;
         if (isOfFormerKey) reasonForAll ??= RightLost;
         var remaining = new List<WriteIntent>();
-        foreach (var intent in intents)
+        foreach (var intent in intents.Where(intent => !doneKeys.Contains(intent.Key)))
         {
             string? reason = refusals.Find(refusal => refusal.Key == intent.Key).Reason ?? reasonForAll;
             if (reason is null) remaining.Add(intent);
             else writer.Reject(intent, reason);
         }
         if (remaining.Count > 0) rules.Write(remaining, writer);
+        replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));
+    }
+
+    private bool IsFirstOfBranch(int original) => !OldLog.PrevOf(original).ToArray().Any(plan.Originals.Contains);
+
+    private List<ContentHash> ReplaysOf(int entry)
+    {
+        string id = rules.WriteIdOf(plan.Source, entry);
+        return _replays.TryGetValue(id, out var replays) ? replays : _replays[id] = [];
     }
 
     private DagVersion BaseOf(int entry)
@@ -82,48 +94,15 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         foreach (int previous in OldLog.PrevOf(entry))
         {
             if (_successors.TryGetValue(previous, out var successor)) tips.AddRange(successor.Tips);
-            else tips.Add(NewIndexOf(previous));
+            else tips.Add(NewIndexOf(OldLog.HashOf(previous)));
         }
-        if (Grant is { } grant) tips.Add(NewIndexOf(grant));
+        if (Grant is { } grant) tips.Add(NewIndexOf(OldLog.HashOf(grant)));
         return NewLog.MinimalVersionOf(tips);
     }
 
-    private int NewIndexOf(int kept)
+    private int NewIndexOf(ContentHash entry)
     {
-        NewLog.TryIndex(OldLog.HashOf(kept), out int index);
+        NewLog.TryIndex(entry, out int index);
         return index;
     }
-
-    // Two equal writes within one millisecond differ only in their predecessors. If the first is refused, the second would take its place and
-    // its hash, and the server would refuse it unseen. So the second moves to the next millisecond.
-    private string? NewNonceOf(int entry)
-    {
-        string? nonce = NonceOf(entry);
-        while (nonce is not null && _refusedNonces.Contains(nonce) && Stamp.Read(nonce) is { Time: > 0 } stamp)
-            nonce = (stamp with { Time = stamp.Time + 1 }).ToNonce();
-        return nonce;
-    }
-
-    private ContentHash? TakeEarlierReplay(int entry)
-    {
-        if (plan.RoleOf(entry) != KeyRole.Replaced || NonceOf(entry) is not { } nonce) return null;
-        if (!EarlierReplays.TryGetValue(nonce, out var copies)) return null;
-        // Entries by the original's own key are its neighbours from the same millisecond, and not its replays.
-        while (copies.TryDequeue(out int copy))
-        {
-            bool isByOtherKey = rules.AuthorOf(plan.Source, copy) != rules.AuthorOf(plan.Source, entry);
-            if (isByOtherKey && !OldLog.Precedes(copy, entry)) return OldLog.HashOf(copy);
-        }
-        return null;
-    }
-
-    private Dictionary<string, Queue<int>> FindEarlierReplays() =>
-        OldLog.EntriesBetween(OldLog.VersionOf(plan.Originals.Min), OldLog.FrontierVersion)
-            .Where(entry => plan.RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && !plan.Originals.Contains(entry))
-            .Order()
-            .GroupBy(entry => NonceOf(entry) ?? "")
-            .Where(group => Stamp.Read(group.Key) is { } stamp && stamp != Stamp.Shared)   // A fixed nonce identifies no write.
-            .ToDictionary(group => group.Key, group => new Queue<int>(group));
-
-    private string? NonceOf(int entry) => plan.Source.Scope.PayloadOf(entry).Text(GuardedObject.Nonce);
 }

@@ -17,7 +17,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _replayed = [];
     private readonly List<RejectedWrite> _rejected = [];
     private List<ContentHash> _written = [];
-    private string? _nonce;
+    private string _nonce = "";
 
     /// <summary>The object that receives the writes.</summary>
     public ReplicatedObject Target => local.Replica.Object!;
@@ -34,7 +34,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <param name="original">The entry's hash.</param>
     /// <param name="nonce">The nonce of the new entries, which carries the original's time and author name.</param>
     /// <param name="at">The version of <see cref="Target"/> to write at.</param>
-    public void Begin(ContentHash original, string? nonce, DagVersion at)
+    public void Begin(ContentHash original, string nonce, DagVersion at)
     {
         (_nonce, At) = (nonce, at);
         _replayed[original] = _written = [];
@@ -43,19 +43,17 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Bases the next write on all entries of <see cref="Target"/>.</summary>
     public void MoveToHeads() => At = Log.FrontierVersion;
 
-    /// <summary>Writes an operation with the original's nonce. If the object refuses it, the intents that it stands for are rejected.</summary>
+    /// <summary>Writes an operation with the original's time and author name. If the object refuses it, the intents that it stands for are rejected.</summary>
     public void Write(Literal.Map operation, IEnumerable<WriteIntent> intents)
     {
-        if (_nonce is not null) operation = operation.With(GuardedObject.Nonce, _nonce);
-        if (TryWrite(new ObjectMessages.Operation(operation)) is not { } refused) return;
+        if (TryWrite(new ObjectMessages.Operation(operation.With(GuardedObject.Nonce, _nonce))) is not { } refused) return;
         foreach (var intent in intents) Reject(intent, refused.Why.Detail);
     }
 
     /// <summary>Writes a command that brings its own nonce. Returns the refusal, or null on success.</summary>
     public ObjectProtocol.Refused? TryWrite(IObjectCommand command)
     {
-        bool isAtHeads = At.Tips.SequenceEqual(Log.FrontierVersion.Tips);
-        var result = local.Write([isAtHeads ? command : new ObjectMessages.At(Log.PositionOf(At), command)], author);
+        var result = local.Write([IsAtHeads ? command : new ObjectMessages.At(Log.PositionOf(At), command)], author);
         if (result.Refused is null) Adopt(result.Last);
         return result.Refused;
     }
@@ -65,8 +63,9 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     {
         _written.Add(entry);
         Log.TryIndex(entry, out int index);
+        At = Log.MinimalVersionOf([.. At.Tips, index]);
         // Queries are faster on the log's own instance of the latest version.
-        At = Log.FrontierVersion.Tips.SequenceEqual([index]) ? Log.FrontierVersion : Log.VersionOf(index);
+        if (IsAtHeads) MoveToHeads();
     }
 
     /// <summary>Adds a change to the rejected writes.</summary>
@@ -76,4 +75,6 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     }
 
     private DagLog Log => local.Replica.Log;
+
+    private bool IsAtHeads => At.Tips.SequenceEqual(Log.FrontierVersion.Tips);
 }
