@@ -136,6 +136,9 @@ internal sealed class OpenObjects(
     /// <summary>Returns an object that is stored or open, and opens it if necessary. Returns null for any other object.</summary>
     public ObjectDriver? Find(ContentHash id) => Has(id) ? GetOrOpen(id) : null;
 
+    /// <summary>Returns an object if it is open, and otherwise null.</summary>
+    public ObjectDriver? FindOpen(ContentHash id) => _open.GetValueOrDefault(id);
+
     /// <summary>Returns whether an object is stored or open. An open object may still be waiting for its first entry.</summary>
     public bool Has(ContentHash id) => _open.ContainsKey(id) || journal.Contains(id, id);
 

@@ -81,14 +81,17 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public SyncState? ComputeState(ServerCollection collection)
     {
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
-        if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced) collection.UpdateSaved(announced, replica.Local.Replica.Log);
+        UpdateSaved(collection, replica);
         return ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
     }
 
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
     public void ScheduleRefresh(ContentHash id)
     {
-        if (!login.Collections.TryGetValue(id, out var collection) || !_refreshPending.Add(collection)) return;
+        if (!login.Collections.TryGetValue(id, out var collection)) return;
+        // The sync forgets the server's heads when the connection closes, which may be before the refresh.
+        if (objects.FindOpen(id) is FullCopyDriver replica) UpdateSaved(collection, replica);
+        if (!_refreshPending.Add(collection)) return;
         // Refresh at once if there is no state yet, because a caller may be waiting to open the collection.
         // Also refresh at once if the state says that everything is saved, because a new write may have made that untrue.
         // A replay after a change of keys must not wait either, because the user's writes are invisible until then.
@@ -141,6 +144,12 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private ServerCollection GetCollection(ContentHash id) =>
         login.Collections.GetValueOrDefault(id)
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
+
+    private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
+    {
+        if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced && !announced.Equals(collection.Saved))
+            collection.UpdateSaved(announced, replica.Local.Replica.Log);
+    }
 
     private SyncState? CurrentStateOf(ServerCollection collection)
     {

@@ -26,6 +26,7 @@ internal sealed class WriteTally(ServerCollection collection)
     {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
+        var receipted = collection.Receipts.Covered(log);
         var isIgnored = collection.Rules.FindIgnored(target);
         UpdateRejected(target, IsRejected);
 
@@ -52,7 +53,7 @@ internal sealed class WriteTally(ServerCollection collection)
         bool IsRejected(int entry) =>
             RoleOf(entry) == KeyRole.Former
             && !collection.Refused.Repeated.Contains(log.HashOf(entry))
-            && (isIgnored(entry) || (collection.Access == Access.None && !log.Includes(saved, entry)));
+            && (isIgnored(entry) || (collection.Access == Access.None && !log.Includes(saved, entry) && !log.Includes(receipted, entry)));
     }
 
     /// <summary>Returns all rejected writes as of the last <see cref="ComputeState"/>: the refused ones, then those that are still in the log.</summary>
