@@ -412,14 +412,14 @@ internal sealed class OpenObjects(
 
     // Closes an object, so that it is next loaded from the store.
     // This is needed, for example, when a failed commit leaves entries in memory that were never stored.
-    // The object is reopened at once if it is still being requested from peers, or has subscribers.
+    // The object is reopened at once if it is still being requested from peers, or has subscribers or dependents.
     private void Reload(ObjectDriver lost, Reject reason)
     {
         _open.Remove(lost.Id);
         foreach (var id in lost.OpenedDependencies) _dependents[id].Remove(lost);
         var subscribers = lost is FullCopyDriver ? lost.Machine.TakeSubscribers() : [];
         lost.End(reason);
-        if (!lost.IsRequested && subscribers.Count == 0) return;
+        if (!lost.IsRequested && subscribers.Count == 0 && !_dependents.ContainsKey(lost.Id)) return;
         var reopened = GetOrOpen(lost.Id);
         // Move the subscribers to the reopened object.
         // Their view is still correct, because the discarded entries were never stored, and subscribers are told only about stored entries.

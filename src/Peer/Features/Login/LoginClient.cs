@@ -325,7 +325,8 @@ internal sealed class LoginClient
         collection.Save();
     }
 
-    private void RequestOpen(ServerCollection collection)
+    /// <summary>Asks the server for the access to a collection, if there is a connection.</summary>
+    public void RequestOpen(ServerCollection collection)
     {
         if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
         foreach (var receipt in _serverTakesReceipts ? collection.Receipts.All : []) _socket?.Send(receipt);

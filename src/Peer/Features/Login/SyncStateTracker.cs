@@ -17,7 +17,7 @@ namespace Hhs.Peer.Login;
 /// </remarks>
 internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, Device device)
 {
-    private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [];
+    private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
     // Continuations are asynchronous, because app code must not run on the loop.
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -176,7 +176,18 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
             // Poll until the first download is complete. The passing of time alone can make the object count as synced, so there is no event to wait for.
             Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         if (state is not null) Publish(collection, state);
+        if (state is not null && LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
         Signal();
+    }
+
+    private static bool LacksGrant(ServerCollection collection, SyncState? state) =>
+        collection is { IsAnswered: true, Access: Access.Write } && (state?.Access == Access.Read || collection.Keys.ReplacedCount > 0);
+
+    // A restored server can get a key's revocation back from another device. It reports the key as retired only when it is asked again.
+    private void AskForGrant(ServerCollection collection)
+    {
+        _grantPending.Remove(collection);
+        if (LacksGrant(collection, collection.State)) login.RequestOpen(collection);
     }
 
     private void Publish(ServerCollection collection, SyncState state)
@@ -215,5 +226,5 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     public static readonly TimeSpan RefreshDelay = TimeSpan.FromMilliseconds(20);
 
-    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1), GrantTimeout = TimeSpan.FromSeconds(5);
 }

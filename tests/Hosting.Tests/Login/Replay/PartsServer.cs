@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Login.Replay;
 internal sealed record Part(string Name, string Note = "", [property: Counter] int Stock = 0, Attachment? Photo = null);
 
 [JsonSerializable(typeof(Part))]
-internal sealed partial class PartJson : JsonSerializerContext;
+internal sealed partial class PartsJson : JsonSerializerContext;
 
 /// <summary>A server with each kind of collection. It refuses the word "bad", a negative stock, and any change of a part named "frozen".</summary>
 internal static class PartsServer

@@ -154,7 +154,7 @@ public sealed class RefusedWriteTests
         await server.Parts().PutAsync("ice", new("frozen"));
         await using (var first = StartApp(TeamServer.TokenOf("ann")))
         {
-            var parts = first.Map(Map, PartJson.Default.Part);
+            var parts = first.Map(Map, PartsJson.Default.Part);
             await parts.PutAsync("pen", new("pen", Stock: -1));
             await parts.RemoveAsync("ice");
             Assert.True(await first.SyncAsync(Hang.Wait));
@@ -163,7 +163,7 @@ public sealed class RefusedWriteTests
         await using var hhs = StartApp("expired");
         Assert.Contains("rejected", (await Assert.ThrowsAsync<HhsException>(() => hhs.SignOutAsync())).Message);
         List<(Part?, string)> shown = [];
-        foreach (var write in await hhs.RejectedAsync("parts/a", PartJson.Default.Part))
+        foreach (var write in await hhs.RejectedAsync("parts/a", PartsJson.Default.Part))
             Show(write.Item, write.Reason);   // Item is null if write.IsRemoved
         await hhs.DismissRejectedAsync("parts/a");
         Assert.Equal([(new("pen", Stock: -1), "Sold out."), (null, "It is frozen.")], shown);

@@ -20,7 +20,7 @@ public sealed record RejectedWrite(string Key, Literal? Item, string Reason)
 
 /// <summary>A write that the app's server did not accept. Source: docs/rejected-writes.md.</summary>
 /// <param name="Key">The key of the item. It is empty for a log or text.</param>
-/// <param name="Item">The whole item as the user saw it after the write. It has the default value for a removal, or if there is a <see cref="Problem"/>.</param>
+/// <param name="Item">The whole item as the user saw it after the write; the default value for a removal or a <see cref="Problem"/>.</param>
 /// <param name="IsRemoved">Whether the write was a removal.</param>
 /// <param name="Reason">The reason, as a text for the user.</param>
 /// <typeparam name="T">The type of the collection's items.</typeparam>
