@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Replay;
 using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;
@@ -24,7 +25,7 @@ internal static class LoginCalls
     public static Literal ToJson(SyncState state) => Literal.Map.Of(
         ("access", AccessNames[(int)state.Access]), ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
         ("unsaved", state.Unsaved),
-        ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", IgnoredReason),
+        ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", LogReplay.RightLost),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
     private static Literal ToJson(RejectedWrite write) =>
@@ -40,6 +41,5 @@ internal static class LoginCalls
         return CallResults.Null;
     }
 
-    private const string IgnoredReason = "the author had lost the right to write";
     private static readonly string[] AccessNames = ["none", "read", "write"], StatusNames = ["offline", "online", "expired", "otherServer"];
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Claims;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Browser.Tests.Deployed;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Builder;
@@ -18,7 +19,7 @@ namespace Hhs.Browser.Tests.Chromium;
 internal sealed record Card(string Title, Attachment? File = null);
 
 /// <summary>An app with MapHhs, cookies and bearer tokens. A test can cut it off, let its cookies expire, and make its callback throw.</summary>
-internal sealed class LoginSite : IAsyncDisposable
+internal sealed class LoginSite(string allowedOrigin, bool keepsData) : IAsyncDisposable
 {
     private readonly DirectoryInfo _keys = Directory.CreateTempSubdirectory("hhs-login");
     private readonly CookieClock _clock = new();
@@ -39,22 +40,29 @@ internal sealed class LoginSite : IAsyncDisposable
     /// <summary>Whether WebSockets arrive as plain requests, as behind a proxy that does not forward them.</summary>
     public bool DropsUpgrade { get; set; }
 
-    public string Address => _app.Urls.Single();
+    /// <summary>Handles each request before the app does, for example to serve the files of another release.</summary>
+    public Func<HttpContext, RequestDelegate, Task>? Intercept { get; set; }
+
+    public string Address { get; private set; } = $"http://127.0.0.1:{(keepsData ? Deployment.FreePort(above: Random.Shared.Next(7_000, 9_000)) : 0)}";
 
     public HhsUsers Users => Get<HhsUsers>();
 
     public IReplicatedMaps<Card> Boards => Get<IReplicatedMaps<Card>>();
 
     /// <summary>Starts the app. Its CORS policy allows <paramref name="otherOrigin"/>, even with cookies.</summary>
-    public static async Task<LoginSite> StartAsync(string otherOrigin)
+    public static async Task<LoginSite> StartAsync(string otherOrigin, Action<HhsBuilder>? addCollections = null, bool isDurable = false)
     {
-        var site = new LoginSite();
-        site._app = site.Build();
-        site._app.Use(site.PassAsync);
-        site._app.UseCors(cors => cors.WithOrigins(otherOrigin).AllowAnyHeader().AllowCredentials()).UseAuthentication().UseAuthorization();
-        site.MapEndpoints(site._app);
-        await site._app.StartAsync();
+        var site = new LoginSite(otherOrigin, isDurable);
+        await site.StartAppAsync(addCollections);
         return site;
+    }
+
+    /// <summary>Restarts a durable app with other collections, at the same address.</summary>
+    public async Task RedeployAsync(Action<HhsBuilder> addCollections)
+    {
+        await _app.StopAsync();
+        await _app.DisposeAsync();
+        await StartAppAsync(addCollections);
     }
 
     public T Get<T>() where T : notnull => _app.Services.GetRequiredService<T>();
@@ -85,15 +93,27 @@ internal sealed class LoginSite : IAsyncDisposable
         _keys.Delete(recursive: true);
     }
 
-    private WebApplication Build()
+    private async Task StartAppAsync(Action<HhsBuilder>? addCollections)
+    {
+        _app = Build(addCollections);
+        _app.Use(PassAsync);
+        _app.UseCors(cors => cors.WithOrigins(allowedOrigin).AllowAnyHeader().AllowCredentials()).UseAuthentication().UseAuthorization();
+        MapEndpoints(_app);
+        await _app.StartAsync();
+        Address = _app.Urls.Single();
+    }
+
+    private WebApplication Build(Action<HhsBuilder>? addCollections)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Configuration.Sources.Clear();   // the sample's settings lie beside the tests
         builder.Configuration.AddInMemoryCollection();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        if (keepsData) builder.Configuration["Hhs:data-directory"] = Path.Combine(_keys.FullName, "data");
+        builder.WebHost.UseUrls(Address);
         builder.Logging.ClearProviders();
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
+        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
             .AddMaps<Card>("boards").AddLists<Card>("steps").AddLogs<Card>("logs").AddTexts("notes");
+        addCollections?.Invoke(hhs);
         builder.Services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder);
         builder.Services.AddCors().AddAuthorization().AddDataProtection().PersistKeysToFileSystem(_keys);
         builder.Services.AddAuthentication("Cookies").AddBearerToken().AddCookie(cookie =>
@@ -131,6 +151,7 @@ internal sealed class LoginSite : IAsyncDisposable
         {
             if (DropsUpgrade) http.Request.Headers.Remove("Upgrade");
             if (_isDown) http.Abort();
+            else if (Intercept is { } intercept) await intercept(http, next);
             else await next(http);
         }
         finally

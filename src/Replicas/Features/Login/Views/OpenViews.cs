@@ -51,7 +51,7 @@ internal sealed class OpenViews
         var translator = _old.Translator as ReplayedEntries ?? new();
         ContentHash[] written = [.. replayed.Values.SelectMany(entries => entries)];
         var formsOfIgnored = new FormVersions(target, [.. replayed.Keys.Except(_removed)]);
-        translator.Add(_removed, replayed, [.. formsOfIgnored.Match(target, written), .. _forms.Match(target, written)]);
+        translator.Add(target.Scope.Log, _removed, replayed, [.. formsOfIgnored.Match(target, written), .. _forms.Match(target, written)]);
         reopened.Translator = translator;
 
         var kept = target.Scope.Log.TryVersion(_kept, out var version) ? version : DagVersion.Empty;

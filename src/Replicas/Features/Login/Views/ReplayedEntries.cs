@@ -14,11 +14,11 @@ internal sealed class ReplayedEntries : IRequestTranslator
     // A replacement can itself be replaced by a later replay, so both dictionaries form chains. A rejected entry has no replacement.
     private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _entries = [];
     private readonly Dictionary<(string Key, string Version), string> _forms = [];
-    // A replayed entry is not always removed. If the server has stored it under a retired key, it stays in the log without effect.
-    private readonly HashSet<ContentHash> _removed = [];
+    private DagLog _log = new();
 
-    /// <summary>Records one replay.</summary>
+    /// <summary>Records one replay, which has resulted in <paramref name="log"/>.</summary>
     public void Add(
+        DagLog log,
         IReadOnlySet<ContentHash> removed,
         IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed,
         IEnumerable<(string Key, string Old, string New)> forms)
@@ -27,16 +27,11 @@ internal sealed class ReplayedEntries : IRequestTranslator
         {
             _entries.Clear();
             _forms.Clear();
-            _removed.Clear();
         }
-        _removed.UnionWith(removed);
+        _log = log;
         foreach (var entry in removed.Concat(replayed.Keys)) _entries[entry] = replayed.GetValueOrDefault(entry) ?? [];
         // A replay can write an identical entry again. Each chain ends at an entry or version of the present log, so it has no cycle.
-        foreach (var entry in replayed.Values.SelectMany(entries => entries))
-        {
-            _entries.Remove(entry);
-            _removed.Remove(entry);
-        }
+        foreach (var entry in replayed.Values.SelectMany(entries => entries)) _entries.Remove(entry);
         foreach (var (key, old, now) in forms)
         {
             _forms[(key, old)] = now;
@@ -49,6 +44,7 @@ internal sealed class ReplayedEntries : IRequestTranslator
     {
         ObjectProtocol.ApplyAll { Commands: [PatchMessages.Undo undo] } all when HasReplaced(undo.Entries) =>
             Replacements(undo.Entries) is [_, ..] entries ? all with { Commands = [new PatchMessages.Undo(entries)] } : StepRejected,
+        // A step that ends just after a replay keeps its entries, although the log no longer shows whether they can be undone.
         ObjectProtocol.Ask { Query: PatchMessages.Lasting lasting } ask =>
             ask with { Query = new PatchMessages.Lasting([.. lasting.Entries.Where(entry => !_entries.ContainsKey(entry))]) },
         ObjectProtocol.Ask { Query: FormMessages.Opened form } ask when HasReplaced(form.Version) =>
@@ -62,7 +58,8 @@ internal sealed class ReplayedEntries : IRequestTranslator
         _ => request,
     };
 
-    private bool HasRemoved(IEnumerable<ContentHash> entries) => entries.Any(_removed.Contains);
+    // A replaced entry is not always removed. If the server has stored it under a retired key, it stays in the log without effect.
+    private bool HasRemoved(IEnumerable<ContentHash> entries) => entries.Any(entry => _entries.ContainsKey(entry) && !_log.Contains(entry));
 
     private bool HasReplaced(IEnumerable<ContentHash> entries) => entries.Any(_entries.ContainsKey);
 

@@ -1,0 +1,258 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>Subscribers, live lists, forms and undo on a device whose writes the server refuses.</summary>
+public sealed class OpenViewTests : IAsyncLifetime
+{
+    private readonly TeamServer _server = new()
+    {
+        Callback = () => Access.Write,
+        Collections = hhs => hhs.AddMaps<Row>("boards").Check(Rule).AddLists<Row>("steps").Check(Rule).AddLogs<Row>("logs").Check(Rule),
+    };
+
+    private UserDevice _ann = null!;
+
+    public sealed record Row(string Title, int Rank = 0, [Version] string? Version = null);
+
+    public async ValueTask InitializeAsync() => _ann = await UserDevice.LogInAsync(await _server.StartAsync(), "ann");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ann.DisposeAsync();
+        await _server.DisposeAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_subscriber_gets_the_removal_and_the_replayed_items_in_one_batch_from_which_it_can_resume()
+    {
+        var map = await _ann.MapAsync<Row>(Board);
+        await map.PutAsync("kept", new("kept"));
+        await LeaveAsync();
+        await map.PutAsync("refused", new(Bad));
+        await map.PutAsync("later", new("later"));
+        await using var batches = map.ChangesSinceAsync(null).GetAsyncEnumerator();
+        await batches.MoveNextAsync();
+        string gone = batches.Current.Version;
+
+        await ComeBackAsync();
+        await batches.MoveNextAsync();
+
+        Assert.Equal([("refused", null), ("later", await map.GetAsync("later"))], batches.Current.Changes.Select(change => (change.Key, change.Item)));
+        await map.PutAsync("next", new("next"));
+        Assert.Equal("next", Assert.Single((await map.ChangesSinceAsync(batches.Current.Version).FirstAsync()).Changes).Key);
+        await AssertDeclinedAsync("version is gone", async () => await map.ChangesSinceAsync(gone).FirstAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_log_does_not_report_a_replayed_record_again()
+    {
+        var log = await _ann.LogAsync<Row>(Log);
+        await LeaveAsync(Log);
+        await log.AppendRangeAsync([new(Bad), new("later")]);
+        await using var records = log.ChangesAsync(withAll: true).GetAsyncEnumerator();
+        await records.MoveNextAsync();
+        await records.MoveNextAsync();
+
+        await ComeBackAsync(Log);
+        await log.AppendAsync(new("next"));
+
+        await records.MoveNextAsync();
+        Assert.Equal((1, "next"), (records.Current.Index, records.Current.Item!.Title));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Undo_reverts_steps_that_were_replayed_twice_and_drops_rejected_steps_with_the_reason()
+    {
+        var map = await _ann.MapAsync<Row>(Board);
+        var writer = new Writer();
+        await LeaveAsync();
+        foreach (string title in new[] { Bad, "first", Bad, "second" }) await writer.DoAsync(() => map.AddAsync(new(title)));
+        await ComeBackAsync();
+
+        Assert.True(await writer.UndoAsync());
+        Assert.Equal(["first"], await _ann.TitlesAsync());
+        await AssertDeclinedAsync("nothing to undo", () => writer.UndoAsync());
+        Assert.True(await writer.UndoAsync());
+        Assert.Empty(await _ann.TitlesAsync());
+        Assert.True(await writer.RedoAsync());
+        Assert.Equal(["first"], await _ann.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_of_a_replayed_item_merges_and_a_form_that_shows_a_refused_value_is_declined()
+    {
+        var map = await _ann.MapAsync<Row>(Board);
+        await map.PutAsync("old", new("old"));
+        await LeaveAsync();
+        await map.PutAsync("old", new(Bad));
+        var replayed = await map.SaveAsync("new", new("new"));
+        var outdated = await map.UpdateAsync("old", row => row with { Rank = 1 });
+        await ComeBackAsync();
+        await map.UpdateAsync("new", row => row with { Rank = 7 });
+
+        var saved = await map.SaveAsync("new", replayed with { Title = "edited" });
+
+        Assert.Equal(("edited", 7), (saved.Title, saved.Rank));
+        Assert.Empty(await map.ConflictsAsync());
+        await AssertDeclinedAsync("read the item again", () => map.SaveAsync("old", outdated! with { Rank = 2 }));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_and_an_undo_step_outlast_a_retired_key()
+    {
+        await using var server = await new TeamServer().StartAsync(options => options.DevicesMax = 1);
+        await using var laptop = await UserDevice.LogInAsync(server, "ann");
+        var (map, writer) = (await laptop.MapAsync<Row>(Board), new Writer());
+        await laptop.SaveAsync("saved");
+        await laptop.LeaveAsync();
+        var form = await map.SaveAsync("form", new("form"));
+        await writer.DoAsync(() => map.AddAsync(new("step")));
+        await server.AllGoneAsync("ann");
+        await using (var phone = await UserDevice.LogInAsync(server, "ann")) await phone.SaveAsync("phone");
+        await server.AllGoneAsync("ann");
+        await laptop.ComeBackAsync(server);
+        await Eventually.Holds(async () => (await server.TitlesAsync()).Contains("step"), "the replay has arrived");
+
+        await map.SaveAsync("form", form with { Title = "edited" });
+        Assert.True(await writer.UndoAsync());
+
+        Assert.Equal(["edited", "phone", "saved"], await laptop.TitlesAsync());
+        Assert.Empty(await map.ConflictsAsync());
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(1), InlineData(2), InlineData(3)]
+    public async Task Live_lists_and_queries_equal_their_collections_after_random_writes_and_refusals(int seed)
+    {
+        var random = new Random(seed);
+        await using var eve = await UserDevice.LogInAsync(_server, "eve");
+        var (list, log) = (await _ann.ListAsync<Row>(Steps), await _ann.LogAsync<Row>(Log));
+        using var inOrder = new View(list.Live());
+        using var byKey = new View(list.Items.Live());
+        using var found = new View(list.Items.Where(row => row.Rank > 4).OrderBy(row => row.Rank).Live());
+        using var records = new View(log.Live());
+
+        for (int round = 0; round < 3; round++)
+        {
+            await LeaveAsync(Steps);
+            for (int i = 0; i < 16; i++) await WriteAsync(i % 4 == 3 ? eve : _ann, random);
+            await ComeBackAsync(Steps);
+            await Task.WhenAll(_ann.SavedAsync(Log), eve.SavedAsync(Steps), eve.SavedAsync(Log));
+
+            await inOrder.EqualsAsync(async () => (await list.ToListAsync()).Select(row => row.Item));
+            await byKey.EqualsAsync(RowsByKeyAsync);
+            await found.EqualsAsync(async () => (await RowsByKeyAsync()).Where(row => row.Rank > 4).OrderBy(row => row.Rank));
+            await records.EqualsAsync(async () => (await log.ReadAsync()).Select(record => record.Item!));
+        }
+        Assert.NotEmpty((await _ann.SavedAsync(Steps)).Refused);
+
+        async Task<IEnumerable<Row>> RowsByKeyAsync() =>
+            (await list.Items.ToDictionaryAsync()).OrderBy(row => row.Key, StringComparer.Ordinal).Select(row => row.Value);
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_live_list_becomes_current_if_a_write_vanishes_just_before_it_subscribes(bool hasShownWrite)
+    {
+        var map = (ReplicatedMap<Row>)await _ann.MapAsync<Row>(Board);
+        await LeaveAsync();
+        await map.AddAsync(new(Bad));
+        var batches = new DelayedBatches(map);
+        var source = new KeySource(map, batches);
+        if (hasShownWrite) await source.FollowAsync(new([]), default).FirstAsync();
+        await map.AddAsync(new(Bad));
+        batches.BeforeSubscribing = () => ComeBackAsync();
+
+        await source.FollowAsync(new([]), default).FirstAsync();
+
+        Assert.Empty(source.Keys);
+    }
+
+    private static string? Rule(Change<Row> change) => change.After?.Title == Bad ? "Choose another title." : null;
+
+    private static async Task WriteAsync(UserDevice device, Random random)
+    {
+        var row = new Row(random.Next(3) == 0 ? Bad : $"row {random.Next()}", random.Next(10));
+        await (await device.LogAsync<Row>(Log)).AppendAsync(row);
+        var list = await device.ListAsync<Row>(Steps);
+        if (device.Server is not null) await device.SavedAsync(Steps);   // so that the chosen row cannot vanish
+        var rows = await list.ToListAsync();
+        var (kind, from, to) = (random.Next(6), random.Next(), random.Next() % (rows.Count + 1));
+        if (kind < 3 || rows.Count == 0) await list.InsertAsync(to, row);
+        else if (kind == 3) await list.UpdateAsync(rows[from % rows.Count].Key, _ => row);
+        else if (kind == 4) await list.MoveAsync(rows[from % rows.Count].Key, to);
+        else await list.RemoveAsync(rows[from % rows.Count].Key);
+    }
+
+    private static async Task AssertDeclinedAsync(string reason, Func<Task> call) =>
+        Assert.Contains(reason, (await Assert.ThrowsAsync<HhsException>(call)).Message, StringComparison.Ordinal);
+
+    private async Task LeaveAsync(string name = Board)
+    {
+        await _ann.SavedAsync(name);
+        await _ann.LeaveAsync();
+    }
+
+    private async Task ComeBackAsync(string name = Board)
+    {
+        await _ann.ComeBackAsync(_server);
+        await _ann.SavedAsync(name);
+    }
+
+    // Copies the rows at each event. WhenCurrentAsync would restart the list, and so could hide a wrong notification.
+    private sealed class View : IDisposable
+    {
+        private readonly LiveList<Row> _list;
+        private volatile Row[] _rows = [];
+        private Exception? _error;
+
+        public View(LiveList<Row> list)
+        {
+            _list = list;
+            list.Changed += (_, _) => (_error, _rows) = (_error ?? list.Error, [.. list.Select(row => row.Item)]);
+        }
+
+        public async Task EqualsAsync(Func<Task<IEnumerable<Row>>> read)
+        {
+            await Eventually.Holds(async () => (await read()).SequenceEqual(_rows), "the view equals its collection");
+            Assert.Null(_error);
+        }
+
+        public void Dispose() => _list.Dispose();
+    }
+
+    private sealed class DelayedBatches(ReplicatedMap<Row> map) : IChangeBatches<ItemChange<Row>>
+    {
+        public Func<Task> BeforeSubscribing { get; set; } = () => Task.CompletedTask;
+
+        public async IAsyncEnumerable<ChangeBatch<ItemChange<Row>>> BatchesAsync(
+            string? version, bool startsAtOnce, [EnumeratorCancellation] CancellationToken cancel)
+        {
+            await BeforeSubscribing();
+            await foreach (var batch in map.BatchesAsync(version, startsAtOnce, cancel)) yield return batch;
+        }
+    }
+
+    private sealed class KeySource(ReplicatedMap<Row> map, DelayedBatches batches)
+        : LiveBatchSource<Row, ItemChange<Row>>(map.Stored, new MapMessages.Changes(), batches)
+    {
+        public List<string> Keys { get; } = [];
+
+        protected override Task<int> CountAsync(CancellationToken cancel) => map.CountAsync(cancel);
+
+        protected override IAsyncEnumerable<ChangeBatch<ItemChange<Row>>> ChangesSinceAsync(string? version, CancellationToken cancel) =>
+            throw new NotSupportedException();
+
+        protected override void Clear() => Keys.Clear();
+
+        protected override ValueTask ApplyAsync(IReadOnlyList<ItemChange<Row>> changes, LiveOrder<Row> order, bool isFirst, CancellationToken cancel)
+        {
+            Keys.AddRange(changes.Select(change => change.Key));
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private const string Board = "boards/a", Steps = "steps/a", Log = "logs/a";
+    private const string Bad = "bad";
+}
