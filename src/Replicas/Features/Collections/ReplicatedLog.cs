@@ -6,7 +6,8 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Implements <see cref="IReplicatedLog{T}"/> on a log object. Each item is stored as one literal.</summary>
-internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>, IChangeBatches<LogItem<T>>
+internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
+    : IReplicatedLog<T>, IChangeBatches<LogItem<T>>
     where T : notnull
 {
     private readonly CollectionObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
