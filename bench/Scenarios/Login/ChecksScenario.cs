@@ -64,6 +64,7 @@ internal sealed class ChecksScenario(WebApplication app, HttpClient http)
         await CompareAsync(output, "a live write reaches a teammate", rounds, LiveAsync);
         await CompareAsync(output, $"a backlog of {writes} writes is stored", rounds, name => BacklogAsync(name, writes, reachesTeammate: false));
         await CompareAsync(output, $"a backlog of {writes} writes reaches a teammate", rounds, name => BacklogAsync(name, writes, reachesTeammate: true));
+        output.WriteLine($"If every second write of that backlog is refused, it is saved after {(await AlternatingAsync(writes)).Ms / 1000:0.0} s.");
         await app.StopAsync();
     }
 
@@ -99,12 +100,7 @@ internal sealed class ChecksScenario(WebApplication app, HttpClient http)
     {
         await using var writer = await LogInAsync(name);
         await using var teammate = reachesTeammate ? await LogInAsync(name) : null;
-        var network = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _network = network.Task;
-        await writer.Peer.Loop.InvokeAsync(writer.Peer.Login.Reconnect);
-        await writer.WhenAsync(state => state.Status != SyncStatus.Online, Patience);
-        for (int i = 0; i < writes; i++) await writer.Board.AddAsync(new($"card {i}"));
-
+        var network = await WriteOfflineAsync(writer, writes, i => $"card {i}");
         var written = writer.Peer.Journal.Objects.MaxBy(summary => summary.EntryCount)!;
         var goal = teammate?.Peer.Journal ?? app.Services.GetRequiredService<HhsNode>().Journal;
         network.SetResult();
@@ -113,6 +109,26 @@ internal sealed class ChecksScenario(WebApplication app, HttpClient http)
         {
             while (!goal.Contains(written.ObjectId, written.Frontier![0])) await Task.Delay(1);
         });
+    }
+
+    // Each refusal makes the device write all its later changes again, so the time grows with the square of their number.
+    private async Task<Result> AlternatingAsync(int writes)
+    {
+        await using var writer = await LogInAsync("checked/alternating");
+        var network = await WriteOfflineAsync(writer, writes, i => i % 2 == 0 ? "" : $"card {i}");
+        network.SetResult();
+        return await TimeAsync(() => writer.WhenAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 }, Patience));
+    }
+
+    // Returns the task source that lets the device connect again.
+    private async Task<TaskCompletionSource> WriteOfflineAsync(TokenDevice writer, int writes, Func<int, string> titleOf)
+    {
+        var network = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _network = network.Task;
+        await writer.Peer.Loop.InvokeAsync(writer.Peer.Login.Reconnect);
+        await writer.WhenAsync(state => state.Status != SyncStatus.Online, Patience);
+        for (int i = 0; i < writes; i++) await writer.Board.AddAsync(new(titleOf(i)));
+        return network;
     }
 
     private async Task<TokenDevice> LogInAsync(string name)
@@ -147,5 +163,5 @@ internal sealed class ChecksScenario(WebApplication app, HttpClient http)
     private static Result Median(List<Result> results) => results.OrderBy(result => result.Ms).ElementAt(results.Count / 2);
 
     private const int LiveWrites = 100;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 }

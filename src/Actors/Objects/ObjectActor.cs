@@ -229,7 +229,8 @@ namespace Hhs.Actors.Objects;
         };
         local.Durable.AdvanceTo(opened.Replica.Log.Count);
         _traced = new(local);
-        _machine = new ObjectMachine(local, _services.SetupWith(_observed) with { RequireOwnership = RequireOwnership }, CarryOut)
+        var setup = _services.SetupWith(_observed) with { RequireOwnership = OwnershipCheck(_services.Journal, _id, _epoch) };
+        _machine = new ObjectMachine(local, setup, CarryOut)
         {
             ReadOnlyReason = _readOnlyReason,
             Admit = _traced.Admit,
@@ -405,13 +406,12 @@ namespace Hhs.Actors.Objects;
         ReloadIfStored();
     }
 
-    // The store fences only entries. For a setting that needs the same guarantee, this method fails like a fenced write.
-    private void RequireOwnership()
+    // The store fences only entries. For a setting that needs the same guarantee, this check fails like a fenced write.
+    private static Action OwnershipCheck(IJournal journal, ContentHash id, Epoch epoch) => () =>
     {
-        if (_services.Journal is not IServerStore store || store.IsLatest(_id, _epoch)) return;
-        _stopReason = new(RejectCode.Declined, "another node has taken the object over");
-        throw new NotStoredException(new(Tag: this, JournalFault.Fenced, _stopReason.Detail));
-    }
+        if (journal is IServerStore store && !store.IsLatest(id, epoch))
+            throw new NotStoredException(new(Tag: id, JournalFault.Fenced, "another node has taken the object over"));
+    };
 
     private void OnAppendFailed(JournalProtocol.AppendFailed failed)
     {

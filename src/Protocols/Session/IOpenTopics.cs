@@ -27,4 +27,7 @@ internal interface IOpenTopics
     /// Returns whether this node's relay has stopped syncing the topic because the object is too large. Always false if the peer may not use the relay.
     /// </summary>
     bool IsStopped(string topic) => false;
+
+    /// <summary>Returns true once for each round of refusals that the peer was sent. A device leaves and rejoins the topic to replay its writes.</summary>
+    bool TryExcuseLeave() => false;
 }

@@ -131,9 +131,10 @@ internal sealed class SessionTopics
     /// </summary>
     public bool OnReject(string topic)
     {
-        int leaveCount = _joined.Contains(topic) ? _leaveCounts[topic] = _leaveCounts.GetValueOrDefault(topic) + 1 : 0;
+        bool wasJoined = _joined.Contains(topic);
+        int leaveCount = wasJoined && !_openTopics!.TryExcuseLeave() ? _leaveCounts[topic] = _leaveCounts.GetValueOrDefault(topic) + 1 : 0;
         Leave(topic);
-        _visits.OnRejected(topic, wasJoined: leaveCount > 0);
+        _visits.OnRejected(topic, wasJoined);
         _awaitingRelay.Remove(topic);
         if (!_requests.OnAnswered(topic)) return leaveCount <= LeavesMax;
         bool isAll = !_hasDeclinedAll && _requests.Count == 0 && _joined.Count == 0;

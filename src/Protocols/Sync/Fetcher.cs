@@ -486,7 +486,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private void Finish(Fetch.Headers walk)
     {
         _payloads.IsDue = true;
-        if (!_headers.Finish(walk) && !TryForgetWithdrawn(walk))
+        if (!_headers.Finish(walk))
         {
             walk.Peer.Announced = null;
             walk.Peer.EndedRequests.Add(walk.RequestId);
@@ -503,15 +503,6 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _payloads.Enqueue(walk.Added);
     }
 
-    // A device removes refused entries from its log, so it may lack heads that it has announced. Returns true if the peer is such a device.
-    private bool TryForgetWithdrawn(Fetch.Headers walk)
-    {
-        if (!pending.Declined.TryGetValue(walk.Peer.Id, out var declined)) return false;
-        foreach (var hash in walk.Start.Where(pending.IsUnknown)) pending.DropWithSuccessors(hash, declined.Add);
-        context.ScheduleTimer(new(SyncTimerKind.Fetch), declined.ScheduleRetry(isRefused: false, context.Now));
-        return true;
-    }
-
     private void Finish(Fetch.Payloads fetch)
     {
         var peer = fetch.Peer;
@@ -526,9 +517,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         // Penalize the peer only if some payload is available from no other peer.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in missing) entry.Holders &= ~bit;
-        int points = pending.Declined.ContainsKey(peer.Id) ? 0 : Penalties.FalseAnnouncement;   // A device may have removed refused entries.
         if (missing.Exists(e => e.Holders == 0))
-            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), points);
+            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), Penalties.FalseAnnouncement);
     }
 
     // Cancels a payload request without a penalty, and queues the missing payloads to be requested again.

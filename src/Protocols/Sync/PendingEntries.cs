@@ -322,8 +322,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true) =>
         DropWithSuccessors(hash, isRemembered ? dropped => Remember(dropped, blocker) : null);
 
-    /// <summary>Drops an entry or placeholder with all its successors, and passes their hashes to <paramref name="remember"/>.</summary>
-    public void DropWithSuccessors(ContentHash hash, Action<ContentHash>? remember)
+    private void DropWithSuccessors(ContentHash hash, Action<ContentHash>? remember)
     {
         remember?.Invoke(hash);
         if (!_entries.TryGetValue(hash, out var entry)) return;

@@ -49,19 +49,6 @@ public sealed class DeclinedEntriesTests
         Assert.Equal(_copy.Frontier, _host.Replica.Frontier);
     }
 
-    [Fact]
-    public void A_device_may_withdraw_an_announced_entry_after_a_refusal()
-    {
-        Decline(isRefused: true);
-        _copy.Write("on top");
-        _host.Hear(_device, _copy.Frontier());
-        var replayed = MemoryReplica.Fresh();
-        replayed.Write("on top");
-        Announce(_device, replayed);
-        Assert.Equal(replayed.Frontier, _host.Replica.Frontier);
-        Assert.Empty(_host.Charges);
-    }
-
     private void Announce(PeerId peer, MemoryReplica copy)
     {
         _host.Hear(peer, copy.Frontier());

@@ -99,12 +99,13 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_is_revoked_during_the_check_has_all_its_entries_refused()
+    public void A_key_that_is_revoked_during_the_check_has_its_remaining_entries_refused()
     {
-        _log.Offer(Ann, _log.Chain(Ann, "1", "2"));
+        _log.Offer(Ann, _log.Chain(Ann, "1", "2", "3"));
+        _log.Approve();
         _log.ChangeRights(new CapabilityMessages.Revoke(Ann.KeyId, WriterMessages.Permission));
         _log.Approve();
-        Assert.Empty(_log.Texts);
+        Assert.Equal(["1"], _log.Texts);
         Assert.True(Assert.Single(_log.Sent).Round is { IsKeyRetired: true, Refusals.Count: 2 });
     }
 

@@ -29,6 +29,9 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     private int _roundBytes;
     private bool _isKeyRetired;
 
+    /// <summary>A length of the log at which the author is known to have the right to write, or 0. It saves a query for each entry of a backlog.</summary>
+    public int MayWriteAt { get; init; }
+
     public OfferedEntry Offer => offer;
 
     public KeyId Author => author;
@@ -78,10 +81,12 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     private ProposedWrite? Preview()
     {
         bool isDescendant = _refusedEntries.Count > 0;
-        if (!isDescendant) _isKeyRetired = !(bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion);
+        if (!isDescendant) _isKeyRetired = !MayWrite();
         if (_isKeyRetired) return OfRetiredKey;
         return isDescendant ? check.Preview.OfDescendant(target, _entry, _refusedEntries) : check.Preview.Of(target, _entry);
     }
+
+    private bool MayWrite() => MayWriteAt == Log.Count || (bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion);
 
     private void Ask(ProposedWrite proposal)
     {

@@ -39,6 +39,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly RefusalStore _refusals = new(local.Journal, local.Replica.Id);
     private readonly AcceptedHistory _history = new(local);
     private EntryReview? _review;
+    private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
     private bool _isRunning;   // True from the start of Run until no entry is ready, also while a task is awaited.
     private bool _hasTakenHistory;
@@ -136,7 +137,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         try
         {
             if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, earlier);
-            else _review = new(Target, check, offer, author, _queue);
+            else _review = new(Target, check, offer, author, _queue) { MayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0 };
         }
         catch (JournalException failure)
         {
@@ -160,15 +161,16 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         }
         _review = null;
         if (review.Round is { } round) Refuse(review, round);
-        else AdmitApproved(review.Offer);
+        else AdmitApproved(review.Offer, review.Author);
         return null;
     }
 
-    private void AdmitApproved(OfferedEntry offer)
+    private void AdmitApproved(OfferedEntry offer, KeyId author)
     {
         check.Preview.AroundAdmission(local, setup.Identity);
         Finish(offer, offer.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
+        _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 
     private void AdmitHistory(OfferedEntry offer)
