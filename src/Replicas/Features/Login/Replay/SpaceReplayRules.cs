@@ -20,6 +20,9 @@ internal sealed class SpaceReplayRules : IReplayRules
 
     public string? AuthorOf(ReplicatedObject source, int entry) => source.Scope.PayloadOf(entry).Text(SignedPayload.Author);
 
+    public string WriteIdOf(ReplicatedObject source, int entry) =>
+        $"{SpacePayloads.OriginalOf(source.Scope.PayloadOf(entry)) ?? source.Scope.Log.HashOf(entry)}";
+
     // The server seals each transaction that it stores, so a later revocation cannot affect it.
     public Func<int, bool> FindIgnored(ReplicatedObject source) => _ => false;
 
