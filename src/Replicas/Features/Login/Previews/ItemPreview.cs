@@ -25,8 +25,14 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
     /// <summary>Adds the written and the merged change. Returns a reason instead if the check could not see all that is written.</summary>
     public string? AddChangesTo(List<ItemChange> changes)
     {
-        var added = write.Main is Literal.Map properties && !WasWrittenBefore(properties) ? properties : null;
-        if ((FindHiddenProperty(added) ?? FindFalseAddition()) is { } reason) return reason;
+        bool isNewKey = !present.Record.WasWritten(_mainField) && PropertyNameIndex.NamesOf(present.Record, write.Key).Count == 0;
+        var added = write.Main is Literal.Map properties && (isNewKey || !WasWrittenBefore(properties)) ? properties : null;
+        if ((FindHiddenProperty(added, isNewKey) ?? FindFalseAddition()) is { } reason) return reason;
+        if (isNewKey && added is { Count: > 0 } && write.Properties.Count == 0)
+        {
+            changes.Add(new(write.Key, null, added));   // The usual new item has nothing to merge with.
+            return null;
+        }
 
         var mergedMain = MergedMain();
         var writtenMain = WrittenMain(mergedMain);
@@ -35,13 +41,17 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         var before = present.Get(write.Key);
         var merged = Read(mergedMain, entry, present.CandidatesOf);
         // A new item is shown as its writer saw it, because edits of another item with the same key can hide its properties.
-        var written = Read(writtenMain, entry with { AlwaysWins = true }, added is null ? present.CandidatesOf : SeenCandidatesOf);
+        var written = IsUncontested(mergedMain)
+            ? merged
+            : Read(writtenMain, entry with { AlwaysWins = true }, added is null ? present.CandidatesOf : SeenCandidatesOf);
         foreach (var after in (ReadOnlySpan<Literal?>)(Equals(written, merged) ? [merged] : [written, merged]))
         {
             if (before is not null || after is not null) changes.Add(new(write.Key, before, after));
         }
         return null;
     }
+
+    private bool IsUncontested(Literal? mergedMain) => mergedMain is not null && present.Log.Includes(entry.BasedOn, present.At);
 
     private Literal? MergedMain()
     {
@@ -86,15 +96,16 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         return present.Log.Cover(entry.BasedOn, writes, earlier => main.Equals(present.Record.CandidateOf(earlier, _mainField).Value)).Count > 0;
     }
 
-    private string? FindHiddenProperty(Literal.Map? added)
+    private string? FindHiddenProperty(Literal.Map? added, bool isNewKey)
     {
         foreach (var (name, value) in (added ?? Literal.Map.Empty).Entries)
         {
             // With a slash in its name, the property would read its value from a field of another item.
-            string field = ItemLayout.Field(write.Key, name);
-            if (name.Length == 0 || ItemLayout.ParseField(field).Key != write.Key) return $"{Quote(name)} cannot be the name of a property.";
+            bool isName = name.Length > 0 && !name.Contains('/', StringComparison.Ordinal) && Surrogates.FirstLone(name) < 0;
+            if (!isName) return $"{Quote(name)} cannot be the name of a property.";
             if (value.Equals(ItemLayout.Absent)) return $"{Quote(name)} has a reserved value.";
-            if (write.Properties.ContainsKey(name) || SeenCandidatesOf(field).Count > 0) return $"{Quote(name)} has two values.";
+            bool hasEarlierField = !isNewKey && SeenCandidatesOf(ItemLayout.Field(write.Key, name)).Count > 0;
+            if (hasEarlierField || write.Properties.ContainsKey(name)) return $"{Quote(name)} has two values.";
         }
         return null;
     }
