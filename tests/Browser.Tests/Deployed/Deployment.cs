@@ -91,6 +91,13 @@ internal sealed class Deployment : IDisposable
         else File.Delete(file);
     }
 
+    /// <summary>Makes the check of the family <c>notes</c> throw on all instances, or work again.</summary>
+    public void SetCheckBroken(bool isBroken)
+    {
+        if (isBroken) File.WriteAllText(At("members/broken"), "");
+        else File.Delete(At("members/broken"));
+    }
+
     public async Task<string> TokenAsync(Uri at, string user) =>
         (await Http.GetFromJsonAsync<JsonElement>(new Uri(at, $"login/Token/{user}"))).GetProperty("accessToken").GetString()!;
 

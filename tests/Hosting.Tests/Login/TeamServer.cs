@@ -77,6 +77,8 @@ internal sealed class TeamServer : IAsyncDisposable
 
     public Task<TeamServer> StartAsync(Action<HhsLoginOptions> options) => StartAsync((builder, _) => builder.Services.Configure(options));
 
+    public Task<TeamServer> StartAsync(DataFolder folder) => StartAsync((builder, _) => builder.Configuration["Hhs:data-directory"] = folder.Path);
+
     /// <inheritdoc cref="AppAuthentication.LogInAsync"/>
     public Task<string> LogInAsync(string user) => Authentication.LogInAsync(Address, user);
 

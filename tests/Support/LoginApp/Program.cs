@@ -26,6 +26,10 @@ builder.Services.Configure<HhsOptions>(options => options.Settings = ClusterNode
 builder.Services.AddAkka("hhs", akka => akka.AddHocon(cluster, HoconAddMode.Append).WithHhs());
 builder.Services.AddDataProtection().SetApplicationName("team").PersistKeysToFileSystem(new(config["Keys"]!));
 
+builder.Services.AddHhs(_ => { }).AddMaps<Note>("notes").Check((Change<Note> change) =>
+    File.Exists(Path.Combine(config["Members"]!, "broken")) ? throw new IOException("the app's database is down")
+    : change.Before is not null ? $"{change.UserId} is too late." : null);
+
 // The regular check would hide news that does not reach the other instance.
 builder.Services.Configure<HhsLoginOptions>(options => (options.CheckEvery, options.WebFolder) = (TimeSpan.FromHours(1), config["WebFolder"]));
 builder.Services.AddAuthorization().AddCors().AddHealthChecks().AddHhs();
@@ -56,6 +60,9 @@ Console.WriteLine($"address {app.Urls.Single()}");
 await Task.Run(Console.In.ReadToEnd);   // ends with the test's process
 
 // A folder with a file for each member stands for the app's database.
-Access AccessOf(ClaimsPrincipal user, string name) => File.Exists(Path.Combine(config["Members"]!, name, user.Identity!.Name!)) ? Access.Write : Access.None;
+Access AccessOf(ClaimsPrincipal user, string name) =>
+    name == "notes/all" || File.Exists(Path.Combine(config["Members"]!, name, user.Identity!.Name!)) ? Access.Write : Access.None;
 
 internal sealed record Card(string Title);
+
+internal sealed record Note(string Title);

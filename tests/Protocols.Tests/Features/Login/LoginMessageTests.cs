@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
@@ -23,6 +24,11 @@ public sealed class LoginMessageTests
             (new LoginMessage.Opened("boards/a", Access.None, "", []), """["opened","boards/a","0",""]"""),
             (new LoginMessage.Retired("boards/a", Writer.KeyId), $"""["retired","boards/a","{Writer.KeyId}"]"""),
             (new LoginMessage.Trouble("", "busy"), """["trouble","","busy"]"""),
+            (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 }, $"""["welcome","u","{Device.KeyId}","2"]"""),
+            (new LoginMessage.Hello(2), """["hello","2"]"""),
+            (new LoginMessage.Retired("boards/a", Writer.KeyId) { MayReplay = true }, $"""["retired","boards/a","{Writer.KeyId}","1"]"""),
+            (new LoginMessage.Refused("boards/a", id, "k", "No.", More: true), $"""["refused","boards/a","{id}","k","No.","1"]"""),
+            (new LoginMessage.Receipt("boards/a", $"{id}", Position.Of(id)), $"""["receipt","boards/a","{id}","{id}"]"""),
             (new LoginMessage.Ended(), """["ended"]"""),
         ];
         foreach (var (message, json) in all)
@@ -42,7 +48,37 @@ public sealed class LoginMessageTests
         Assert.False(open.IsProvedFor(Writer.KeyId));
     }
 
+    [Fact]
+    public void A_store_keeps_its_owner_when_the_server_has_a_new_version() =>
+        Assert.Equal(new LoginMessage.Welcome("u", Device.KeyId), new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 });
+
     [Theory]
+    [InlineData(128, 128), InlineData(5000, 0)]
+    public void A_refusal_fits_the_size_limit_with_any_key_and_reason(int keyLength, int sentLength)
+    {
+        var refusal = new LoginMessage.Refused(new('\u20ac', 128), Device.KeyId.Hash, new('\u0001', keyLength), new('\u0001', 5000), More: false);
+        Assert.True(LoginMessage.TryRead(refusal.ToBytes(), out var read));
+        Assert.Equal(sentLength, Assert.IsType<LoginMessage.Refused>(read).Key.Length);
+    }
+
+    [Fact]
+    public void The_widest_receipt_is_read_again_and_holds_only_for_its_server_object_and_heads()
+    {
+        var heads = Position.Of([.. Enumerable.Range(0, LoginMessage.Receipt.HeadsMax).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))]);
+        var id = ContentHash.Of("a board"u8);
+        Assert.True(LoginMessage.TryRead(new ReceiptIssuer(Device).Issue(new('\u20ac', 128), id, heads).ToBytes(), out var read));
+        var receipt = Assert.IsType<LoginMessage.Receipt>(read);
+
+        Assert.True(new ReceiptIssuer(Device).Verify(id, receipt));
+        Assert.False(new ReceiptIssuer(Writer).Verify(id, receipt));
+        Assert.False(new ReceiptIssuer(Device).Verify(heads[0], receipt));
+        Assert.False(new ReceiptIssuer(Device).Verify(id, receipt with { Heads = Position.Of(heads[0]) }));
+    }
+
+    [Theory]
+    [InlineData("""["hello","-1"]""")]
+    [InlineData("""["refused","a","no hash","k","No.","0"]""")]
+    [InlineData("""["receipt","a","short","no hash"]""")]
     [InlineData("")]
     [InlineData("[]")]
     [InlineData("""["open"]""")]
