@@ -31,6 +31,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         // Leave the caller's thread, because a scan blocks on the store.
         var node = await host.NodeAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
+        if (end.IsCancellationRequested && !cancel.IsCancellationRequested) yield break;   // A stopped node cannot start the subscription.
         using var growth = node.WatchGrowth();
         while (!end.IsCancellationRequested)
         {

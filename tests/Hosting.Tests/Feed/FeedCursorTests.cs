@@ -27,7 +27,7 @@ public sealed class FeedCursorTests : IDisposable
 
         await _copy.ReadWithRestartsAsync(server.Boards.FeedAsync, () => _copy.Items.Count == count);
         Assert.Equal(count, _copy.Changes.Count);
-        Assert.Equal(3, _copy.Batches.Count);
+        Assert.All(_copy.Batches, batch => Assert.InRange(batch.Changes.Count * length, 0, (1 << 20) + length));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -38,7 +38,7 @@ public sealed class FeedCursorTests : IDisposable
         await server.Boards["b"].AddAsync(Last);
 
         await _copy.ReadAsync(server.Boards.FeedAsync, () => _copy.Items.Count == 601);
-        Assert.Equal(["boards/a", "boards/b", "boards/a"], _copy.Batches.Select(batch => batch.Name));
+        Assert.Equal(["boards/a", "boards/b", "boards/a"], _copy.Batches.Take(3).Select(batch => batch.Name));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -62,7 +62,7 @@ public sealed class FeedCursorTests : IDisposable
 
         await using var restored = await StartAsync(_backup);
         for (int i = 0; i < writesAfterRestore; i++) await restored.Boards["a"].AddAsync(new("new"));
-        await _copy.ReadAsync(restored.Boards.FeedAsync, () => _copy.Batches.Count(batch => batch.IsReset) == 2);
+        await _copy.ReadAsync(restored.Boards.FeedAsync, () => _copy.Batches.Count(batch => batch.IsReset) == 2 && _copy.Items.Count > writesAfterRestore);
         Assert.Equal(await restored.TitlesAsync(), _copy.Items.Values.Select(card => card.Title).Order());
         Assert.Equal("", _copy.Cursors["boards/b"]);
         Assert.Equal(["a"], await restored.Boards.NamesAsync());
@@ -116,7 +116,7 @@ public sealed class FeedCursorTests : IDisposable
         _copy.Cursors["boards/b"] = good;
         await server.Boards["b"].AddAsync(Last);
         await _copy.ReadAsync(server.Boards.FeedAsync, Last);
-        Assert.True(_copy.Batches[^1].IsReset);
+        Assert.Equal("boards/b", Assert.Single(_copy.Batches, batch => batch.IsReset).Name);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -134,19 +134,21 @@ public sealed class FeedCursorTests : IDisposable
     public async Task A_waiting_feed_throws_when_it_is_cancelled_and_ends_when_the_host_stops()
     {
         using var cancel = new CancellationTokenSource();
-        Task<int> untilStop;
-        await using (var server = await new TeamServer().StartAsync())
+        var server = await new TeamServer().StartAsync();
+        await using var cancelled = server.Boards.FeedAsync(_copy.Cursors, cancel.Token).SelectMany(batch => batch.Changes).GetAsyncEnumerator();
+        await using var stopped = server.Boards.FeedAsync(_copy.Cursors).SelectMany(batch => batch.Changes).GetAsyncEnumerator();
+        Task<bool> untilStop;
+        await using (server)
         {
             await server.Boards["a"].AddAsync(Last);
-            untilStop = server.Boards.FeedAsync(_copy.Cursors).CountAsync().AsTask();
-            await using var batches = server.Boards.FeedAsync(_copy.Cursors, cancel.Token).GetAsyncEnumerator();
-            Assert.True(await batches.MoveNextAsync());
-            var next = batches.MoveNextAsync().AsTask();
+            Assert.True(await cancelled.MoveNextAsync() && await stopped.MoveNextAsync());
+            untilStop = stopped.MoveNextAsync().AsTask();
+            var untilCancel = cancelled.MoveNextAsync().AsTask();
             await cancel.CancelAsync();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next);
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => untilCancel);
             Assert.False(untilStop.IsCompleted);
         }
-        await untilStop;
+        Assert.False(await untilStop);
     }
 
     private async Task RestartAsync(int collections)

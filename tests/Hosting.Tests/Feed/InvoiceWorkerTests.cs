@@ -48,9 +48,10 @@ public sealed partial class InvoiceWorkerTests : IDisposable
 
         string data = $"Hhs:DataDirectory={At("data")}";
         using (var app = Start(data, "Kill=after")) await app.KilledAsync();
-        Assert.Equal(JobsPerTeam / 2, InvoiceCount);
+        long committed = InvoiceCount;
+        Assert.InRange(committed, 1, JobsPerTeam / 2);
         using (var app = Start(data, "Kill=before")) await app.KilledAsync();
-        Assert.Equal(JobsPerTeam / 2, InvoiceCount);
+        Assert.Equal(committed, InvoiceCount);
         using (Start(data)) await AssertBooksAsync(shifts: 1);
     }
 

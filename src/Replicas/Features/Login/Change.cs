@@ -19,7 +19,7 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// <remarks>The collection does not show them yet. So a rule about several items, such as a unique name, must look here too.</remarks>
     public IReadOnlyList<Change<T>> Pending { get; init => field = value ?? []; } = [];
 
-    /// <summary>The time of the write by the writer's clock, which proves nothing. Null if the write has no time, or one in the future.</summary>
+    /// <summary>In a feed, the time of the write by the writer's clock, which proves nothing. Null if it is missing or in the future.</summary>
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
 
@@ -10,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// without that entry. So it reports the states that the server went through: a write that lost a conflict or does not count changes nothing,
 /// and a revocation that cancels earlier writes changes their items back.
 /// </para>
-/// <para>The result depends only on the log and the cursor, so every instance of an app gets the same changes.</para>
+/// <para>The changes depend only on the log, so every instance of an app gets the same ones. Only the ends of the pages can differ.</para>
 /// <para>It runs on the object's thread. A page is small, so that writes do not wait long behind it.</para>
 /// </remarks>
 /// <param name="source">Reads the items of the collection.</param>
@@ -22,6 +23,7 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
     private readonly List<FeedMessages.Item> _changes = [];
     // The latest JSON of the items that this page has read, which saves reading an item again as the next change's Before.
     private readonly Dictionary<string, byte[]?> _latest = new(StringComparer.Ordinal);
+    private readonly long _started = Stopwatch.GetTimestamp();
     private int _itemsRead;
     private long _bytesRead;
 
@@ -40,12 +42,14 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
     {
         var version = _log.VersionWithout([], first);
         int end = Math.Min(_storedCount, first + EntriesMax), entry = first;
-        for (; entry < end && !IsFull; entry++)
+        while (entry < end)
         {
             var step = new FeedStep(entry, version, _log.MinimalVersionOf([.. version.Tips, entry]));
             version = step.After;
             int stoppedAt = ReadItems(step, entry == first ? skip : 0);
             if (stoppedAt > 0) return new(_changes, FeedCursor.At(_log, version, stoppedAt), HasMore: true);
+            entry++;
+            if (IsFull || Stopwatch.GetElapsedTime(_started) >= DurationMax) break;
         }
         return new(_changes, FeedCursor.At(_log, version), HasMore: entry < _storedCount);
     }
@@ -78,4 +82,6 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
     private const int ItemsMax = 500;
     private const int EntriesMax = 500;
     private const int BytesMax = 1 << 20;
+    // Some items are slow to read, such as a counter with thousands of concurrent additions.
+    private static readonly TimeSpan DurationMax = TimeSpan.FromMilliseconds(250);
 }
