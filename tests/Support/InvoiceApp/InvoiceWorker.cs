@@ -10,7 +10,8 @@ internal sealed partial class InvoiceWorker(IReplicatedMaps<Job> jobs, IDbContex
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (true)
+        using var restarts = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await restarts.WaitForNextTickAsync(stoppingToken))
         {
             try
             {
@@ -20,7 +21,6 @@ internal sealed partial class InvoiceWorker(IReplicatedMaps<Job> jobs, IDbContex
             {
                 LogRestart(logger, failure.Message);   // another instance was faster, or the database is down
             }
-            await Task.Delay(TimeSpan.FromSeconds(1), stoppingToken);
         }
     }
 

@@ -38,7 +38,8 @@ internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record
 {
     public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);
 
-    public override byte[]? Read(string key, DagVersion version) => MapItems.ReadAt(record, version, key, PropertyNameIndex.NamesOf(record, key))?.ToText();
+    public override byte[]? Read(string key, DagVersion version) =>
+        MapItems.ReadAt(record, version, key, PropertyNameIndex.NamesOf(record, key), new PresentItems(record) { At = version }.CandidatesOf)?.ToText();
 
     protected override IEnumerable<string> WrittenBy(int entry) => MapItems.KeysOf([.. record.FieldsOf([entry])]);
 
