@@ -329,6 +329,7 @@ internal sealed class LoginClient
     public void RequestOpen(ServerCollection collection)
     {
         if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
+        if (IsConnected) collection.Replayer.OnConnected();
         foreach (var receipt in _serverTakesReceipts ? collection.Receipts.All : []) _socket?.Send(receipt);
         _socket?.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId));
     }

@@ -29,7 +29,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private readonly List<EntryRefusal> _openRound = [];
     private readonly HashSet<EntryRefusal> _refusals = [];
     private readonly List<Action> _heldRequests = [];
-    private bool _isPaused;
+    private bool _isPaused, _isConnected;
 
     /// <summary>The reason why the last replay could not be stored; null if it was stored.</summary>
     public string? Error { get; private set; }
@@ -44,12 +44,14 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         _openRound.Clear();
     }
 
+    public void OnConnected() => _isConnected = true;
+
     /// <summary>Forgets the refusals of a closed connection. The next connection may reach a restored server, which does not know them.</summary>
     public void OnDisconnected()
     {
         _openRound.Clear();
         _refusals.Clear();
-        Error = null;
+        (Error, _isConnected) = (null, false);
     }
 
     /// <summary>Holds a request back while the old key's revocation has arrived, and the new key's grant is on its way. Returns false otherwise.</summary>
@@ -74,7 +76,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         foreach (var submit in held) submit();
     }
 
-    private bool IsAwaitingGrant => collection is { Keys.ReplacedCount: > 0, IsAnswered: true } && Error is null;
+    private bool IsAwaitingGrant => _isConnected && collection is { Keys.ReplacedCount: > 0, Error: null } && Error is null;
 
     private FullCopyDriver? FindReadable() =>
         objects.Find(collection.Id!.Value) is FullCopyDriver driver && ServerCollection.ReadableObjectOf(driver) is not null ? driver : null;

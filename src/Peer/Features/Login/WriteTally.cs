@@ -72,7 +72,8 @@ internal sealed class WriteTally(ServerCollection collection)
     {
         var (log, keys, authority) = (target.Scope.Log, collection.Keys, (target as GuardedObject)?.Authority);
         int[] voided = authority is null ? [] : collection.Voided.Find(authority);
-        var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, authority?.NamedAt(log.FrontierVersion), voided);
+        var advances = authority is null ? null : log.PositionOf([.. authority.Advances(log.FrontierVersion)]);
+        var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided);
         bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
         if (!mayHaveRejected || cacheKey.Equals(_cacheKey)) return;
 

@@ -94,11 +94,15 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         foreach (int previous in OldLog.PrevOf(entry))
         {
             if (_successors.TryGetValue(previous, out var successor)) tips.AddRange(successor.Tips);
-            else tips.Add(NewIndexOf(OldLog.HashOf(previous)));
+            else tips.AddRange(ReplaysBelow(previous).Append(NewIndexOf(OldLog.HashOf(previous))));
         }
         if (Grant is { } grant) tips.Add(NewIndexOf(OldLog.HashOf(grant)));
         return NewLog.MinimalVersionOf(tips);
     }
+
+    // An ignored original stays in the log, so a teammate's entry can follow it. A write that follows that entry must follow the replay too.
+    private IEnumerable<int> ReplaysBelow(int kept) =>
+        _successors.Where(original => OldLog.Precedes(original.Key, kept)).SelectMany(original => original.Value.Tips.ToArray());
 
     private int NewIndexOf(ContentHash entry)
     {
