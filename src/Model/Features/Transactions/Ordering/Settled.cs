@@ -13,7 +13,6 @@ namespace Hhs.Model.Settling;
         (Before, Entry, Authority, Verdict, CachedState) = (before, entry, authority, verdict, state);
         Place = before is null ? 0 : before.Place + 1;
         Seal = isSeal ? this : before?.Seal;
-        Checkpoint = Place % CheckpointInterval == 0 ? this : before!.Checkpoint;
     }
 
     /// <summary>The previous node, or null for the first entry.</summary>
@@ -37,8 +36,8 @@ namespace Hhs.Model.Settling;
     /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>
     internal TState? CachedState { get; set; }
 
-    /// <summary>The nearest checkpoint at or before this position. Every 64th node is a checkpoint, and keeps its cached state permanently.</summary>
-    internal Settled<TState> Checkpoint { get; }
+    /// <summary>True for every 64th node, which keeps its cached state permanently.</summary>
+    internal bool IsCheckpoint => Place % CheckpointInterval == 0;
 
     internal const int CheckpointInterval = 64;
 }

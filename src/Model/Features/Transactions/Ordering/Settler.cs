@@ -17,6 +17,7 @@ namespace Hhs.Model.Settling;
     private readonly List<Settled<TState>?> _orderByEntry = [];
     private readonly List<long> _historySizes = [];
     private readonly List<(DagVersion Version, Settled<TState> Last)> _recent = [];
+    private readonly Queue<Settled<TState>> _withState = new();   // The nodes between checkpoints that cache their state, oldest first.
 
     /// <summary>Computes the total order of a version's entries as a linked list, and returns its last node. Returns null for the empty version.</summary>
     public Settled<TState>? At(DagVersion version)
@@ -51,6 +52,8 @@ namespace Hhs.Model.Settling;
         for (; node.CachedState is null; node = node.Before!) since.Push(node);
         var state = node.CachedState;
         while (since.TryPop(out var next)) state = rules.Settle(next.Entry, next.Place, state, next.Authority).After;
+        settled.CachedState = state;
+        TrackCachedState(settled);
         return state;
     }
 
@@ -116,17 +119,16 @@ namespace Hhs.Model.Settling;
         // The list must contain no other entries, and `authority` must contain no additional entry that takes a right away.
         if (_orderByEntry[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
             _orderByEntry[entry] = settled;
-        if (settled.Checkpoint == settled) DropOldStates(settled);
+        if (!settled.IsCheckpoint) TrackCachedState(settled);
         return settled;
     }
 
-    // Drops old cached states between checkpoints, because states are large and old states are rarely needed.
-    private static void DropOldStates(Settled<TState> last)
+    // Drops the oldest cached state, because states are large and old states are rarely needed.
+    // The limit covers all orders together, since each concurrent entry leaves an order of its own behind.
+    private void TrackCachedState(Settled<TState> node)
     {
-        var checkpoint = last;
-        for (int i = 0; i < RecentCheckpoints && checkpoint.Before is not null; i++) checkpoint = checkpoint.Before.Checkpoint;
-        for (var node = checkpoint.Before; node is not null && node.Checkpoint != node && node.CachedState is not null; node = node.Before)
-            node.CachedState = null;
+        _withState.Enqueue(node);
+        if (_withState.Count > CachedStatesMax) _withState.Dequeue().CachedState = null;
     }
 
     // Returns the last node of the existing order that keeps its position when the `added` entries are inserted.
@@ -215,7 +217,7 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    private const int RecentCheckpoints = 16;
+    private const int CachedStatesMax = 2048;
     private const int RecentMax = 8;
     private const int StepsDownMax = 4096;
 }
