@@ -38,8 +38,7 @@ internal static class SealsScenario
         await CompareAsync("stored on a device", 40, shop => SellAsync(shop.Ann));
         await CompareAsync("from a device, until final", 40, shop => SellFinallyAsync(shop.Ann, 1));
         await CompareAsync("from two devices at once, until final", 40, shop => Task.WhenAll(SellFinallyAsync(shop.Ann, 1), SellFinallyAsync(shop.Eve, 1)));
-        await CompareAsync("from a device, until rejected", 3, async shop =>
-            await (await shop.Ann.TransactAsync((members, tx) => tx.Decrement(members.Stock, "pen", 2 * Stock))).WhenFinalAsync());
+        await CompareAsync("from a device, until rejected and readable", 3, shop => OversellAsync(shop.Ann));
         await app.StopAsync();
 
         HhsPeer CreatePeer(string user) =>
@@ -54,7 +53,8 @@ internal static class SealsScenario
             for (int sold = Batch; sold <= sales; sold += Batch)
             {
                 await Task.WhenAll(SellFinallyAsync(copies.Ann, Batch / 2), SellFinallyAsync(copies.Eve, Batch / 2));
-                if (sold % 10_000 == 0) output.WriteLine($"{sold:N0} sales after {clock.Elapsed.TotalSeconds:0} s, {GC.GetTotalMemory(false) >> 20} MiB");
+                if (sales > Batch && sold % (sales / 10) == 0)
+                    output.WriteLine($"{sold:N0} sales after {clock.Elapsed.TotalSeconds:0} s, {GC.GetTotalMemory(true) >> 20} MiB");
             }
             return copies;
         }
@@ -90,6 +90,13 @@ internal static class SealsScenario
         {
             if (!await sale.WhenFinalAsync()) throw new InvalidOperationException("a sale was rejected");
         }
+    }
+
+    private static async Task OversellAsync(IReplicatedSpace<Shop> space)
+    {
+        var sale = await space.TransactAsync((shop, tx) => tx.Decrement(shop.Stock, "pen", 2 * Stock));
+        await sale.WhenFinalAsync();
+        await space.ReadAsync(shop => shop.Stock);
     }
 
     private static async Task<WebApplication> StartServerAsync(string folder)
