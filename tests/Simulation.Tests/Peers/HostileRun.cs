@@ -1,6 +1,7 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Tests.Sync;
+using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -21,6 +22,7 @@ internal sealed class HostileRun
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
     public static Violation? Of(Plan plan, out string history)
     {
+        if (plan.Seed >= Plan.FirstWithServer) return ServerRun.Of(plan, out history);
         var found = Once(plan, out history);
         // All else is the same each time. How long something takes is not: three runs have to agree.
         for (int again = 0; again < 2 && found?.Checker == Budgets.Work; again++) found = Once(plan, out history);
@@ -30,13 +32,20 @@ internal sealed class HostileRun
     private static Violation? Once(Plan plan, out string history)
     {
         var run = new HostileRun(plan);
+        var found = OnOwnThread(run.Run);
+        history = run._world.World.History;
+        return found;
+    }
+
+    /// <summary>Runs a simulation on a thread without a synchronization context, so that awaited tasks continue on that thread.</summary>
+    public static Violation? OnOwnThread(Func<Violation?> run)
+    {
         Violation? found = null;
-        // A thread of its own, with nothing that would take what is awaited to other threads.
         var thread = new Thread(() =>
         {
             try
             {
-                found = run.Run();
+                found = run();
             }
             catch (Exception failure)
             {
@@ -45,7 +54,6 @@ internal sealed class HostileRun
         });
         thread.Start();
         thread.Join();
-        history = run._world.World.History;
         return found;
     }
 

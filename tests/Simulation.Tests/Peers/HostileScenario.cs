@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -88,6 +89,7 @@ public static class HostileScenario
         string[] words = with.Split(' ');
         int first = words.Intersect(AlbumDeeds.All).Any() ? Plan.FirstWithAlbum : 0;
         if (words.Intersect(CopyDeeds.All).Any()) first = Plan.FirstWithHub;
+        if (words.Contains(ServerPlan.WithRules)) first = Plan.FirstWithServer;
         var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 

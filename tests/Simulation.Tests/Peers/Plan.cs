@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hhs.Model.Types.Log;
+using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -43,9 +44,13 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <remarks>A peer may delete a named file only while another reader of each naming object has it. "Synced" and "at a peer" must be true when said.</remarks>
     public const int FirstWithHub = 500_000_000;
 
+    /// <summary>The first seed whose runs have an app's server and logged-in devices instead of equal peers: see <see cref="ServerRun"/>.</summary>
+    public const int FirstWithServer = 600_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
+        if (seed >= FirstWithServer) return ServerPlan.Draw(seed);
         if (seed >= FirstWithHub) return DrawWithHub(seed);
         if (seed >= FirstWithAlbum) return DrawWithAlbum(seed);
         var random = new Random(seed);

@@ -30,6 +30,8 @@ internal sealed class VirtualDisk(Random random)
     /// <summary>A copy of all that is there.</summary>
     public byte[] Copy() => _bytes[.._length];
 
+    public bool Contains(ReadOnlySpan<byte> bytes) => _bytes.AsSpan(0, _length).IndexOf(bytes) >= 0;
+
     /// <summary>Puts a copy back, which may be older than what was there.</summary>
     public void PutBack(byte[] copy) => (_bytes, _length) = ([.. copy], copy.Length);
 

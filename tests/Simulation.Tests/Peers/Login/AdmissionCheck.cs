@@ -1,0 +1,47 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>Checks that each entry which the server admits from a user changes the real items exactly as the app has approved.</summary>
+/// <remarks>Each entry is checked once. So a restored server may take accepted entries back without asking the app, and no others.</remarks>
+internal sealed class AdmissionCheck(ServerWorld world)
+{
+    private readonly HashSet<ContentHash> _checked = [];
+    private (DagLog? Log, int Count) _seen;
+
+    public bool WasAdmitted(ContentHash entry) => _checked.Contains(entry);
+
+    public void CheckNewEntries()
+    {
+        if (world.Server.Copy?.Replica.Object is not { } target) return;
+        var log = target.Scope.Log;
+        for (int entry = log == _seen.Log ? _seen.Count : 1; entry < log.Count; entry++)
+        {
+            if (_checked.Add(log.HashOf(entry)) && !IsByServer(target, entry)) Check(target, entry);
+        }
+        _seen = (log, log.Count);
+    }
+
+    private void Check(ReplicatedObject target, int entry)
+    {
+        var log = target.Scope.Log;
+        world.Server.Trace($"has admitted {log.HashOf(entry).Short}");
+        var before = world.Workload.Read(target, Prefix(log, entry));
+        var after = world.Workload.Read(target, Prefix(log, entry + 1));
+        foreach (string key in before.Keys.Union(after.Keys))
+        {
+            var change = new ItemChange(key, before.GetValueOrDefault(key), after.GetValueOrDefault(key));
+            if (!Equals(change.Before, change.After) && !world.Rules.Approved.Contains(change))
+                world.Fail("approved", $"the app has not approved the effect of {log.HashOf(entry).Short}: {change}");
+        }
+    }
+
+    private bool IsByServer(ReplicatedObject target, int entry) =>
+        target.Scope.PayloadOf(entry).Text(SignedPayload.Author) == $"{world.Server.Peer.Identity.KeyId}";
+
+    private static DagVersion Prefix(DagLog log, int count) => log.MinimalCover(log.VersionOf([.. Enumerable.Range(0, count)]));
+}

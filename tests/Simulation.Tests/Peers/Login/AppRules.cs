@@ -1,0 +1,68 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>The app's check callback. It records its verdicts across restarts of the server, as the oracle for the invariants.</summary>
+internal sealed class AppRules(ServerWorld world) : IObjectCheck
+{
+    public IWritePreview Preview => world.Workload.Preview;
+
+    public HashSet<ItemChange> Approved { get; } = [];
+
+    public List<(ItemChange Change, string Reason)> Refused { get; } = [];
+
+    /// <summary>The probability that a good change is refused. It stands for rules that read the app's own database.</summary>
+    public double RefusalRate { get; set; }
+
+    /// <summary>The probability that a call throws, or hangs until its timeout.</summary>
+    public double FailureRate { get; set; }
+
+    /// <summary>The longest duration of a call. At zero, calls complete synchronously.</summary>
+    public double DelayMsMax { get; set; }
+
+    public static bool IsForbidden(string text) => text.Contains(ForbiddenMark, StringComparison.Ordinal);
+
+    public Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
+    {
+        var result = new TaskCompletionSource<IReadOnlyList<ItemRefusal>>();
+        if (world.Random.NextDouble() < FailureRate)
+        {
+            world.Server.Trace("has a failing callback");
+            world.Clock.After(TimeSpan.FromSeconds(world.Random.Next(4) == 0 ? 10 : 0), () => result.SetException(new TimeoutException()));
+            return result.Task;
+        }
+        ItemRefusal[] refusals = [.. changes.Select(world.Workload.ToItemChange).Select(Judge).OfType<ItemRefusal>()];
+        if (DelayMsMax == 0) result.SetResult(refusals);
+        else world.Clock.After(world.Clock.Between(0, DelayMsMax), () => result.SetResult(refusals));
+        return result.Task;
+    }
+
+    public void OnRefused(KeyId device, RefusalRound round) => world.Server.SocketOf(device)?.SendRefusals(round);
+
+    private ItemRefusal? Judge(ItemChange change)
+    {
+        string? reason = FindReason(change);
+        world.Server.Trace($"{(reason is null ? "approves" : $"refuses ({reason})")} '{change.Key}': {change.After}");
+        if (reason is null) Approved.Add(change);
+        else Refused.Add((change, reason));
+        return reason is null ? null : new(change.Key, reason);
+    }
+
+    private string? FindReason(ItemChange change)
+    {
+        if (IsForbidden($"{change.After}")) return Forbidden;
+        if ((change.Before as Literal.Map)?[Closed] is Literal.Boolean { Value: true }) return Closed;
+        return world.Random.NextDouble() < RefusalRate ? "not now" : null;
+    }
+
+    /// <summary>The reason for refusing a value that contains <see cref="ForbiddenMark"/>.</summary>
+    public const string Forbidden = "forbidden";
+
+    public const string ForbiddenMark = "-bad";
+
+    /// <summary>The property with which the server freezes an item.</summary>
+    public const string Closed = "closed";
+}

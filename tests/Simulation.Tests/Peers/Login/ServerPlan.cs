@@ -1,0 +1,34 @@
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>Draws the plans of the seeds from <see cref="Plan.FirstWithServer"/> on.</summary>
+/// <remarks>The first line of such a plan has the seed, the number of devices, the kind of collection, and whether the app has rules.</remarks>
+internal static class ServerPlan
+{
+    public static Plan Draw(int seed)
+    {
+        var random = new Random(seed);
+        string kind = Kinds[seed % Kinds.Length];
+        bool hasRules = kind == "space" || random.Next(8) > 0;
+        var steps = new List<Step>();
+        foreach (string fault in ServerSteps.Faults.Where(_ => random.Next(3) == 0)) Add(fault, random.Next(1, 3));
+        Add(ServerSteps.UserWrite, random.Next(4, 16));
+        Add(ServerSteps.ServerWrite, random.Next(4));
+        if (hasRules && random.Next(4) == 0) Add(ServerSteps.Forge, random.Next(4, 12));
+        // If both sides forget that a write was replayed, nothing can keep it from counting twice.
+        bool restoresServer = steps.Exists(step => step.What is "restore" or "busy-restore");
+        if (!restoresServer) Add(ServerSteps.DeviceRestore, random.Next(2));
+        return new(seed, random.Next(2, 4), kind, hasRules ? WithRules : "no-rules", [.. steps.OrderBy(step => step.At)]);
+
+        void Add(string name, int times)
+        {
+            for (int i = 0; i < times; i++) steps.Add(new(Math.Round(random.NextDouble() * Seconds, 2), name, random.Next()));
+        }
+    }
+
+    public const string WithRules = "with-rules";
+
+    /// <summary>The time within which all steps start.</summary>
+    public const double Seconds = 12;
+
+    private static readonly string[] Kinds = ["map", "list", "log", "map", "space"];
+}

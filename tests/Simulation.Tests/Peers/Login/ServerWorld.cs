@@ -1,0 +1,101 @@
+using Hhs.Peer.Sessions;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>An app's server, its users' devices and the connections between them, on one virtual clock and one thread.</summary>
+internal sealed class ServerWorld
+{
+    private readonly List<Wire> _wires = [];
+
+    public ServerWorld(Plan plan)
+    {
+        Clock = new(plan.Seed) { AfterEach = RunQueuedWork };
+        (Kind, IsChecked) = (plan.Guarded, plan.Open == ServerPlan.WithRules);
+        Workload = Workload.Of(Kind);
+        Rules = new(this);
+        Server = new(this);
+        Devices = [.. Enumerable.Range(0, plan.Honest).Select(number => new SimulatedDevice(this, $"d{number}"))];
+        Forger = plan.Has(ServerSteps.Forge) ? new(this) : null;
+        Processes = Forger is null ? [Server, .. Devices] : [Server, .. Devices, Forger];
+    }
+
+    public World Clock { get; }
+
+    public Random Random => Clock.Random;
+
+    /// <summary>The kind of the collection, such as "map".</summary>
+    public string Kind { get; }
+
+    /// <summary>True if the app has rules for the collection.</summary>
+    public bool IsChecked { get; }
+
+    public Workload Workload { get; }
+
+    public AppRules Rules { get; }
+
+    public SimulatedServer Server { get; }
+
+    /// <summary>The honest devices.</summary>
+    public IReadOnlyList<SimulatedDevice> Devices { get; }
+
+    public ForgingDevice? Forger { get; }
+
+    public IReadOnlyList<SimulatedProcess> Processes { get; }
+
+    public List<TrackedWrite> Writes { get; } = [];
+
+    /// <summary>The first violated invariant. It stops the clock.</summary>
+    public Violation? Violation { get; private set; }
+
+    public void Fail(string checker, string message) => Violation ??= new(checker, message);
+
+    public Task<IFrameTransport> ConnectAsync(SimulatedProcess from)
+    {
+        if (from is not SimulatedDevice { IsUp: true, IsOffline: false } device || !Server.IsUp)
+            return Task.FromException<IFrameTransport>(new IOException("the server cannot be reached"));
+        var wire = new Wire(Clock, device.Name, Server.Name);
+        _wires.Add(wire);
+        Clock.After(TimeSpan.FromMilliseconds(20), () => { if (!wire.IsOver) Server.Accept(device, wire.Other); });
+        return Task.FromResult<IFrameTransport>(wire.One);
+    }
+
+    public Wire[] WiresOf(SimulatedProcess process) => [.. _wires.Where(wire => !wire.IsOver && (process == Server || wire.One.Owner == process.Name))];
+
+    public void Disconnect(SimulatedProcess process)
+    {
+        foreach (var wire in WiresOf(process)) wire.Break();
+    }
+
+    public void Pass(double seconds) => RunUntil(seconds, () => false);
+
+    /// <summary>Advances the clock until a condition holds. Returns false at the timeout, or after a violation.</summary>
+    public bool RunUntil(double seconds, Func<bool> condition)
+    {
+        RunQueuedWork();
+        return Clock.RunUntil(Clock.Now + TimeSpan.FromSeconds(seconds), () => Violation is not null || condition()) && Violation is null;
+    }
+
+    private void RunQueuedWork()
+    {
+        for (int steps = 0; Violation is null && Processes.FirstOrDefault(process => process.Step()) is { } stepped; steps++)
+        {
+            if (steps == StepsAtOnceMax) Fail("progress", $"{stepped.Name} never runs out of work, though no time passes");
+            if (!stepped.IsUp || stepped == Forger) continue;
+            stepped.CheckAfterStep();
+            CheckPenalties(stepped);
+        }
+    }
+
+    private void CheckPenalties(SimulatedProcess process)
+    {
+        foreach (var session in process.Peer.Sessions)
+        {
+            if (session.PenaltyPoints >= PenaltyPointsMax && session.Remote?.KeyId != Forger?.Key)
+                Fail("honest", $"{process.Name} has given an honest peer {session.PenaltyPoints} penalty points");
+        }
+    }
+
+    public const string CollectionName = "jobs/a";
+
+    private const int StepsAtOnceMax = 10_000, PenaltyPointsMax = 10;
+}

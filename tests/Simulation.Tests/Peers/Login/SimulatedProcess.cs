@@ -1,0 +1,107 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Peer;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Store;
+using Hhs.Protocols.Tests.Sync;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>A process with a <see cref="LoopPeer"/> and a disk. After a crash, it restarts from the disk alone.</summary>
+internal abstract class SimulatedProcess
+{
+    private readonly SeededRandom _random;
+    private IStoreFile? _file;
+
+    protected SimulatedProcess(ServerWorld world, string name)
+    {
+        (World, Name) = (world, name);
+        _random = new(world.Random.Next());
+        Disk = new(new Random(world.Random.Next())) { Crashed = Crash };
+    }
+
+    public string Name { get; }
+
+    public VirtualDisk Disk { get; }
+
+    public LoopPeer Peer { get; private set; } = null!;
+
+    public bool IsUp { get; private set; }
+
+    /// <summary>The id of the collection; null until this process knows it.</summary>
+    public abstract ContentHash? CollectionId { get; }
+
+    /// <summary>This process's copy of the collection; null until it is stored.</summary>
+    public LocalObject? Copy => CollectionId is { } id && Peer.Replicas.Find(id) is { IsStored: true } driver ? driver.Local : null;
+
+    protected ServerWorld World { get; }
+
+    protected virtual FindCheck? Checks => null;
+
+    public void Start()
+    {
+        if (IsUp) return;
+        IsUp = true;
+        Trace("starts");
+        var environment = PeerEnvironment.Default with { Time = new VirtualTime(World.Clock), Random = _random, IsStepped = true, Checks = Checks };
+        try
+        {
+            _file = Disk.Open();
+            Peer = new(new FileJournal(_file), _ => World.ConnectAsync(this), environment: environment);
+        }
+        catch (Exception) when (!IsUp)
+        {
+            return;   // The process crashed while it opened its store.
+        }
+        Peer.Logged += OnLogged;
+        OnStarted();
+    }
+
+    /// <summary>Kills the process, and schedules its restart.</summary>
+    public void Crash()
+    {
+        if (!IsUp) return;
+        Trace("crashes");
+        IsUp = false;
+        _file!.Dispose();
+        World.Disconnect(this);
+        World.Clock.After(World.Clock.Between(50, 1_500), Start);
+    }
+
+    /// <summary>Runs the queued work. Returns false if there was none.</summary>
+    public bool Step() => IsUp && Peer.Loop.Step();
+
+    /// <summary>Checks the invariants that must hold after each step.</summary>
+    public abstract void CheckAfterStep();
+
+    /// <summary>Queues work on the event loop. The work is lost if the process crashes first.</summary>
+    public void Post(Action work)
+    {
+        if (IsUp) Peer.Loop.Post(() => { if (IsUp) work(); });
+    }
+
+    /// <summary>Sends a request to an object. Call it on the event loop. A write is answered when it is on the disk.</summary>
+    public Task<object> RequestAsync(ContentHash id, object request)
+    {
+        var response = new TaskCompletionSource<object>();
+        Driver(id).Handle(request, response);
+        return response.Task;
+    }
+
+    public void Trace(string text)
+    {
+        if (IsUp) World.Clock.Trace($"{Name} {text}");
+    }
+
+    protected ObjectDriver Driver(ContentHash id) => Peer.Replicas.GetOrOpen(id);
+
+    protected abstract void OnStarted();
+
+    private void OnLogged(string message)
+    {
+        if (!IsUp) return;
+        Trace($"logs: {message.Split('\n')[0]}");
+        bool isException = message.StartsWith("a step failed", StringComparison.Ordinal) || message.StartsWith("a call failed", StringComparison.Ordinal);
+        if (isException) World.Fail("exception", $"{Name}: {message}");
+    }
+}

@@ -1,0 +1,34 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>A user's write to one item. It carries a unique text, so its effect can be found without knowing its entry.</summary>
+/// <param name="device">The device that makes the write.</param>
+/// <param name="token">The unique text.</param>
+/// <param name="key">The item's key; empty in a log or space.</param>
+/// <param name="countIn">Returns how often the write has taken effect in an item. The item is null if it does not exist.</param>
+internal sealed class TrackedWrite(SimulatedDevice device, string token, string key, Func<Literal?, int> countIn)
+{
+    public SimulatedDevice Device => device;
+
+    public string Token => token;
+
+    public string Key => key;
+
+    public bool IsRemoval => countIn(null) > 0;
+
+    /// <summary>True if the app's rules always refuse the write.</summary>
+    public bool IsForbidden => AppRules.IsForbidden(token);
+
+    /// <summary>True if the device has told its user that the write is stored locally.</summary>
+    public bool IsAcknowledged { get; set; }
+
+    /// <summary>The user's next write, if it overwrites this one.</summary>
+    public TrackedWrite? OverwrittenBy { get; set; }
+
+    public int CountIn(Literal? item) => countIn(item);
+
+    public int CountIn(IReadOnlyDictionary<string, Literal> items) => key == "" ? items.Values.Sum(CountIn) : CountIn(items.GetValueOrDefault(key));
+
+    public override string ToString() => $"{token} of '{key}'";
+}
