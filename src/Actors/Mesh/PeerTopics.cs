@@ -61,6 +61,8 @@ internal sealed class PeerTopics : IOpenTopics
             || AttachmentAudience.MayDownload(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
     }
 
+    public bool TryExcuseLeave() => _setup.Connection is ILoginConnection login && login.TryExcuseLeave();
+
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
     public bool IsStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.ContainsKey(topic);

@@ -25,6 +25,7 @@ internal sealed class CheckReporter(LoginSocket socket, HhsUsers users)
     {
         // The device must learn first whether it may repeat these writes with a new key.
         if (round.IsKeyRetired) await socket.Session.ReopenAsync(name).ConfigureAwait(false);
+        socket.ExpectLeave();
         foreach (var (index, (entry, key, reason)) in round.Refusals.Index())
             await socket.SendAsync(new LoginMessage.Refused(name, entry, key, reason, More: index < round.Refusals.Count - 1)).ConfigureAwait(false);
     }
@@ -44,6 +45,6 @@ internal sealed class CheckReporter(LoginSocket socket, HhsUsers users)
 
     private const string CheckFails = "the server cannot check your changes now: they stay on this device, and are tried again";
 
-    // A failure expires, because the report of a recovery can be lost in a cluster.
-    private static readonly TimeSpan FailureLifetime = TimeSpan.FromMinutes(1);
+    // A failure expires, because the report of a recovery can be lost in a cluster. A failing check is repeated about every minute.
+    private static readonly TimeSpan FailureLifetime = TimeSpan.FromSeconds(90);
 }

@@ -83,7 +83,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     {
         if (records.UserIdOf(id, key) is not { } userId) return null;
         var user = HhsUsers.HashOf(userId);
-        if (records.RightsOf(user, name).FirstOrDefault(right => right.Writer == key) is not { } held) return null;
+        if (records.RightsOf(user, name).FirstOrDefault(right => right.Writers.Contains(key)) is not { } held) return null;
         return records.FindDevice(user, held.Device) is { } device ? device with { UserId = userId } : null;
     }
 

@@ -19,7 +19,13 @@ internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal 
 }
 
 /// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>
-internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer);
+internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer)
+{
+    /// <summary>The device's previous key, if the device has replaced it while this server still lets it write.</summary>
+    public KeyId? FormerWriter { get; init; }
+
+    public IEnumerable<KeyId> Writers => new[] { FormerWriter, Writer }.OfType<KeyId>();
+}
 
 /// <summary>Allows a device to repeat the unsaved writes of a retired key. See <see cref="ReplayPermits"/>.</summary>
 internal sealed record ReplayPermit(KeyId Device, string Name, KeyId Writer);
@@ -77,6 +83,7 @@ internal sealed class LoginRecords(IJournal journal)
     public void Put(ContentHash user, DeviceRight right)
     {
         var (key, text) = ($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
+        if (right.FormerWriter is { } former) text += $" {former}";
         bool isChange = Get(key) is { } old ? old != text : RightsOf(user, right.Name).All(other => other.Object != right.Object);
         if (isChange) SnapshotRights(user, right);
         Put(key, text);
@@ -141,7 +148,10 @@ internal sealed class LoginRecords(IJournal journal)
     private static DeviceRight ReadRight(KeyId device, string name, string text)
     {
         string[] ids = text.Split(' ');
-        return new(device, name, ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null);
+        return new(device, name, ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null)
+        {
+            FormerWriter = ids is [_, _, var former] ? KeyId.Parse(former) : null,
+        };
     }
 
     // Reads records whose keys end in a collection's name, a tab and a key id.

@@ -31,6 +31,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     private readonly ContentHash _user;
     private readonly AttachmentAccess _attachments;
     private volatile bool _isClosed;
+    private int _expectedLeaves;
 
     public LoginSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
         : base(socket, null, remote, node.Limits)
@@ -85,6 +86,11 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
 
     public void OnSending(string topic, ReadOnlyMemory<byte> message) => Receipts.OnSending(topic, message);
+
+    /// <summary>Lets the device leave one topic without a penalty. Call it before a message that makes the device reopen an object.</summary>
+    public void ExpectLeave() => Interlocked.Increment(ref _expectedLeaves);
+
+    public bool TryExcuseLeave() => Volatile.Read(ref _expectedLeaves) > 0 && Interlocked.Decrement(ref _expectedLeaves) >= 0;
 
     void IFrameConnection.Send(ReadOnlyMemory<byte> frame)
     {

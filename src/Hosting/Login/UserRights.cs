@@ -83,8 +83,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (access == Access.Read) _records.Put(user, new DeviceRight(device.Key, name, id, null));
         else
         {
-            if (old is not null && old.Writer != writer.KeyId) await RevokeWriterAsync(old, mayReplay: true).ConfigureAwait(false);
-            _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId));
+            var former = await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false);
+            _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId) { FormerWriter = former });
             _records.SetUserId(id, writer.KeyId, device.UserId!);
             if (permissions is not null) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
         }
@@ -128,7 +128,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     {
         foreach (var right in rights)
         {
-            await RevokeWriterAsync(right, mayReplay).ConfigureAwait(false);
+            await RevokeWritersAsync(right, mayReplay).ConfigureAwait(false);
             _records.Delete(user, right);
         }
     }
@@ -146,8 +146,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
             var other = right.Device == device.Key ? null : _records.FindDevice(user, right.Device);
             bool mayWrite = other is not null && await served.Callback!.GetAccessAsync(other.Claims, name).ConfigureAwait(false) == Access.Write;
             if (mayWrite && (!isNewlyLowered || other!.Issued > device.Issued)) continue;
-            await RevokeWriterAsync(right, mayReplay: mayWrite).ConfigureAwait(false);
-            _records.Put(user, right with { Writer = null });
+            await RevokeWritersAsync(right, mayReplay: mayWrite).ConfigureAwait(false);
+            _records.Put(user, right with { Writer = null, FormerWriter = null });
         }
         if (access == Access.None)
             await RemoveAsync(_records.RightsOf(user, name).Where(right => right.Device == device.Key), mayReplay: false).ConfigureAwait(false);
@@ -165,9 +165,24 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         await AdvanceAsync(id, writer.KeyId, mayWrite: true).ConfigureAwait(false);
     }
 
-    private async Task RevokeWriterAsync(DeviceRight right, bool mayReplay)
+    // Returns the previous key of a device that now writes with another one. Any key before that is revoked.
+    // An honest device replaces only a retired key, so a server that still grants the previous key was restored from a backup.
+    // Revoking it now would void its saved writes that have not come back yet. Devices bring the original revocation back with them.
+    private async Task<KeyId?> KeepFormerWriterAsync(DeviceRight? old, KeyId writer)
     {
-        if (right.Writer is not { } writer || await PermissionsAsync(right.Object, right.Name).ConfigureAwait(false) is not { } permissions) return;
+        if (old is null || old.Writer == writer) return old?.FormerWriter;
+        if (old.FormerWriter is { } oldest && oldest != writer) await RevokeWriterAsync(old, oldest, mayReplay: true).ConfigureAwait(false);
+        return old.Writer;
+    }
+
+    private async Task RevokeWritersAsync(DeviceRight right, bool mayReplay)
+    {
+        foreach (var writer in right.Writers) await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);
+    }
+
+    private async Task RevokeWriterAsync(DeviceRight right, KeyId writer, bool mayReplay)
+    {
+        if (await PermissionsAsync(right.Object, right.Name).ConfigureAwait(false) is not { } permissions) return;
         HasRevoked = true;
         if (await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false))
         {

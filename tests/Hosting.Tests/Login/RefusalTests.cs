@@ -49,8 +49,8 @@ public sealed class RefusalTests
         await server.AllGoneAsync("ann");
 
         await old.ComeBackAsync(server);
-        await old.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online, Rejected.Count: 1 });
-        Assert.Equal(["after", "before"], await server.TitlesAsync());
+        await old.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online, Unsaved: 0, Rejected: [] });
+        Assert.Equal(["after", "before", "while retired"], await server.TitlesAsync());
     }
 
     [Theory(Timeout = Hang.Test)]

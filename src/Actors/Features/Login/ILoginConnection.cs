@@ -21,6 +21,9 @@ internal interface ILoginConnection : IFrameConnection
 
     /// <summary>Called with each outgoing sync message, before its encrypted frame is sent. The connection can send a receipt first.</summary>
     void OnSending(string topic, ReadOnlyMemory<byte> message);
+
+    /// <inheritdoc cref="Protocols.Session.IOpenTopics.TryExcuseLeave"/>
+    bool TryExcuseLeave();
 }
 
 /// <summary>The objects that the peer of an <see cref="ILoginConnection"/> may sync from now on.</summary>
