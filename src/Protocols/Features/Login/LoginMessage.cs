@@ -1,11 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Login;
 
@@ -21,6 +19,9 @@ internal abstract record LoginMessage
         /// <summary>The server's protocol version. Equality ignores it, because a store keeps its owner when the server is updated.</summary>
         public int Version { get; init; } = FirstVersion;
 
+        /// <summary>The families for which the server sends <see cref="Keep"/>. Equality ignores them too.</summary>
+        public IReadOnlyList<string> KeptFamilies { get; init; } = [];
+
         public bool Equals(Welcome? other) => other is not null && User == other.User && Server == other.Server;
 
         public override int GetHashCode() => HashCode.Combine(User, Server);
@@ -34,12 +35,26 @@ internal abstract record LoginMessage
     /// </summary>
     public sealed record Open(string Name, PublicKey? Writer = null, string Proof = "") : LoginMessage
     {
+        /// <summary>The device's copy, or null if it has none. It must be null for a server of the first version.</summary>
+        public HeldCopy? Copy { get; init; }
+
         public static Open By(string name, SecretKey writer, KeyId device) =>
             writer.KeyId == device ? new(name) : new(name, writer.PublicKey, Convert.ToHexString(writer.Sign(Claim(device))));
 
         public bool IsProvedFor(KeyId device) => Writer is null || Writer.TryVerify(Claim(device), Convert.FromHexString(Proof), out _);
 
         private static byte[] Claim(KeyId device) => Encoding.UTF8.GetBytes($"hhs-actors/writer of {device}");
+    }
+
+    /// <summary>A device's description of its copy of a collection. The server cannot verify it, and a false one harms only that device.</summary>
+    /// <param name="Generation">The generation of the copy.</param>
+    /// <param name="HasGrant">
+    /// True if the copy contains a grant for the requested key. A restored server then waits for that grant, and does not write a new one.
+    /// </param>
+    /// <param name="FormerWriters">The device's earlier keys for the collection, oldest first. Only the last <see cref="FormerWritersMax"/> are sent.</param>
+    public sealed record HeldCopy(long Generation, bool HasGrant, IReadOnlyList<KeyId> FormerWriters)
+    {
+        public const int FormerWritersMax = 32;
     }
 
     /// <summary>
@@ -88,67 +103,35 @@ internal abstract record LoginMessage
     /// <summary>The device has lost all access. The server sends this when a login is revoked, and the device sends it when the user signs out.</summary>
     public sealed record Ended : LoginMessage;
 
-    public byte[] ToBytes() => [Mark, .. JsonText.Write(new Literal.Array([.. Parts().Select(part => (Literal)part)]))];
+    /// <summary>
+    /// The collection is in another generation than the device's copy. <see cref="Opened"/> follows. A device without a copy only notes the generation.
+    /// </summary>
+    /// <param name="Name">The collection.</param>
+    /// <param name="Generation">The current generation.</param>
+    /// <param name="Id">The object of that generation.</param>
+    /// <param name="Heads">The device's last entries in its own generation that the new object includes.</param>
+    public sealed record Moved(string Name, long Generation, ContentHash Id, Position Heads) : LoginMessage;
 
-    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out LoginMessage? message)
+    /// <summary>The device must erase its copy of a collection, or of all collections if <paramref name="Name"/> is empty.</summary>
+    /// <remarks>Unless the login has ended, <see cref="Opened"/> follows with the access that the device has to the name from now on.</remarks>
+    public sealed record Gone(string Name, string Why) : LoginMessage;
+
+    /// <summary>The device has dropped its copy of a collection. Its key stays valid, and there is no response.</summary>
+    public sealed record Close(string Name) : LoginMessage;
+
+    /// <summary>The whole names of a family's collections that the device should hold. If <paramref name="More"/> is true, the list continues.</summary>
+    public sealed record Keep(string Family, IReadOnlyList<string> Names, bool More) : LoginMessage
     {
-        message = null;
-        if (bytes is not [Mark, .. { Length: <= ReceiptBytesMax } json] || !LiteralReader.TryRead(json, out var read, out _)) return false;
-        if (read is not Literal.Array list || !Array.TrueForAll(list.Items.ToArray(), part => part is Literal.String)) return false;
-        message = Array.ConvertAll(list.Items.ToArray(), part => ((Literal.String)part).Value) switch
-        {
-            ["welcome", var user, var key, .. var rest] when KeyId.TryParse(key, out var server) =>
-                new Welcome(user, server) { Version = ReadVersion(rest) ?? FirstVersion },
-            ["hello", .. var rest] when ReadVersion(rest) is { } version => new Hello(version),
-            ["open", var name] => new Open(name),
-            ["open", var name, var key, { Length: ProofUnits } proof, ..]
-                when proof.All(char.IsAsciiHexDigit) && PublicKey.TryDecodeBase64(key, out var writer, out _) => new Open(name, writer, proof),
-            ["opened", var name, "0", ..] => new Opened(name, Access.None, "", []),
-            ["opened", var name, ("1" or "2") and var access, var kind, .. { Length: > 0 } ids] when ReadHashes(ids) is { } objects =>
-                new Opened(name, access == "1" ? Access.Read : Access.Write, kind, objects),
-            ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
-                new Retired(name, writer) { MayReplay = rest is ["1", ..] },
-            ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, ..] when ContentHash.TryParse(hash, out var entry) =>
-                new Refused(name, entry, key, reason, more == "1"),
-            ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
-                new Receipt(name, mac, Position.Of(hashes)),
-            ["trouble", var name, var why, ..] => new Trouble(name, why),
-            ["ended", ..] => new Ended(),
-            _ => null,
-        };
-        if (json.Length > BytesMax && message is not Receipt) message = null;
-        return message is not null;
+        /// <summary>Splits a list into messages that fit the size limit. An empty list takes one message.</summary>
+        public static IEnumerable<Keep> Split(string family, IReadOnlyCollection<string> names) =>
+            names.Chunk(NamesMax).DefaultIfEmpty([]).Select((part, index) => new Keep(family, part, More: (index + 1) * NamesMax < names.Count));
+
+        private const int NamesMax = 128;
     }
 
-    private static int? ReadVersion(string[] parts) =>
-        parts is [var text, ..] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : null;
+    public byte[] ToBytes() => LoginMessageCodec.Write(this);
 
-    private static ContentHash[]? ReadHashes(string[] texts) =>
-        texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
-
-    private static string Shorten(string reason)
-    {
-        if (reason.Length <= ReasonUnitsMax) return reason;
-        int end = ReasonUnitsMax - "...".Length;
-        if (char.IsHighSurrogate(reason[end - 1])) end--;
-        return reason[..end] + "...";
-    }
-
-    private string[] Parts() => this switch
-    {
-        Welcome(var user, var server) { Version: FirstVersion } => ["welcome", user, $"{server}"],
-        Welcome(var user, var server) { Version: var version } => ["welcome", user, $"{server}", $"{version}"],
-        Hello(var version) => ["hello", $"{version}"],
-        Open(var name, var writer, var proof) => writer is null ? ["open", name] : ["open", name, writer.ToBase64(), proof],
-        Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
-        Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
-        Retired(var name, var writer) => ["retired", name, $"{writer}"],
-        Refused(var name, var entry, var key, var reason, var more) =>
-            ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
-        Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],
-        Trouble(var name, var why) => ["trouble", name, Shorten(why)],
-        _ => ["ended"],
-    };
+    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out LoginMessage? message) => LoginMessageCodec.TryRead(bytes, out message);
 
     /// <summary>The first byte of a WebSocket message, which distinguishes a login message from a frame of the sync session.</summary>
     public const byte Mark = 1, FrameMark = 0;
@@ -156,12 +139,9 @@ internal abstract record LoginMessage
     /// <summary>The protocol version of a peer that names none.</summary>
     public const int FirstVersion = 1;
 
-    /// <summary>The protocol version of this release. It adds <see cref="Hello"/>, <see cref="Refused"/> and <see cref="Receipt"/>.</summary>
+    /// <summary>The protocol version of this release. It adds checks, generations and kept collections.</summary>
     public const int CurrentVersion = 2;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;
-
-    private const int BytesMax = 4096, ReceiptBytesMax = 52 << 10;
-    private const int ProofUnits = 128, MacUnits = 44, KeyUnitsMax = Model.Types.Record.RecordPayloads.NameUnitsMax;
 }

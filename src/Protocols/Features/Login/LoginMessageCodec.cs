@@ -1,0 +1,104 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using Hhs.Actors.Collections;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using static Hhs.Protocols.Login.LoginMessage;
+
+namespace Hhs.Protocols.Login;
+
+/// <summary>Writes and parses a <see cref="LoginMessage"/>. Source: docs/protocol/login.md.</summary>
+internal static class LoginMessageCodec
+{
+    public static byte[] Write(LoginMessage message) => [Mark, .. JsonText.Write(new Literal.Array([.. PartsOf(message).Select(part => (Literal)part)]))];
+
+    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out LoginMessage? message)
+    {
+        message = null;
+        if (bytes is not [Mark, .. { Length: <= ListBytesMax } json] || !LiteralReader.TryRead(json, out var read, out _)) return false;
+        if (read is not Literal.Array list || !Array.TrueForAll(list.Items.ToArray(), part => part is Literal.String)) return false;
+        message = Array.ConvertAll(list.Items.ToArray(), part => ((Literal.String)part).Value) switch
+        {
+            ["welcome", var user, var key, .. var rest] when KeyId.TryParse(key, out var server) =>
+                new Welcome(user, server) { Version = ReadVersion(rest) ?? FirstVersion, KeptFamilies = [.. rest.Skip(1)] },
+            ["hello", .. var rest] when ReadVersion(rest) is { } version => new Hello(version),
+            ["open", var name] => new Open(name),
+            ["open", var name, "", "", .. var rest] when ReadCopy(rest) is { } copy => new Open(name) { Copy = copy },
+            ["open", var name, var key, { Length: ProofUnits } proof, .. var rest]
+                when proof.All(char.IsAsciiHexDigit) && PublicKey.TryDecodeBase64(key, out var writer, out _) =>
+                new Open(name, writer, proof) { Copy = ReadCopy(rest) },
+            ["opened", var name, "0", ..] => new Opened(name, Access.None, "", []),
+            ["opened", var name, ("1" or "2") and var access, var kind, .. { Length: > 0 } ids] when ReadHashes(ids) is { } objects =>
+                new Opened(name, access == "1" ? Access.Read : Access.Write, kind, objects),
+            ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
+                new Retired(name, writer) { MayReplay = rest is ["1", ..] },
+            ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, ..] when ContentHash.TryParse(hash, out var entry) =>
+                new Refused(name, entry, key, reason, more == "1"),
+            ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
+                new Receipt(name, mac, Position.Of(hashes)),
+            ["moved", var name, var number, .. var ids] when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
+                new Moved(name, generation, id, Position.Of(heads)),
+            ["gone", var name, var why, ..] => new Gone(name, why),
+            ["close", var name, ..] => new Close(name),
+            ["keep", var family, ("0" or "1") and var more, .. var names] => new Keep(family, names, more == "1"),
+            ["trouble", var name, var why, ..] => new Trouble(name, why),
+            ["ended", ..] => new Ended(),
+            _ => null,
+        };
+        if (json.Length > BytesMax && message is not (Receipt or Moved or Keep)) message = null;
+        return message is not null;
+    }
+
+    private static int? ReadVersion(string[] parts) =>
+        parts is [var text, ..] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : null;
+
+    private static long? ReadGeneration(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long generation) ? generation : null;
+
+    private static HeldCopy? ReadCopy(string[] parts)
+    {
+        if (parts is not [var number, ("0" or "1") and var hasGrant, .. { Length: <= HeldCopy.FormerWritersMax } keys]) return null;
+        if (ReadGeneration(number) is not { } generation || ReadHashes(keys) is not { } hashes) return null;
+        return new(generation, hasGrant == "1", Array.ConvertAll(hashes, hash => new KeyId(hash)));
+    }
+
+    private static string[] PartsOf(HeldCopy copy) =>
+        [$"{copy.Generation}", copy.HasGrant ? "1" : "0", .. copy.FormerWriters.TakeLast(HeldCopy.FormerWritersMax).Select(key => $"{key}")];
+
+    private static ContentHash[]? ReadHashes(string[] texts) =>
+        texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
+
+    private static string Shorten(string reason)
+    {
+        if (reason.Length <= ReasonUnitsMax) return reason;
+        int end = ReasonUnitsMax - "...".Length;
+        if (char.IsHighSurrogate(reason[end - 1])) end--;
+        return reason[..end] + "...";
+    }
+
+    private static string[] PartsOf(LoginMessage message) => message switch
+    {
+        Welcome(var user, var server) { Version: FirstVersion } => ["welcome", user, $"{server}"],
+        Welcome(var user, var server) welcome => ["welcome", user, $"{server}", $"{welcome.Version}", .. welcome.KeptFamilies],
+        Hello(var version) => ["hello", $"{version}"],
+        Open(var name, var writer, var proof) { Copy: { } copy } => ["open", name, writer?.ToBase64() ?? "", proof, .. PartsOf(copy)],
+        Open(var name, var writer, var proof) => writer is null ? ["open", name] : ["open", name, writer.ToBase64(), proof],
+        Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
+        Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
+        Retired(var name, var writer) => ["retired", name, $"{writer}"],
+        Refused(var name, var entry, var key, var reason, var more) =>
+            ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
+        Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],
+        Moved(var name, var generation, var id, var heads) => ["moved", name, $"{generation}", $"{id}", .. heads.Select(head => $"{head}")],
+        Gone(var name, var why) => ["gone", name, Shorten(why)],
+        Close(var name) => ["close", name],
+        Keep(var family, var names, var more) => ["keep", family, more ? "1" : "0", .. names],
+        Trouble(var name, var why) => ["trouble", name, Shorten(why)],
+        _ => ["ended"],
+    };
+
+    private const int BytesMax = 4096, ListBytesMax = 52 << 10;
+    private const int ProofUnits = 128, MacUnits = 44, KeyUnitsMax = Model.Types.Record.RecordPayloads.NameUnitsMax;
+}
