@@ -66,10 +66,13 @@ internal sealed class PageQuery(CallArguments call)
         "$lt" => ItemCondition.Of(field, ItemTest.Less, ParseBound(argument, value)),
         "$lte" => ItemCondition.Of(field, ItemTest.AtMost, ParseBound(argument, value)),
         "$in" => ItemCondition.Of(field, ItemTest.In, ParseScalars(argument, value)),
-        "$startsWith" =>
-            ItemCondition.Of(field, ItemTest.StartsWith, value as Literal.String ?? throw CallArguments.InvalidArgument(argument, "is to be a text")),
+        "$startsWith" => ItemCondition.Of(field, ItemTest.StartsWith, ParseText(argument, value)),
+        "$contains" => ItemCondition.Of(field, ItemTest.ContainsIgnoringCase, ParseText(argument, value)),
         _ => throw CallArguments.InvalidArgument(argument, $"is not a comparison: use one of {Comparisons}. A nested property is written as 'address.city'"),
     };
+
+    private static Literal.String ParseText(string argument, Literal value) =>
+        value as Literal.String ?? throw CallArguments.InvalidArgument(argument, "is to be a text");
 
     private static Literal ParseScalar(string argument, Literal value) =>
         IsScalar(value) ? value : throw CallArguments.InvalidArgument(argument, $"is to be a text, a number, a boolean or null. {UseInHint}");
@@ -107,5 +110,5 @@ internal sealed class PageQuery(CallArguments call)
         parts.Number(name, defaultValue) is >= 0 and var count ? count : throw CallArguments.InvalidArgument(name, "is to be 0 or more");
 
     private const string UseInHint = "For one of several values there is $in";
-    private const string Comparisons = "$ne, $gt, $gte, $lt, $lte, $in and $startsWith";
+    private const string Comparisons = "$ne, $gt, $gte, $lt, $lte, $in, $startsWith and $contains";
 }

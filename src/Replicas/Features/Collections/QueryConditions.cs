@@ -66,7 +66,7 @@ internal sealed class QueryConditions<T> where T : notnull
     {
         BinaryExpression comparison => TryCompare(comparison, item),
         MethodCallExpression { Method.Name: nameof(string.StartsWith) } call => TryStartsWith(call, item),
-        MethodCallExpression { Method.Name: nameof(Enumerable.Contains) } call => TryContains(call, item),
+        MethodCallExpression { Method.Name: nameof(Enumerable.Contains) } call => TryContainsText(call, item) || TryContains(call, item),
         UnaryExpression { NodeType: ExpressionType.Not, Method: null } not => TryBoolean(not.Operand, false, item),
         _ => TryBoolean(condition, true, item),
     };
@@ -99,6 +99,13 @@ internal sealed class QueryConditions<T> where T : notnull
     private bool TryStartsWith(MethodCallExpression call, ParameterExpression item) =>
         call is { Object: { } text, Arguments: [_] or [_, ConstantExpression { Value: StringComparison.Ordinal }] } && text.Type == typeof(string)
         && TryEvaluate(call.Arguments[0], item, out object? start) && start is not null && TryAdd(PropertyOf(text, item), ItemTest.StartsWith, [$"{start}"]);
+
+    private bool TryContainsText(MethodCallExpression call, ParameterExpression item)
+    {
+        if (call is not { Object: { } text, Arguments: [var sought, ConstantExpression { Value: StringComparison.OrdinalIgnoreCase }] }) return false;
+        if (text.Type != typeof(string) || !TryEvaluate(sought, item, out object? part) || part is null) return false;
+        return TryAdd(PropertyOf(text, item), ItemTest.ContainsIgnoringCase, [$"{part}"]);
+    }
 
     private bool TryContains(MethodCallExpression call, ParameterExpression item)
     {

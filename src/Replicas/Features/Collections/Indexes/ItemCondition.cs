@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Collections;
 
 /// <summary>The comparison operators of a condition. An ordering comparison holds only between values of the same kind, and never for null.</summary>
-internal enum ItemTest { Equal, NotEqual, Less, AtMost, Greater, AtLeast, In, StartsWith }
+internal enum ItemTest { Equal, NotEqual, Less, AtMost, Greater, AtLeast, In, StartsWith, ContainsIgnoringCase }
 
 /// <summary>A comparison of one property with given values.</summary>
 internal sealed class ItemCondition
@@ -30,7 +30,7 @@ internal sealed class ItemCondition
     /// <summary>True if the condition holds for exactly the values between two bounds.</summary>
     public bool IsRange => Test switch
     {
-        ItemTest.Equal or ItemTest.NotEqual or ItemTest.In => false,
+        ItemTest.Equal or ItemTest.NotEqual or ItemTest.In or ItemTest.ContainsIgnoringCase => false,
         ItemTest.StartsWith => Values[0][0] == (byte)SortKey.Kind.Text,
         _ => Values[0][0] != (byte)SortKey.Kind.Null,
     };
@@ -78,6 +78,8 @@ internal sealed class ItemCondition
         if (value[0] == (byte)SortKey.Kind.Unreachable) return false;
         if (Test is ItemTest.Equal or ItemTest.In) return Has(value);
         if (Test == ItemTest.NotEqual) return !Has(value);
+        if (Test == ItemTest.ContainsIgnoringCase)
+            return value[0] == (byte)SortKey.Kind.Text && SortKey.TextOf(value).Contains(SortKey.TextOf(Values[0]), StringComparison.OrdinalIgnoreCase);
         if (!IsRange || value[0] != Values[0][0]) return false;
         int order = value.SequenceCompareTo(Values[0]);
         return Test switch

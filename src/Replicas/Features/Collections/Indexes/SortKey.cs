@@ -86,6 +86,14 @@ internal sealed class SortKey
         buffer[^1] = 0;
     }
 
+    /// <summary>Decodes one value that <see cref="AddText"/> has encoded.</summary>
+    public static string TextOf(ReadOnlySpan<byte> encoded)
+    {
+        byte[] utf8 = encoded[1..^1].ToArray();
+        for (int i = 0; i < utf8.Length; i++) utf8[i] = (byte)(utf8[i] >= 0xEE + 8 ? utf8[i] - 8 : utf8[i] - 1);
+        return Encoding.UTF8.GetString(utf8);
+    }
+
     /// <summary>Inverts the bytes from an offset onwards, which reverses the sort order of those values.</summary>
     public void Invert(int from)
     {

@@ -16,6 +16,9 @@ internal sealed class ReplayedEntries : IRequestTranslator
     private readonly Dictionary<(string Key, string Version), string> _forms = [];
     private DagLog _log = new();
 
+    /// <summary>True if the server has deleted the collection or forgotten its history. All unknown entries then count as removed.</summary>
+    public bool HasLostHistory { get; init; }
+
     /// <summary>Records one replay, which has resulted in <paramref name="log"/>.</summary>
     public void Add(
         DagLog log,
@@ -42,6 +45,7 @@ internal sealed class ReplayedEntries : IRequestTranslator
     /// <inheritdoc/>
     public object Translate(object request) => request switch
     {
+        _ when HasLostHistory && EntriesOf(request).Any(entry => !_log.Contains(entry) && !_entries.ContainsKey(entry)) => HistoryGone,
         ObjectProtocol.ApplyAll { Commands: [PatchMessages.Undo undo] } all when HasReplaced(undo.Entries) =>
             Replacements(undo.Entries) is [_, ..] entries ? all with { Commands = [new PatchMessages.Undo(entries)] } : StepRejected,
         // A step that ends just after a replay keeps its entries, although the log no longer shows whether they can be undone.
@@ -51,11 +55,7 @@ internal sealed class ReplayedEntries : IRequestTranslator
             FormVersion(form.Key, form.Version) is { } version ? ask with { Query = form with { Version = version } } : FormOutdated,
         ObjectProtocol.Apply { Command: FormMessages.Save form } apply when HasReplaced(form.Version) =>
             FormVersion(form.Edits.Key, form.Version) is { } version ? apply with { Command = form with { Version = version } } : FormOutdated,
-        ObjectProtocol.Ask { At: { } at } when HasRemoved(at) => VersionRemoved,
-        ObjectProtocol.Ask { Query: ObjectMessages.Since since } when HasRemoved(since.Version) => VersionRemoved,
-        ObjectProtocol.Apply apply when NamesRemoved(apply.Command) => VersionRemoved,
-        ObjectProtocol.ApplyAll all when all.Commands.Any(NamesRemoved) => VersionRemoved,
-        _ => request,
+        _ => HasRemoved(EntriesOf(request)) ? VersionRemoved : request,
     };
 
     // A replaced entry is not always removed. If the server has stored it under a retired key, it stays in the log without effect.
@@ -63,12 +63,20 @@ internal sealed class ReplayedEntries : IRequestTranslator
 
     private bool HasReplaced(IEnumerable<ContentHash> entries) => entries.Any(_entries.ContainsKey);
 
-    private bool NamesRemoved(IObjectCommand command) => command switch
+    // Returns the entries that a request or command names.
+    private static IEnumerable<ContentHash> EntriesOf(object message) => message switch
     {
-        ObjectMessages.At at => HasRemoved(at.Version),
-        PatchMessages.Restore restore => HasRemoved(restore.Version),
-        PatchMessages.Revert revert => HasRemoved(revert.Version) || HasRemoved(revert.Before),
-        _ => false,
+        ObjectProtocol.Ask ask => EntriesOf(ask.Query).Concat(ask.At ?? Position.Empty),
+        ObjectProtocol.Apply apply => EntriesOf(apply.Command),
+        ObjectProtocol.ApplyAll all => all.Commands.SelectMany(EntriesOf),
+        ObjectMessages.Since since => since.Version,
+        ObjectMessages.At at => at.Version,
+        FormMessages.Opened form => form.Version,
+        FormMessages.Save form => form.Version,
+        PatchMessages.Undo undo => undo.Entries,
+        PatchMessages.Restore restore => restore.Version,
+        PatchMessages.Revert revert => revert.Version.Concat(revert.Before),
+        _ => [],
     };
 
     private ContentHash[] Replacements(IEnumerable<ContentHash> entries)
@@ -88,6 +96,9 @@ internal sealed class ReplayedEntries : IRequestTranslator
     private static ObjectProtocol.Refused Declined(string reason) => new(new Reject(RejectCode.Declined, reason));
 
     private const int Capacity = 100_000;
+
+    private static readonly ObjectProtocol.Refused HistoryGone =
+        Declined("this version or undo step is gone, because the collection's history was erased: read the collection again");
 
     private static readonly ObjectProtocol.Refused StepRejected =
         Declined("the server has rejected the writes of this step, so there is nothing to undo");

@@ -37,11 +37,9 @@ internal sealed class ViewChange
     public IObjectDelta Delta { get; }
 
     /// <summary>Computes the way forward in the new log, and returns the changes to send.</summary>
-    public IReadOnlyList<object> Complete(
-        ReplicatedObject target, DagVersion kept, IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> replayed)
+    public IReadOnlyList<object> Complete(ReplicatedObject target, DagVersion kept, DagVersion now)
     {
         _failure?.Throw();
-        var now = target.Scope.Log.FrontierVersion;
         var position = ObjectMessages.Changes.BoundedPosition(target, now);
         object? forward = Delta.Between(target, kept, now);
         if (Merge(_back, forward) is { } merged) return [merged];
@@ -54,7 +52,7 @@ internal sealed class ViewChange
             ValueTuple<object?, Position?> batch => MergeBatches(batch.Item1, (next as (object?, Position?)?)?.Item1),
             IReadOnlyList<StoredItem> items => MergeItems(items, next as IReadOnlyList<StoredItem> ?? []),
             IReadOnlyList<ListMessages.Placed> items => MergePlaced(items, next as IReadOnlyList<ListMessages.Placed> ?? [], target, now),
-            LogDelta records when LogChanges.Merge(records, next as LogDelta, replayed) is { } log => log with { Version = position },
+            LogDelta records when LogChanges.Merge(records, next as LogDelta) is { } log => log with { Version = position },
             TextDelta when target is ReplicatedText text => new TextDelta(Splices(_shownText!, text.View(now).Text), kept) { Version = position },
             _ => null,
         };
