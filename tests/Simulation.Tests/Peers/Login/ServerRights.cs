@@ -25,16 +25,8 @@ internal sealed class ServerRights(SimulatedServer server)
     /// <summary>Revokes a device's key. <paramref name="mayReplay"/> is true if its user keeps the right to write.</summary>
     public void Revoke(SimulatedDevice device, bool mayReplay)
     {
-        if (WriterOf(device) is { } writer)
-        {
-            if (HasPermission(writer))
-            {
-                if (mayReplay) Journal.PutSetting(PermitsOf(device) + writer, new byte[1]);
-                server.Write(server.PermissionsId, new CapabilityMessages.Revoke(writer, WriterMessages.Permission));
-            }
-            Advance(writer, mayWrite: false);
-            Journal.PutSetting(RightOf(device), null);
-        }
+        foreach (var writer in WritersOf(device)) Revoke(device, writer, mayReplay);
+        Journal.PutSetting(RightOf(device), null);
         if (mayReplay) return;
         foreach (var (permit, _) in Journal.Settings(PermitsOf(device))) Journal.PutSetting(permit, null);
     }
@@ -43,14 +35,23 @@ internal sealed class ServerRights(SimulatedServer server)
 
     private void Grant(SimulatedDevice device, PublicKey writer)
     {
-        if (WriterOf(device) != writer.KeyId)
-        {
-            Revoke(device, mayReplay: true);
-            Journal.PutSetting(RightOf(device), Encoding.UTF8.GetBytes($"{writer.KeyId}"));
-        }
+        // After a restore, the former key stays valid until the devices have brought its writes back.
+        var former = WritersOf(device).Where(key => key != writer.KeyId).ToList();
+        foreach (var oldest in former.SkipLast(1)) Revoke(device, oldest, mayReplay: true);
+        Journal.PutSetting(RightOf(device), Encoding.UTF8.GetBytes(string.Join(' ', former.TakeLast(1).Append(writer.KeyId))));
         IObjectCommand[] grant = [new CapabilityMessages.AddIdentity(writer), new CapabilityMessages.Grant(writer.KeyId, WriterMessages.Permission)];
         if (!HasPermission(writer.KeyId)) server.Write(server.PermissionsId, grant);
         Advance(writer.KeyId, mayWrite: true);
+    }
+
+    private void Revoke(SimulatedDevice device, KeyId writer, bool mayReplay)
+    {
+        if (HasPermission(writer))
+        {
+            if (mayReplay) Journal.PutSetting(PermitsOf(device) + writer, new byte[1]);
+            server.Write(server.PermissionsId, new CapabilityMessages.Revoke(writer, WriterMessages.Permission));
+        }
+        Advance(writer, mayWrite: false);
     }
 
     private void Advance(KeyId writer, bool mayWrite)
@@ -60,8 +61,8 @@ internal sealed class ServerRights(SimulatedServer server)
 
     private bool HasPermission(KeyId writer) => server.Ask(server.PermissionsId, new CapabilityMessages.HasCapability(writer, WriterMessages.Permission));
 
-    private KeyId? WriterOf(SimulatedDevice device) =>
-        Journal.TryGetSetting(RightOf(device), out var stored) ? KeyId.Parse(Encoding.UTF8.GetString(stored.Span)) : null;
+    private KeyId[] WritersOf(SimulatedDevice device) =>
+        Journal.TryGetSetting(RightOf(device), out var stored) ? [.. Encoding.UTF8.GetString(stored.Span).Split(' ').Select(key => KeyId.Parse(key))] : [];
 
     private static string RightOf(SimulatedDevice device) => $"model/right/{device.Name}";
 
