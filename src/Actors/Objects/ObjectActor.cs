@@ -150,6 +150,7 @@ namespace Hhs.Actors.Objects;
         SaveIndex();
         CountPartFollowers(0);
         _machine?.End(_stopReason, forSubscribers: new(RejectCode.Declined, $"{_stopReason.Detail}: subscribe again"));
+        if (_machine is { IsFrozen: true }) _stopReason = FrozenObjects.Refusal;
         _intake.End();
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
     }
@@ -157,7 +158,7 @@ namespace Hhs.Actors.Objects;
     // Saves the object's index, which speeds up the next load. Skipped if several nodes share the store, because another node may own the object by now.
     private void SaveIndex()
     {
-        if (_machine is null || _services.IsShared) return;
+        if (_machine is null or { IsFrozen: true } || _services.IsShared) return;
         if (_readOnlyReason is not null || Durable.Count < Replica.Log.Count) return;
         try
         {
@@ -190,7 +191,7 @@ namespace Hhs.Actors.Objects;
         var replica = ReplicaStorage.Load(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
         AttachmentIndex.Add(_services.Journal, replica.Object);
-        return new(epoch, replica);
+        return new(epoch, replica, FrozenObjects.Contains(_services.Journal, _id));
     }
 
     private void Opening()
@@ -233,6 +234,7 @@ namespace Hhs.Actors.Objects;
         _machine = new ObjectMachine(local, setup, CarryOut)
         {
             ReadOnlyReason = _readOnlyReason,
+            IsFrozen = opened.IsFrozen,
             Admit = _traced.Admit,
         };
         _seals = new(local);
@@ -634,7 +636,7 @@ namespace Hhs.Actors.Objects;
     /// </summary>
     internal sealed class ReloadException : Exception;
 
-    private sealed record Opened(Epoch Epoch, Replica Replica);
+    private sealed record Opened(Epoch Epoch, Replica Replica, bool IsFrozen);
 
     private sealed record OpenFailed(Exception Cause);
 

@@ -224,7 +224,20 @@ namespace Hhs.Actors.Objects;
         bool canCreate = envelope.Message is ObjectProtocol.Take or ObjectProtocol.Awaited { Question: ObjectProtocol.Take };
         if (canCreate && _drops.TryHold(envelope.Id, envelope, Sender)) return;
         if (canCreate || IsKnown(envelope.Id) || _parts.ContainsKey(envelope.Id)) Deliver(envelope.Id, envelope.Message);
-        else Sender.Tell(ObjectProtocol.NotHere(envelope.Id));
+        else RefuseUnhandled(envelope.Id, Sender, ObjectProtocol.NotHere(envelope.Id));
+    }
+
+    // Refuses a request that no object has seen. If the object is frozen, the caller is told so, and can repeat the request on its replacement.
+    private void RefuseUnhandled(ContentHash id, IActorRef caller, ObjectProtocol.Refused refusal)
+    {
+        var journal = _services.Journal;
+        if (journal is IMonitoredJournal { OutageReason: not null })
+        {
+            caller.Tell(refusal);
+            return;
+        }
+        StoreThreads.RunAsync(Context.System, () => FrozenObjects.Contains(journal, id))
+            .PipeTo(caller, Self, success: isFrozen => isFrozen ? new ObjectProtocol.Refused(FrozenObjects.Refusal) : refusal, failure: _ => refusal);
     }
 
     private bool IsKnown(ContentHash id) => _active.Find(id) is not null || _passivated.Contains(id) || _failed.Contains(id);
@@ -271,7 +284,7 @@ namespace Hhs.Actors.Objects;
             foreach (var (message, sender) in gone.QueuedMessages ?? [])
             {
                 if (hasFailed || (gone.IsBeingReplaced && !isMoving)) (_active.Find(id) ?? Activate(id)).Actor.Tell(message, sender);
-                else if (ObjectProtocol.IsRequest(message)) sender.Tell(StoppedRefusal(ActorName(id)));
+                else if (ObjectProtocol.IsRequest(message)) RefuseUnhandled(id, sender, StoppedRefusal(ActorName(id)));
             }
         }
         ActivatePending();
@@ -284,7 +297,9 @@ namespace Hhs.Actors.Objects;
         switch (letter.Message)
         {
             case var question when ObjectProtocol.IsRequest(question) && Self.Path.Equals(letter.Recipient.Path.Parent):
-                letter.Sender.Tell(StoppedRefusal(letter.Recipient.Path.Name));
+                string name = letter.Recipient.Path.Name;
+                if (ContentHash.TryParse(name.Replace('_', '/').Replace('-', '+'), out var id)) RefuseUnhandled(id, letter.Sender, StoppedRefusal(name));
+                else letter.Sender.Tell(StoppedRefusal(name));
                 break;
             case MeshProtocol.PeerLeft { Next: { } next } left when next.Equals(_services.Passivation):
                 next.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, []));

@@ -31,7 +31,7 @@ namespace Hhs.Cluster.Journal;
 /// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
 /// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/decisions.md.</para>
 /// </remarks>
-internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IRecoveryPhraseStore
+internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;
@@ -288,6 +288,14 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         _committer.Commit(() => new([snapshot = _table.PrepareSnapshot()], [], _table.Refresh));
         _streams.Delete(snapshot!.Stream, snapshot.Sequence - 1);
         if (!_settings.IsShared) RewriteSqlite();
+    }
+
+    // Drop has deleted the events of objects, so only those of earlier settings are left.
+    string? IScrubbingJournal.Scrub()
+    {
+        EraseOldValues();
+        if (!_settings.IsShared) return null;
+        return "The events are deleted, but the database's files keep them until you rewrite Akka's journal table, on PostgreSQL with VACUUM FULL.";
     }
 
     /// <summary>Terminates the journal's actor system. Calls that are waiting for the database fail with <see cref="ObjectDisposedException"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -44,6 +45,20 @@ internal sealed class AttachmentAccess(HhsNode node)
         return false;
     }
 
+    /// <summary>Returns true if the readers of an object are known to have access to a file.</summary>
+    public bool IsAvailableIn(ContentHash file, ContentHash id) => _attachments.Find(file) is { } record && SourcesOf(record).Contains(id);
+
+    /// <summary>Checks all copied references to the files now, without waiting until a device asks for them.</summary>
+    public Task DecideAsync(IEnumerable<ContentHash> files)
+    {
+        foreach (var file in files) _pending.Enqueue(file);
+        return DecidePendingAsync();
+    }
+
+    /// <summary>Returns the files and previews that a payload refers to.</summary>
+    public static IEnumerable<ContentHash> FilesIn(Literal payload) =>
+        Attachment.FindIn(payload).SelectMany(one => new[] { one, one.Preview }).OfType<Attachment>().Select(file => file.Id);
+
     private IEnumerable<ContentHash> SourcesOf(AttachmentRecord record) =>
         record.Referrers.Where((id, position) => position == 0 || _records.IsCopied(record.Id, id));
 
@@ -72,9 +87,11 @@ internal sealed class AttachmentAccess(HhsNode node)
         {
             index++;
             if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
-            foreach (var file in Attachment.FindIn(payload).SelectMany(one => new[] { one, one.Preview }).OfType<Attachment>())
+            // When the server forgets a history, it signs its users' references without vouching for them. See CollectionFiles.
+            if (author == node.KeyId && CollectionCopy.IsCopied(payload)) continue;
+            foreach (var file in FilesIn(payload))
             {
-                if (_attachments.Find(file.Id) is { Referrers: [var first, ..] } record && first != id) found.Add((record, author, index));
+                if (_attachments.Find(file) is { Referrers: [var first, ..] } record && first != id) found.Add((record, author, index));
             }
         }
         var copies = new List<Copy>();

@@ -27,7 +27,7 @@ namespace Hhs.Actors.Objects;
 /// <para>
 /// Invariants: a write is acknowledged only when it is durable, unless the caller delays its own response
 /// (<see cref="ObjectMachineSetup.DelaysResponse"/>). Peers and subscribers never learn of an entry before it is durable.
-/// A read-only or closed machine takes no entries from peers, and does no upkeep.
+/// A read-only, frozen or closed machine takes no entries from peers, and does no upkeep.
 /// </para>
 /// <para>Threading: not thread-safe. The driver calls it from one actor or event loop, and may call it again while carrying out an effect.</para>
 /// <para>
@@ -43,6 +43,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     : ObjectMachineBase(setup, carryOut)
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _pendingAcks = [];
+    private readonly List<object> _pendingFreezes = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
     private PartialCopyServer? _partHolders;
@@ -58,6 +59,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     /// <summary>The reason why the journal accepts no more writes, or null if it accepts them.</summary>
     public string? ReadOnlyReason { get; init; }
+
+    /// <summary>True if the object takes no more writes, because it is in <see cref="FrozenObjects"/>. A server's driver sets it after loading.</summary>
+    public bool IsFrozen { get; set; }
 
     /// <summary>A wrapper around <see cref="Replica.Admit"/> for locally written entries, for example for tracing. Null for none.</summary>
     public Func<Entry, Judgement>? Admit { get; init; }
@@ -145,6 +149,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         _upkeep.Schedule();
         _references.OnStored(isMember: _upkeep.IsScheduled);
         _barrier?.Release(HandleNow);
+        ConfirmFreezes();
     }
 
     /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
@@ -209,6 +214,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
         foreach (var (to, _) in _pendingAcks) Refuse(to, unstored);
         _pendingAcks.Clear();
+        foreach (object caller in _pendingFreezes) Refuse(caller, why);
+        _pendingFreezes.Clear();
+        if (IsFrozen) why = forSubscribers = FrozenObjects.Refusal;
         foreach (var held in _barrier?.TakeAll() ?? []) Refuse(held.Caller, why);
         base.End(why, forSubscribers);
     }
@@ -224,6 +232,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         switch (request.Unwrapped)
         {
+            case var any when IsFrozen && Replica.Log.Count == 0 && ObjectProtocol.IsRequest(any): RefuseAsDropped(request.Caller); break;
+            case ObjectProtocol.Freeze: OnFreeze(request.Caller); break;
             case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
@@ -253,7 +263,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private DurablePrefix Durable => local.Durable;
 
-    private bool TakesEntries => ReadOnlyReason is null && !_isClosed;
+    private bool TakesEntries => ReadOnlyReason is null && !_isClosed && !IsFrozen;
 
     // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
     private bool TryFindCheck()
@@ -293,6 +303,42 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             return;
         }
         Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+    }
+
+    private void OnFreeze(object caller)
+    {
+        // Writes stop even if storing the mark fails, because it may have been stored all the same.
+        IsFrozen = true;
+        _gate?.Close();
+        try
+        {
+            FrozenObjects.Add(local.Journal, Replica.Id);
+            // A node that has taken the object over before the mark was stored would go on writing.
+            Setup.RequireOwnership?.Invoke();
+        }
+        catch (JournalException failure)
+        {
+            Refuse(caller, new(RejectCode.NotStored, failure.Message));
+            return;
+        }
+        if (Replica.Log.Count == 0) RefuseAsDropped(caller);
+        else _pendingFreezes.Add(caller);
+        StoreNext(ObjectEffect.Store.Later);
+        ConfirmFreezes();
+    }
+
+    private void ConfirmFreezes()
+    {
+        if (_pendingFreezes.Count == 0 || Durable.Count < Replica.Log.Count) return;
+        object[] callers = [.. _pendingFreezes];
+        _pendingFreezes.Clear();
+        foreach (object caller in callers) Answer(caller, Status);
+    }
+
+    private void RefuseAsDropped(object caller)
+    {
+        Refuse(caller, FrozenObjects.Refusal);
+        FetchFailed(FrozenObjects.Refusal);
     }
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
@@ -345,8 +391,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private bool TryRefuseAsReadOnly(object? caller)
     {
-        if (ReadOnlyReason is null) return false;
-        if (caller is not null) Refuse(caller, new(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnlyReason}"));
+        if (ReadOnlyReason is null && !IsFrozen) return false;
+        var why = IsFrozen ? FrozenObjects.Refusal : new(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnlyReason}");
+        if (caller is not null) Refuse(caller, why);
         return true;
     }
 

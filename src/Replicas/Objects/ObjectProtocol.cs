@@ -218,7 +218,13 @@ public static class ObjectProtocol
     /// <summary>Returns true if the sender of the message expects a response.</summary>
     internal static bool IsRequest(object message) =>
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
-            or ApplyAll or AwaitProgress or ShowReceipt;
+            or ApplyAll or AwaitProgress or ShowReceipt or Freeze;
+
+    /// <summary>Closes the object to all writes for good. The response is its final <see cref="Status"/>, once all its entries are stored.</summary>
+    internal sealed record Freeze
+    {
+        public static readonly Freeze Instance = new();
+    }
 
     /// <summary>
     /// Reports that a device has valid receipts for these heads, so that their history needs no check.

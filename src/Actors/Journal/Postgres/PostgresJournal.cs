@@ -18,7 +18,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// The other errors are those of <see cref="IJournal"/>.</para>
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IRecoveryPhraseStore
+[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
 {
     private readonly PostgresConnections _connections;
     private readonly Lock _writeLock = new();
@@ -297,9 +297,20 @@ namespace Hhs.Actors.Journal.Postgres;
 
     // Rewrites the settings table to erase old copies of the recovery phrase.
     // The server's write-ahead log still contains them until the server reuses its log files.
-    void IRecoveryPhraseStore.EraseOldValues()
+    void IRecoveryPhraseStore.EraseOldValues() => Rewrite("setting");
+
+    string? IScrubbingJournal.Scrub()
     {
-        if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
+        foreach (string table in (string[])["setting", "quarantine", "entry", "payload"]) Rewrite(table);
+        // The query planner's statistics contain samples of each column's values.
+        Read(connection => connection.Execute("ANALYZE setting, quarantine, entry, payload"));
+        return null;
+    }
+
+    private void Rewrite(string table)
+    {
+        if (Read(connection => TableRewrite.Run(connection, table)) is { } why)
+            throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
     }
 
     // The following helpers open the connections and write to the database.

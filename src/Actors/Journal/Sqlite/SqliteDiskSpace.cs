@@ -38,16 +38,17 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         SqliteConnections.TryCheckpoint(Writer);
     }
 
-    /// <summary>Rewrites the database file and empties its write-ahead log, to erase a recovery phrase that an older release stored in full.</summary>
+    /// <summary>Rewrites the database file and empties its write-ahead log, to erase deleted data and earlier values of settings.</summary>
     /// <remarks>Updating the row is not enough, because old values remain in unused pages, in gaps of used pages, and in the write-ahead log.</remarks>
+    /// <param name="notice">The message to log if the store is large.</param>
     /// <exception cref="JournalException">The disk is too full, or a reader keeps the log from being emptied.</exception>
-    internal void EraseOldValues()
+    internal void EraseOldValues(string notice)
     {
         string path = connections.Path;
         long used = (Writer.QueryNumber("PRAGMA page_count") - Writer.QueryNumber("PRAGMA freelist_count")) * Writer.QueryNumber("PRAGMA page_size");
         if (JournalFaults.FreeDiskBytes(path) < 2 * used)
             throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
-        if (used > LogAboveBytes) options.Log?.Invoke("The store is being rewritten once, to erase old copies of your recovery phrase");
+        if (used > LogAboveBytes) options.Log?.Invoke(notice);
         Writer.EndRead();
         Writer.Execute("VACUUM");
         if (Writer.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)

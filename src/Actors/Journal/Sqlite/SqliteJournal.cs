@@ -27,7 +27,7 @@ namespace Hhs.Actors.Journal;
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
-public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore
+public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();
@@ -344,12 +344,20 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         set;
     }
 
-    void IRecoveryPhraseStore.EraseOldValues()
+    void IRecoveryPhraseStore.EraseOldValues() => Rewrite("The store is being rewritten once, to erase old copies of your recovery phrase");
+
+    string? IScrubbingJournal.Scrub()
+    {
+        Rewrite("The store is being rewritten, to erase deleted data");
+        return null;
+    }
+
+    private void Rewrite(string notice)
     {
         lock (_writeLock)
         {
             BeginWriting();
-            _diskSpace.EraseOldValues();
+            _diskSpace.EraseOldValues(notice);
         }
     }
 

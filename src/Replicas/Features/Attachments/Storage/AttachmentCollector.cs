@@ -91,6 +91,16 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         bool IsFresh(AttachmentRecord record) => record.Referrers.Count == 0 && Now - record.LastUsed < FreshSeconds;
     }
 
+    /// <summary>Deletes the unreferenced attachments among the given ones now. An open attachment stays, and counts as in doubt.</summary>
+    public async Task<FreedAttachments> FreeAsync(IEnumerable<ContentHash> ids, ScanThrottle throttle)
+    {
+        RemoveStaleMarkers();
+        List<ContentHash> unreferenced = [.. UnreferencedRecords().Select(record => record.Id).Intersect(ids)];
+        int open = unreferenced.RemoveAll(downloads.IsOpen);
+        var freed = await queue.Resume(DeleteUnreferencedAsync(unreferenced, throttle));
+        return freed with { InDoubt = freed.InDoubt + open };
+    }
+
     /// <summary>
     /// Deletes an attachment and its bookkeeping record.
     /// If this node also hosts the attachment as a relay, the file stays until the relay's own retention rules delete it.

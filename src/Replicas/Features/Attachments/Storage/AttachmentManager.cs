@@ -246,6 +246,26 @@ internal sealed class AttachmentManager : IAttachmentManager
         return FreeAsync(cancel);
     }
 
+    /// <summary>Deletes the attachments that an object has ever referred to, unless they are still referenced. Other attachments stay.</summary>
+    /// <param name="objectId">The object, which was dropped or has lost entries.</param>
+    /// <param name="alsoFiles">Further attachments of the object, which no scan may have seen.</param>
+    public Task<FreedAttachments> FreeOfAsync(ContentHash objectId, IReadOnlyList<ContentHash> alsoFiles)
+    {
+        var files = alsoFiles.ToHashSet();
+        _queue.Post(() => _queue.Start(_references.ScanAsync(objectId, [])));   // The scan cancels the object's queued downloads.
+        return FreeWhereAsync(record => record.Referrers.Contains(objectId) || files.Contains(record.Id), CancellationToken.None);
+    }
+
+    /// <summary>Deletes the unreferenced attachments whose records match a condition.</summary>
+    public Task<FreedAttachments> FreeWhereAsync(Func<AttachmentRecord, bool> matches, CancellationToken cancel) => _queue.RunAsync(async () =>
+    {
+        List<ContentHash> ids = [.. _records.All().Where(matches).Select(record => record.Id)];
+        if (ids.Count == 0) return new FreedAttachments(0, 0, 0);
+        var throttle = new ScanThrottle(_queue, isAwaited: true);
+        await _queue.Resume(_references.ScanIfChangedAsync(_references.OwnMarked, throttle));
+        return await _queue.Resume(_collector.FreeAsync(ids, throttle));
+    }, cancel);
+
     private static bool WriteOrThrow(Action write)
     {
         try

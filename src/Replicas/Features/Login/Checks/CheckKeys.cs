@@ -14,5 +14,6 @@ internal static class CheckKeys
     /// <summary>Key prefix, followed by a device's key id. The setting holds the heads of the device's receipts that the server lacked.</summary>
     public static string Receipts(ContentHash id) => $"{Of(id)}receipt/";
 
-    private static string Of(ContentHash id) => $"{StoreKeys.Login}check/{id}/";
+    /// <summary>The common prefix of all these keys.</summary>
+    public static string Of(ContentHash id) => $"{StoreKeys.Login}check/{id}/";
 }

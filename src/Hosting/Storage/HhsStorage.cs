@@ -1,0 +1,46 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+
+namespace Hhs.Hosting;
+
+/// <summary>Maintenance of the server's store. Get it from dependency injection.</summary>
+public sealed class HhsStorage
+{
+    private readonly HostedNode _host;
+
+    internal HhsStorage(HostedNode host) => _host = host;
+
+    /// <summary>Removes the remains of deleted collections, forgotten histories and deleted users from the store's files.</summary>
+    /// <remarks>
+    /// It rewrites the whole store, which needs free disk space and makes writes wait. On PostgreSQL, reads wait too.
+    /// Backups and PostgreSQL's write-ahead log keep the old data. In a cluster, one call on any instance is enough.
+    /// </remarks>
+    /// <param name="cancel">Cancels the wait. A rewrite that has begun goes on.</param>
+    /// <exception cref="HhsException">The store could not be rewritten. Nothing is lost, and the call can be repeated.</exception>
+    public async Task<ScrubResult> ScrubAsync(CancellationToken cancel = default)
+    {
+        var node = await _host.NodeAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            // A file that was open or still arriving has outlived its collection.
+            var files = await node.Kept.FreeWhereAsync(file => file.Referrers.Any(id => FrozenObjects.Contains(node.Journal, id)), cancel)
+                .ConfigureAwait(false);
+            string? remaining = await Task.Run(() => Scrub(node.Journal), cancel).WaitAsync(cancel).ConfigureAwait(false);
+            if (files.InDoubt == 0) return new(remaining);
+            return new($"{files.InDoubt} attachments stay, because they are in use or a damaged object may refer to them. {remaining}".TrimEnd());
+        }
+        catch (JournalException failure)
+        {
+            throw new HhsException(new(RejectCode.NotStored, $"the store was not scrubbed: {failure.Message}"));
+        }
+    }
+
+    private static string? Scrub(IJournal journal) => journal switch
+    {
+        IScrubbingJournal database => database.Scrub(),
+        MemoryJournal => null,
+        _ => $"The store is a {journal.GetType().Name}, which this library cannot rewrite.",
+    };
+}
