@@ -58,7 +58,7 @@ public static class NodeQueries
         if (!Clauses.Contains(clauses.Split((char[]?)null, 2)[0], StringComparer.OrdinalIgnoreCase)) clauses = "where " + clauses;
         var format = (map as ReplicatedMap<T>)?.Format ?? new();
         var rows = items.Select(item => RowOf.Value(format.ToLiteral(item.Value), ("key", item.Key)));
-        await using var keys = await ExecuteAsync(((NodeClient)record.Host).Facade!, async tables =>
+        await using var keys = await ExecuteAsync(((NodeClient)record.Host.Runtime).Facade!, async tables =>
             $"select key from {await tables.AddAsync(record.Id, TableChoice.ColumnsOf(format), rows, cancel).ConfigureAwait(false)} {clauses}",
             condition.GetArguments(), cancel).ConfigureAwait(false);
         var found = new OrderedDictionary<string, T>(StringComparer.Ordinal);

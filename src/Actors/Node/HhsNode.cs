@@ -758,6 +758,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // The following members serve an app whose own web server accepts the connections of logged-in users, and passes them to this node.
 
+    internal IObjectHost ObjectHost => _client;
+
     internal ConnectionLimits Limits => _settings.Transport;
 
     internal long FetchMax => _settings.Attachments.FetchMax;

@@ -18,6 +18,9 @@ internal interface IObjectHost : IPresenceHost
     /// <summary>On an app's server, returns the id of the user who signs with a key in an object. Other hosts have no such function.</summary>
     Func<ContentHash, KeyId, string?>? UserIdOf => null;
 
+    /// <summary>The node or peer itself, if this host only passes requests on to it.</summary>
+    IObjectHost Runtime => this;
+
     /// <summary>Sends an <see cref="ObjectProtocol"/> message to an object, and returns the response.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default);
 

@@ -122,6 +122,16 @@ internal sealed class Device : INamedObjects
             return own ?? await _host.CreateAsync(name, create, rules, isPrivate, cancel).ConfigureAwait(false);
         }, cancel);
 
+    /// <summary>Opens the object with the given name, or returns null if there is none. It never writes the name, which another instance may change.</summary>
+    public Task<NameBinding?> TryOpenAsync(string name) => RunSerializedAsync(async () =>
+    {
+        if (!_names.TryFind(name, out var id)) return null;
+        var found = await ResumeAsync(id, CancellationToken.None).ConfigureAwait(false);
+        var opened = _opened.GetOrAdd(NameNormalizer.Spellings(name)[^1], _ => new(found));
+        _ = opened.MoveToAsync(found);
+        return (NameBinding?)opened;
+    }, CancellationToken.None);
+
     /// <summary>Assigns a name to an object on this device. Throws if another object has that name.</summary>
     public async Task AssignNameAsync(string name, ObjectHandle handle, CancellationToken cancel)
     {

@@ -29,5 +29,8 @@ internal sealed class NameBinding(ObjectHandle first)
         return isOther ? before.Left.CancelAsync() : Task.CompletedTask;
     }
 
+    /// <summary>Points the name at an object without notifying the subscribers of the previous object.</summary>
+    public void Redirect(ObjectHandle next) => _current = _current with { Object = next };
+
     private sealed record CurrentObject(ObjectHandle Object, CancellationTokenSource Left);
 }

@@ -27,6 +27,12 @@ internal static class FeedMessages
         }
     }
 
+    /// <summary>A query for the text of the cursor after all stored entries.</summary>
+    public sealed record GetEnd : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => FeedCursor.At(target.Scope.Log, at).ToString();
+    }
+
     /// <summary>The next changes of a collection.</summary>
     /// <param name="Changes">The changes, in the order of the log.</param>
     /// <param name="To">The cursor after the changes.</param>

@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Stores each name's <see cref="NameGeneration"/>, and the writers' last entries in its earlier generations.</summary>
+/// <remarks>The keys contain only a hash of the name, because the setting outlasts a deletion, and a name can be personal data.</remarks>
+internal sealed class GenerationStore(IJournal journal)
+{
+    /// <summary>The names that have a pending step.</summary>
+    public IReadOnlyList<string> PendingNames => [.. journal.Settings(Prefix).Select(setting => Decode(setting.Value).Pending?.Name).OfType<string>()];
+
+    public NameGeneration Read(string name) => journal.TryGetSetting(Prefix + HashOf(name), out var value) ? Decode(value) : First;
+
+    /// <summary>Returns true if the name still has the given state.</summary>
+    public bool Holds(string name, NameGeneration state) => Encode(Read(name)).AsSpan().SequenceEqual(Encode(state));
+
+    /// <summary>Replaces a name's state, unless another instance has changed it. Calls for one name must not overlap within a process.</summary>
+    /// <returns>False if the state was not <paramref name="expected"/>, or if the store's response was lost.</returns>
+    public bool TryReplace(string name, NameGeneration expected, NameGeneration next)
+    {
+        if (!Holds(name, expected)) return false;
+        string key = Prefix + HashOf(name);
+        if (journal is IRecoveryPhraseStore atomic) return atomic.TryReplaceSetting(key, expected == First ? null : Encode(expected), Encode(next));
+        journal.PutSetting(key, Encode(next));
+        return true;
+    }
+
+    /// <summary>Returns for each writer's key the last entries of a forgotten generation that were copied. It is empty for an unknown generation.</summary>
+    public IReadOnlyDictionary<KeyId, Position> LastEntriesOf(string name, long generation)
+    {
+        journal.TryGetSetting($"{LastEntriesPrefix(name)}{generation}", out var value);
+        var writers = Encoding.UTF8.GetString(value.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ', 2));
+        return writers.ToDictionary(parts => KeyId.Parse(parts[0]), parts => Position.Of(ParseHashes(parts[1])));
+    }
+
+    /// <summary>Returns the last copied entries of one device, given all keys that it has written with.</summary>
+    public Position LastEntriesOf(string name, long generation, IEnumerable<KeyId> keys)
+    {
+        var writers = LastEntriesOf(name, generation);
+        return Position.Of([.. keys.Distinct().SelectMany(key => writers.GetValueOrDefault(key, Position.Empty))]);
+    }
+
+    /// <summary>Stores the last entries. They stay until the collection is deleted, because a device can return to an old backup of its own.</summary>
+    public void PutLastEntries(string name, long generation, IReadOnlyDictionary<KeyId, Position> writers)
+    {
+        string text = string.Concat(writers.Select(writer => $"{writer.Key} {string.Join(' ', writer.Value)}\n"));
+        if (text.Length > 0) journal.PutSetting($"{LastEntriesPrefix(name)}{generation}", Encoding.UTF8.GetBytes(text));
+    }
+
+    public void DeleteLastEntriesBefore(string name, long generation)
+    {
+        string prefix = LastEntriesPrefix(name);
+        foreach (var (key, _) in journal.Settings(prefix))
+        {
+            if (ParseNumber(key[prefix.Length..]) < generation) journal.PutSetting(key, null);
+        }
+    }
+
+    // Writes one field on each line. A name has no control characters.
+    private static byte[] Encode(NameGeneration state)
+    {
+        string text = $"{state.Number}\n{state.Origin}\n{(state.IsDeleted ? Deleted : "")}\n{state.PreviousEnd}\n{state.CopyEnd}";
+        if (state.Pending is { } step) text += $"\n{step.Name}\n{step.CopyTo}\n{string.Join(' ', step.Obsolete)}";
+        return Encoding.UTF8.GetBytes(text);
+    }
+
+    private static NameGeneration Decode(ReadOnlyMemory<byte> value)
+    {
+        string[] lines = Encoding.UTF8.GetString(value.Span).Split('\n');
+        return new()
+        {
+            Number = ParseNumber(lines[0]),
+            Origin = ParseNumber(lines[1]),
+            IsDeleted = lines[2] == Deleted,
+            PreviousEnd = lines[3],
+            CopyEnd = lines[4],
+            Pending = lines[5..] is [var name, var copyTo, var obsolete] ? new(name, ParseNumber(copyTo), ParseHashes(obsolete)) : null,
+        };
+    }
+
+    private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    private static ContentHash[] ParseHashes(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(id => ContentHash.Parse(id))];
+
+    private static string LastEntriesPrefix(string name) => $"{StoreKeys.Login}last-entries/{HashOf(name)}/";
+
+    private static ContentHash HashOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/generation {name}"));
+
+    private const string Prefix = StoreKeys.Login + "name-generation/";
+    private const string Deleted = "deleted";
+    private static readonly NameGeneration First = new();
+}
