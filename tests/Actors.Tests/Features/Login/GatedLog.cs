@@ -99,6 +99,7 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public void ChangeRights(params IObjectCommand[] commands)
     {
         Assert.Null(_permissions.Write(commands, Server).Refused);
+        Journal.Append([new(_permissions.Replica.Id, _permissions.TakeUnstored())]);
         Machine.Submit(new ObjectProtocol.Apply(new CapabilityMessages.AdvanceReference()), "writer");
         Store();
         Effects.Clear();

@@ -70,7 +70,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     private static IEnumerable<IObjectCommand> InsertsOf(string text)
     {
         int index = 0;
-        foreach (string part in TextPayloads.SplitIntoInserts(text))
+        foreach (string part in TextPayloads.SplitIntoInserts(text).Where(part => part.Length > 0))
         {
             yield return new TextMessages.Insert(index, part);
             index += part.Length;

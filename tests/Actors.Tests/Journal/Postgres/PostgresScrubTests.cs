@@ -1,0 +1,34 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
+using Hhs.Tests.Contracts;
+using Npgsql;
+using static Hhs.Tests.Contracts.SampleLog;
+
+namespace Hhs.Actors.Tests.Journal.Postgres;
+
+[Collection(PostgresCollection.Name)]
+public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
+{
+    private readonly string _schema = SharedPostgres.NewSchema();
+
+    [Fact]
+    public void Scrubbing_fails_while_an_open_transaction_can_see_the_old_rows()
+    {
+        using var journal = (IScrubbingJournal)Open();
+        journal.Append(ObjectId(1), Entry(Secret));
+        using var report = new NpgsqlConnection(shared.Server.ConnectionString);
+        report.Open();
+        report.Execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+        report.Execute("SELECT 1");
+        journal.Drop(ObjectId(1));
+        Assert.Contains("an open transaction", Assert.Throws<JournalException>(journal.Scrub).Message);
+
+        report.Execute("COMMIT");
+        journal.Scrub();
+        Assert.Empty(Search());
+    }
+
+    protected override IJournal Open() => shared.Open(_schema);
+
+    protected override string[] Search() => Traces.InPostgres(shared.Server.ConnectionString, _schema);
+}
