@@ -55,6 +55,7 @@ internal sealed class LoginClient
         (_objects, _connections) = (objects, connections);
         _states = new(this, objects, device);
         _lossCheck = new(this, _states, objects, device);
+        (Closer, Kept) = (new(this, objects), new(this, objects));
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
         objects.TryHoldRequest = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
@@ -62,6 +63,12 @@ internal sealed class LoginClient
         if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
             _owner = welcome as LoginMessage.Welcome;
     }
+
+    public SyncStateTracker States => _states;
+
+    public KeptCollections Kept { get; }
+
+    public CollectionCloser Closer { get; }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
     public IEnumerable<string> OpenedNames => _byId.Values.Select(collection => collection.Name);
@@ -82,6 +89,9 @@ internal sealed class LoginClient
 
     /// <summary>Whether a socket to the server is open, and the server has confirmed on it that the store's owner is logged in.</summary>
     public bool IsConnected => _socket is not null;
+
+    /// <summary>The reason why no answer of the server can be expected now; null while connected or connecting.</summary>
+    public string? WhyUnreachable => !_connections.IsOnline ? "you are offline" : _socket is null ? _failure?.Why : null;
 
     /// <summary>Whether the server has revoked the login. It becomes false again when the server next answers a request to open a collection.</summary>
     public bool IsRevoked => _isRevoked;
@@ -181,13 +191,33 @@ internal sealed class LoginClient
         ServerCollection collection = null!;
         await Loop.InvokeAsync(() =>
         {
-            if (!_byName.TryGetValue(name, out collection!)) _byName[name] = collection = new(name, _objects, _connections);
+            collection = GetOrAdd(name);
             if (!_states.IsDownloaded(collection)) RequestOpen(collection);
         }).ConfigureAwait(false);
-        string refusal = await _states.WaitUntilAsync(() => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
+        string refusal = await _states.Signals.WaitUntilAsync(name, () => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
             .ConfigureAwait(false);
         if (refusal.Length > 0) throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
         return (collection.Id!.Value, collection.Kind);
+    }
+
+    /// <summary>Returns the collection with a name, or null if it is not open.</summary>
+    public ServerCollection? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Returns the collection with a valid name. A new one is not requested from the server yet.</summary>
+    public ServerCollection GetOrAdd(string name) => Find(name) ?? (_byName[name] = new(name, _objects, _connections));
+
+    /// <summary>Deletes a collection from this device. Returns the error, or null on success.</summary>
+    public Reject? Remove(ServerCollection collection)
+    {
+        if (collection.Id is not null) return new(RejectCode.Unsupported, "a downloaded collection cannot be removed");
+        _byName.Remove(collection.Name);
+        return null;
+    }
+
+    /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
+    public void Send(LoginMessage message)
+    {
+        if (_serverTakesReceipts) _socket?.Send(message);
     }
 
     /// <inheritdoc cref="SyncStateTracker.StatesAsync"/>
@@ -209,7 +239,7 @@ internal sealed class LoginClient
             _socket?.Send(new LoginMessage.Ended());
         }).ConfigureAwait(false);
         // Wait briefly for the server to close the socket, which confirms that it has removed this device.
-        var closed = _states.WaitUntilAsync(() => _socket is null ? "" : null, default);
+        var closed = _states.Signals.WaitUntilAsync(StateSignals.Store, () => _socket is null ? "" : null, default);
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }
 
@@ -229,6 +259,7 @@ internal sealed class LoginClient
 
     private string? GetOpenError(ServerCollection collection)
     {
+        if (Find(collection.Name) != collection) return "it was closed meanwhile";
         if (!_connections.IsOnline) return "you are offline";
         if (collection is { IsAnswered: true, Access: Access.None }) return NoAccess;
         return _socket is null ? _failure?.Why : collection.Error;
@@ -238,6 +269,7 @@ internal sealed class LoginClient
     {
         if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
         if (socket != _socket) return;
+        Kept.OnMessage(message);
         switch (message)
         {
             case null:
@@ -245,7 +277,7 @@ internal sealed class LoginClient
                 foreach (var collection in _byName.Values) (collection.IsAnswered, collection.Error) = (false, null);
                 foreach (var collection in _byName.Values) collection.Replayer.OnDisconnected();
                 break;
-            // These two messages are frequent, so they do not refresh the states of other collections.
+            // These messages are frequent, so they do not refresh the states of other collections.
             case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):
                 OnReceipt(collection, receipt);
                 return;
@@ -254,13 +286,16 @@ internal sealed class LoginClient
                 if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ReplayAndRefresh(collection));
                 return;
             case LoginMessage.Opened opened when _byName.TryGetValue(opened.Name, out var collection):
+                if (_isRevoked) RefreshStates();
                 OnOpened(collection, opened);
-                break;
+                _states.OnAnswered(collection);
+                return;
             case LoginMessage.Retired(var name, var writer) retired when _byName.TryGetValue(name, out var collection):
                 if (writer == collection.Keys.Current.KeyId) collection.Keys.Retire(retired.MayReplay && collection.Access == Access.Write);
                 collection.Save();
                 RequestOpen(collection);
-                break;
+                _states.OnAnswered(collection);
+                return;
             case LoginMessage.Trouble("", var why):
                 ReportFailure(SyncStatus.Offline, why);
                 break;
@@ -268,14 +303,17 @@ internal sealed class LoginClient
                 (collection.IsAnswered, collection.Error) = (false, why);
                 Loop.Schedule(RetryDelay, () =>
                 {
-                    if (socket == _socket && collection is { IsAnswered: false, Id: not null }) RequestOpen(collection);
+                    if (socket == _socket && Find(name) == collection && collection is { IsAnswered: false, Id: not null }) RequestOpen(collection);
                 });
-                break;
+                _states.OnAnswered(collection);
+                return;
             case LoginMessage.Ended:
                 foreach (var collection in _byId.Values.Where(collection => collection.Access != Access.None)) RevokeAccess(collection);
                 _isRevoked = true;
                 Expire(Revoked);
                 break;
+            case not LoginMessage.Welcome:
+                return;
         }
         RefreshStates();
     }

@@ -18,17 +18,33 @@ namespace Hhs.Peer.Login;
 internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, Device device)
 {
     private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
-    // Continuations are asynchronous, because app code must not run on the loop.
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HashSet<ServerCollection> _countingFiles = [];
 
-    /// <summary>Returns the current sync state of a collection, and then each new state.</summary>
+    public StateSignals Signals { get; } = new(objects.Loop);
+
+    public StoreStateTracker Store => LazyInitializer.EnsureInitialized(ref field, () => new(login, this));
+
+    /// <summary>The status of all collections, with its reason, while the device cannot sync. Null while it is connected.</summary>
+    /// <remarks>A revoked login is reported as expired regardless of the connection, so also while the device reconnects.</remarks>
+    public (SyncStatus Status, string? Trouble)? ConnectionStatus => login switch
+    {
+        { IsRevoked: true } => (SyncStatus.Expired, LoginClient.Revoked),
+        { IsConnected: false } => (login.Failure?.Status ?? SyncStatus.Offline, login.Failure?.Why),
+        _ => null,
+    };
+
+    /// <summary>Returns the current sync state of a collection, and then each new state. The stream ends when the collection is closed.</summary>
     /// <exception cref="HhsException">The object does not belong to the server.</exception>
     public async IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
     {
-        await Loop.InvokeAsync(() => Refresh(GetCollection(id))).ConfigureAwait(false);
-        SyncState? last = null;
-        while (true) yield return last = await WaitUntilAsync(() =>
-            CurrentStateOf(GetCollection(id)) is var current && current != last ? current : null, cancel).ConfigureAwait(false);
+        ServerCollection collection = null!;
+        await Loop.InvokeAsync(() => Refresh(collection = GetCollection(id))).ConfigureAwait(false);
+        var states = Signals.WatchAsync(collection.Name, () => IsOpen(collection) ? CurrentStateOf(collection) : Closed, cancel);
+        await foreach (var state in states.ConfigureAwait(false))
+        {
+            if (ReferenceEquals(state, Closed)) yield break;
+            yield return state;
+        }
     }
 
     /// <summary>Stops reporting the writes of a collection that have been rejected so far.</summary>
@@ -65,7 +81,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// Returns whether the first download of a collection is complete.
     /// The collection's name is stored locally only after the entries and the user's permission have arrived. So this method just looks up the name.
     /// </summary>
-    public bool IsDownloaded(ServerCollection collection) => new LocalNames(Journal).TryFind(collection.Name, out var id) && id == collection.Id;
+    public bool IsDownloaded(ServerCollection collection) =>
+        Journal.TryGetSetting(StoreKeys.Name + collection.Name, out var named) && ContentHash.TryParse(named.Span, out var id) && id == collection.Id;
 
     /// <summary>
     /// Returns whether the server has reported a collection's latest entries on the current connection.
@@ -103,6 +120,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void ReplayAndRefresh(ServerCollection collection)
     {
         _refreshPending.Remove(collection);
+        if (!IsOpen(collection)) return;
         collection.Replayer.RunIfDue();
         Refresh(collection);
     }
@@ -122,19 +140,40 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void RefreshAll()
     {
         foreach (var id in login.Collections.Keys) ScheduleRefresh(id);
-        Loop.Post(Signal);
+        Loop.Post(Signals.SignalAll);
     }
 
-    /// <summary>Evaluates a function on the event loop, now and after each change, until its result is not null.</summary>
-    public async Task<T> WaitUntilAsync<T>(Func<T?> evaluate, CancellationToken cancel) where T : class
+    /// <summary>Schedules a refresh after the server has answered for one collection.</summary>
+    public void OnAnswered(ServerCollection collection)
     {
-        while (true)
-        {
-            (T? Answer, Task Next) current = (null, Task.CompletedTask);
-            await Loop.InvokeAsync(() => current = (evaluate(), _changed.Task)).ConfigureAwait(false);
-            if (current.Answer is not null) return current.Answer;
-            await Task.WhenAny(current.Next, Loop.Ended).WaitAsync(cancel).ConfigureAwait(false);
-        }
+        if (collection.Id is { } id) ScheduleRefresh(id);
+        else Signal(collection);
+    }
+
+    /// <summary>Wakes the callers that wait for a collection which is no longer open.</summary>
+    public void OnRemoved(ServerCollection collection)
+    {
+        _countingFiles.Remove(collection);
+        Signal(collection);
+    }
+
+    /// <summary>Returns whether the published state of a collection is about to be replaced.</summary>
+    public bool IsRefreshing(ServerCollection collection) => _refreshPending.Contains(collection) || _countingFiles.Contains(collection);
+
+    /// <summary>Makes sure that a collection's published state does not hide an unsaved write, even if its refresh has not run yet.</summary>
+    public void EnsureState(ServerCollection collection)
+    {
+        bool mayHideWrites = collection.State is null || (collection.State.Unsaved == 0 && _refreshPending.Contains(collection));
+        if (mayHideWrites && ComputeState(collection) is { Unsaved: > 0 } state) collection.State = state;
+    }
+
+    /// <summary>Returns the published state of a collection with the status of the connection; null before the first refresh.</summary>
+    public SyncState? CurrentStateOf(ServerCollection collection)
+    {
+        if (collection.State is not { } state) return null;
+        if (ConnectionStatus is var (status, trouble)) return state with { Status = status, Trouble = trouble };
+        if (collection.Replayer.Error is { } error) return state with { Trouble = error };
+        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
     }
 
     private EventLoop Loop => objects.Loop;
@@ -151,15 +190,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
             collection.UpdateSaved(announced, replica.Local.Replica.Log);
     }
 
-    private SyncState? CurrentStateOf(ServerCollection collection)
-    {
-        if (collection.State is not { } state) return null;
-        // A revoked login is reported as Expired regardless of the connection state, so also while the device reconnects.
-        if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };
-        if (!login.IsConnected) return state with { Status = login.Failure?.Status ?? SyncStatus.Offline, Trouble = login.Failure?.Why };
-        if (collection.Replayer.Error is { } error) return state with { Trouble = error };
-        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
-    }
+    // Timers outlive a closed collection, and must not store it again.
+    private bool IsOpen(ServerCollection collection) => login.Find(collection.Name) == collection;
 
     // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
     // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
@@ -169,7 +201,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private void Refresh(ServerCollection collection)
     {
         var id = collection.Id!.Value;
-        bool isDownloaded = IsDownloaded(collection), isSynced = (objects.Find(id) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
+        bool isDownloaded = IsDownloaded(collection);
+        bool isSynced = !isDownloaded && (objects.Find(id) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
         var state = isDownloaded || isSynced ? ComputeState(collection) : null;
         if (!isDownloaded && state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
         else if (!isDownloaded && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
@@ -177,7 +210,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
             Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         if (state is not null) Publish(collection, state);
         if (state is not null && LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
-        Signal();
+        Signal(collection);
     }
 
     private static bool LacksGrant(ServerCollection collection, SyncState? state) =>
@@ -187,16 +220,17 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private void AskForGrant(ServerCollection collection)
     {
         _grantPending.Remove(collection);
-        if (LacksGrant(collection, collection.State)) login.RequestOpen(collection);
+        if (IsOpen(collection) && LacksGrant(collection, collection.State)) login.RequestOpen(collection);
     }
 
     private void Publish(ServerCollection collection, SyncState state)
     {
         if (collection.Access == Access.Write && _savePending.Add(collection))
-            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection)) collection.Save(); });
+            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection) && IsOpen(collection)) collection.Save(); });
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
         if (state.Unsaved > 0 && collection.State is { Unsaved: 0 }) collection.State = state;
+        _countingFiles.Remove(collection);
         if (HasFiles(collection)) _ = PublishWithFilesAsync(collection, state, HasServerAnnounced(collection), ++collection.RefreshCount);
         else (collection.State, collection.IsStateCurrent, collection.RefreshCount) = (state, HasServerAnnounced(collection), collection.RefreshCount + 1);
     }
@@ -205,26 +239,29 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     // Otherwise the state would say "saved" when the server has an item but not the item's file.
     private async Task PublishWithFilesAsync(ServerCollection collection, SyncState state, bool isCurrent, int refreshCount)
     {
+        _countingFiles.Add(collection);
         int files = await CountUnsavedFilesAsync(collection).ConfigureAwait(false);
         await Loop.InvokeAsync(() =>
         {
             if (refreshCount == collection.RefreshCount)
             {
+                _countingFiles.Remove(collection);
                 (collection.State, collection.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
                 // Poll, because no event reports an uploaded file.
                 if (files > 0 && login.IsConnected) Loop.Schedule(SaveDelay, () => ScheduleRefresh(collection.Id!.Value));
             }
-            Signal();
+            Signal(collection);
         }).ConfigureAwait(false);
     }
 
-    private void Signal()
+    private void Signal(ServerCollection collection)
     {
-        (var previous, _changed) = (_changed, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        previous.SetResult();
+        login.Kept.OnChanged(collection);
+        Signals.Signal(collection.Name);
     }
 
     public static readonly TimeSpan RefreshDelay = TimeSpan.FromMilliseconds(20);
 
+    private static readonly SyncState Closed = new(Access.None, SyncStatus.Offline, "the collection is closed", 0, []);
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1), GrantTimeout = TimeSpan.FromSeconds(5);
 }

@@ -1,0 +1,65 @@
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Closes a collection of the server: it deletes the device's copy, and frees the collection's place at the server.</summary>
+/// <remarks>The check for unsaved work and the deletion are one work item of the event loop, so no write can come between them.</remarks>
+internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
+{
+    /// <summary>Closes a collection. While connected, it first waits briefly for the server to save. A name that is not open is ignored.</summary>
+    /// <exception cref="HhsException">The collection is kept, or has writes or files that exist only on this device.</exception>
+    public async Task CloseAsync(string name, CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        bool isTimeUp = false;
+        using var timeout = objects.Loop.Schedule(SaveTimeout, () =>
+        {
+            isTimeUp = true;
+            login.States.Signals.Signal(name);
+        });
+        string refusal = await login.States.Signals.WaitUntilAsync(name, Attempt, cancel).ConfigureAwait(false);
+        if (refusal.Length > 0) throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be closed: {refusal}"));
+
+        // Returns an empty text on success, and null to try again after the next change.
+        string? Attempt()
+        {
+            if (login.Kept.IsListed(name)) return "the server keeps it on your devices";
+            if (login.Find(name) is not { } collection || TryClose(collection) is not { } reason) return "";
+            bool mayPass = reason == NotSaved && (login.IsConnected || login.States.IsRefreshing(collection));
+            return mayPass && !isTimeUp ? null : reason;
+        }
+    }
+
+    /// <summary>Closes a collection now. Returns null on success, and otherwise the reason. Call it from a work item of its own.</summary>
+    public string? TryClose(ServerCollection collection)
+    {
+        if ((objects.Commit()?.Detail ?? FindLoss(collection) ?? login.Remove(collection)?.Detail) is { } reason) return reason;
+        login.Send(new LoginMessage.Close(collection.Name));
+        login.States.OnRemoved(collection);
+        return null;
+    }
+
+    private string? FindLoss(ServerCollection collection)
+    {
+        if (collection.Id is null) return null;
+        var states = login.States;
+        var state = states.ComputeState(collection);
+        if (state is { Rejected.Count: > 0 } or { Refused.Count: > 0 } || collection.Refused.All.Count > 0) return HasRejected;
+        if (!states.IsDownloaded(collection)) return null;
+        if (login.Failure?.Status == SyncStatus.OtherServer) return NotSaved;
+        if (!collection.MayHaveWritten) return null;
+        // An earlier connection is no proof, because the server may have been restored from a backup since.
+        bool isAwaitingServer = login.IsConnected && collection.Error is null && !states.HasServerAnnounced(collection);
+        if (state is not { Unsaved: 0 } || isAwaitingServer) return NotSaved;
+        if (!states.HasFiles(collection)) return null;
+        // Only the published state counts the files that the server lacks.
+        return states.IsRefreshing(collection) || collection.State is not { Unsaved: 0 } ? NotSaved : null;
+    }
+
+    private const string NotSaved = "the server has not saved all your changes and files yet";
+    private const string HasRejected = "it has rejected changes: dismiss them first";
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(10);
+}

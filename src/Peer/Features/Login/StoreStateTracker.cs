@@ -1,0 +1,57 @@
+using Hhs.Actors.Collections;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Combines the sync states of all collections into one <see cref="StoreSyncState"/>.</summary>
+internal sealed class StoreStateTracker(LoginClient login, SyncStateTracker states)
+{
+    // The lists from which _rejected was built. Describing rejected writes reads the log, so it is repeated only after they have changed.
+    private List<(ServerCollection Collection, object Ranges, object Refused)> _sources = [];
+    private Dictionary<string, IReadOnlyList<RejectedWrite>> _rejected = [];
+
+    /// <summary>Returns the current state of the store, and then each new state.</summary>
+    public IAsyncEnumerable<StoreSyncState> StatesAsync(CancellationToken cancel) => states.Signals.WatchAsync(StateSignals.Store, Compute, cancel);
+
+    /// <summary>Stops reporting the rejected writes of all collections. Call it on the event loop.</summary>
+    public void DismissAll()
+    {
+        foreach (var collection in Downloaded().Where(HasRejected)) states.Dismiss(collection.Id!.Value);
+    }
+
+    private StoreSyncState Compute()
+    {
+        var collections = Downloaded();
+        var (status, trouble) = states.ConnectionStatus ?? StatusOf(collections);
+        return new(status, trouble, collections.Sum(collection => collection.State?.Unsaved ?? 0), login.Kept.LoadingCount, RejectedIn(collections));
+    }
+
+    private List<ServerCollection> Downloaded()
+    {
+        var collections = login.Collections.Values.Where(states.IsDownloaded).ToList();
+        foreach (var collection in collections) states.EnsureState(collection);
+        return collections;
+    }
+
+    private (SyncStatus, string?) StatusOf(List<ServerCollection> collections)
+    {
+        bool isOnline = login.Kept.IsCurrent;
+        foreach (var collection in collections)
+        {
+            var state = states.CurrentStateOf(collection);
+            if (state?.Trouble is { } trouble) return (SyncStatus.Offline, $"'{collection.Name}': {trouble}");
+            isOnline &= state?.Status == SyncStatus.Online;
+        }
+        return (isOnline ? SyncStatus.Online : SyncStatus.Offline, login.Kept.Trouble);
+    }
+
+    private Dictionary<string, IReadOnlyList<RejectedWrite>> RejectedIn(List<ServerCollection> collections)
+    {
+        var affected = collections.FindAll(HasRejected);
+        var sources = affected.ConvertAll(collection => (collection, (object)collection.State!.Rejected, (object)collection.State.Refused));
+        if (sources.SequenceEqual(_sources)) return _rejected;
+        _sources = sources;
+        return _rejected = affected.ToDictionary(collection => collection.Name, collection => states.ListRejected(collection.Id!.Value));
+    }
+
+    private static bool HasRejected(ServerCollection collection) => collection.State is { Rejected.Count: > 0 } or { Refused.Count: > 0 };
+}
