@@ -123,6 +123,9 @@ public sealed class MapQuery<T> where T : notnull
     internal static MapQuery<T> Of(IReplicatedMap<T> map) =>
         new(map is ReplicatedMap<T> own ? own.PrepareQuery : terms => new QueryRun<T>.InApp(new QueryRun<T>.AllOf(map), terms), QueryTerms<T>.None);
 
+    /// <summary>Returns a query that filters and sorts the items of another source in memory.</summary>
+    internal static MapQuery<T> Over(Func<QueryRun<T>> source) => new(terms => new QueryRun<T>.InApp(source(), terms), QueryTerms<T>.None);
+
     private int ThenByIndex => _thenByIndex > 0 ? _thenByIndex : throw new InvalidOperationException("ThenBy must follow OrderBy, or another ThenBy");
 
     // A second OrderBy takes priority over the first, which then only breaks ties. This matches the stable sort of LINQ.

@@ -10,6 +10,12 @@ internal sealed class NameBinding(ObjectHandle first)
 {
     private volatile CurrentObject _current = new(first, new());
 
+    /// <summary>Returns true once the name's collection was closed on this device. It is null for a name that cannot be closed.</summary>
+    public Func<bool>? IsClosed { private get; init; }
+
+    /// <summary>True if the name must be opened again before its next use.</summary>
+    public bool IsReleased => IsClosed?.Invoke() == true;
+
     /// <summary>The current object, and a token that is cancelled when the name moves to another object.</summary>
     public (ObjectHandle Object, CancellationToken Left) Current
     {
