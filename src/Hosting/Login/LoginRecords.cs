@@ -95,6 +95,29 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"right/{user}/{right.Name}\t{right.Device}", null);
     }
 
+    /// <summary>Points all users' rights in a collection to the object that has replaced its former one.</summary>
+    public void MoveRights(string name, ContentHash oldId, ContentHash newId)
+    {
+        foreach (var (key, text) in ReadOfAllUsers("right/", name).Where(found => found.Text.StartsWith($"{oldId}", StringComparison.Ordinal)))
+        {
+            string moved = $"{newId}{text[ContentHash.TextLength..]}";
+            // The users' locks are not held, so a right that has just changed must not be overwritten.
+            if (journal is not IRecoveryPhraseStore atomic) Put(key, moved);
+            else atomic.TryReplaceSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(text), Encoding.UTF8.GetBytes(moved));
+        }
+    }
+
+    /// <summary>Deletes all users' rights in the objects of a deleted collection, and their replay permits.</summary>
+    public void DeleteRights(string name, IReadOnlyCollection<ContentHash> ids)
+    {
+        foreach (var (key, _) in ReadOfAllUsers("replay/", name)) Put(key, null);
+        foreach (var (key, text) in ReadOfAllUsers("right/", name))
+        {
+            var id = ContentHash.Parse(text[..ContentHash.TextLength]);
+            if (ids.Contains(id) || !journal.Contains(id, id)) Put(key, null);
+        }
+    }
+
     /// <summary>
     /// Adds one to the number of collections that the server has created for a user. Returns false, and counts nothing, if the user has reached the limit.
     /// </summary>
@@ -152,6 +175,13 @@ internal sealed class LoginRecords(IJournal journal)
         {
             FormerWriter = ids is [_, _, var former] ? KeyId.Parse(former) : null,
         };
+    }
+
+    // Reads the records of one collection. Their keys begin with the user, so this visits the records of all collections.
+    private IEnumerable<(string Key, string Text)> ReadOfAllUsers(string prefix, string name)
+    {
+        string filter = $"/{name}\t";
+        return ReadAll(prefix).Where(found => found.Name.AsSpan(ContentHash.TextLength).StartsWith(filter)).Select(found => (prefix + found.Name, found.Text));
     }
 
     // Reads records whose keys end in a collection's name, a tab and a key id.

@@ -31,3 +31,6 @@ internal sealed record AllowList(ImmutableHashSet<string> Topics);
 
 /// <summary>Event: a user's access rights may have changed. Each node of a cluster publishes it on its event stream.</summary>
 internal sealed record UserChanged(ContentHash User) : ISingletonMessage;
+
+/// <summary>Event: a collection of the app has a new generation, was deleted, or is in use again. Each node of a cluster publishes it.</summary>
+internal sealed record CollectionReplaced(string Name) : ISingletonMessage;

@@ -110,7 +110,14 @@ internal abstract record LoginMessage
     /// <param name="Generation">The current generation.</param>
     /// <param name="Id">The object of that generation.</param>
     /// <param name="Heads">The device's last entries in its own generation that the new object includes.</param>
-    public sealed record Moved(string Name, long Generation, ContentHash Id, Position Heads) : LoginMessage;
+    public sealed record Moved(string Name, long Generation, ContentHash Id, Position Heads) : LoginMessage
+    {
+        /// <summary>
+        /// The generation to which the heads belong, or null for a device without a copy.
+        /// If the device has moved on meanwhile, it must request the collection again.
+        /// </summary>
+        public long? From { get; init; }
+    }
 
     /// <summary>The device must erase its copy of a collection, or of all collections if <paramref name="Name"/> is empty.</summary>
     /// <remarks>Unless the login has ended, <see cref="Opened"/> follows with the access that the device has to the name from now on.</remarks>

@@ -38,8 +38,9 @@ internal static class LoginMessageCodec
                 new Refused(name, entry, key, reason, more == "1"),
             ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
                 new Receipt(name, mac, Position.Of(hashes)),
-            ["moved", var name, var number, .. var ids] when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
-                new Moved(name, generation, id, Position.Of(heads)),
+            ["moved", var name, var number, var origin, .. var ids]
+                when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
+                new Moved(name, generation, id, Position.Of(heads)) { From = ReadGeneration(origin) },
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
             ["keep", var family, ("0" or "1") and var more, .. var names] => new Keep(family, names, more == "1"),
@@ -91,7 +92,8 @@ internal static class LoginMessageCodec
         Refused(var name, var entry, var key, var reason, var more) =>
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
         Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],
-        Moved(var name, var generation, var id, var heads) => ["moved", name, $"{generation}", $"{id}", .. heads.Select(head => $"{head}")],
+        Moved(var name, var generation, var id, var heads) moved =>
+            ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
         Gone(var name, var why) => ["gone", name, Shorten(why)],
         Close(var name) => ["close", name],
         Keep(var family, var names, var more) => ["keep", family, more ? "1" : "0", .. names],
