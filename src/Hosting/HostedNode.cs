@@ -29,6 +29,9 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     /// <summary>The node, or null if it has not started yet.</summary>
     public HhsNode? Running => _node is { IsCompletedSuccessfully: true } started ? started.Result : null;
 
+    /// <summary>The objects of logged-in users. They are resolved late, because they depend on this class.</summary>
+    public ServedObjects Served => services.GetRequiredService<ServedObjects>();
+
     /// <summary>Starts the node if necessary, and returns it once it runs.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     public Task<HhsNode> NodeAsync(CancellationToken cancel)

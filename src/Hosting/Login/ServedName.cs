@@ -46,6 +46,9 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
         if (prepare is not null) await prepare(await node.OpenAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
+    /// <summary>Gives an object that replaces another one a list's order, or a space's members.</summary>
+    public Task CompleteAsync(ObjectHandle replacement) => Kind == "list" ? CreateOrderAsync(replacement) : Prepare?.Invoke(replacement) ?? Task.CompletedTask;
+
     // If two devices each created a list's order, one would replace the other, and the check would see a move of every item.
     // The entry has a fixed predecessor and nonce, so that two instances, or a restored server, create the same order.
     private static async Task CreateOrderAsync(ObjectHandle list)
