@@ -285,7 +285,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>
     public async Task<ObjectHandle> FollowAsync(ContentHash id)
     {
-        object status = await Loop.GetAsync(() => _objects.Follow(id).Machine.Status).ConfigureAwait(false);
+        object status = await Loop.GetAsync(() => _objects.Follow(Resolve(id)).Machine.Status).ConfigureAwait(false);
         return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
@@ -345,14 +345,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
         RunIfAllowedAsync(() => _calls.RequestAsync<T>(id, response =>
         {
-            if (_objects.Find(id) is { } found) found.Handle(message, response);
+            if (_objects.Find(Resolve(id)) is { } found) found.Handle(message, response);
             else response.TrySetResult(ObjectProtocol.NotHere(id));
         }, RequestTimeout, cancel));
 
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
-        void Send(TaskCompletionSource<object> response) => _objects.Follow(id).Handle(ObjectProtocol.Open.Instance, response);
+        void Send(TaskCompletionSource<object> response) => _objects.Follow(Resolve(id)).Handle(ObjectProtocol.Open.Instance, response);
         return RunIfAllowedAsync(() => _calls.RequestAsync<ObjectProtocol.Status>(id, Send, Timeout.InfiniteTimeSpan, cancel));
     }
 
@@ -369,7 +369,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         await Loop.InvokeAsync(() =>
         {
             _objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
-            if (_objects.Find(id) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
+            if (_objects.Find(Resolve(id)) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
             else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
         try
@@ -378,7 +378,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
         finally
         {
-            Loop.Post(() => _objects.Find(id)?.Machine.RemoveCaller(reader));
+            Loop.Post(() => _objects.Find(Resolve(id))?.Machine.RemoveCaller(reader));
         }
     }
 
@@ -559,6 +559,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
         return RunAndCommitAsync(work);
     }
+
+    private ContentHash Resolve(ContentHash id) => _objects.Redirects.Resolve(id);
 
     private void RunOnLoop(Action work)
     {

@@ -24,7 +24,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         var replica = ReplicaStorage.Load(id, objects.Journal, payloads, objects.Types, objects, objects.Random);
         var local = new LocalObject(replica, payloads) { ReadsUnstored = true, DecryptionKey = objects.Identity, CallFailed = objects.CallFailed };
         local.Durable.AdvanceTo(replica.Log.Count);
-        Machine = new(local, objects.Setup, Execute);
+        Machine = new(local, objects.Setup, Execute) { IsFrozen = objects.Setup.Checks is not null && FrozenObjects.Contains(objects.Journal, id) };
         _sync = new(id);
         _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin);
         _timers = new(Loop, Machine.TimerFired);
@@ -125,7 +125,9 @@ internal sealed class FullCopyDriver : ObjectDriver
     // A held request goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.
     private bool TryHold(object request, object sender) => sender is not ChangeSubscription && Objects.TryHoldRequest?.Invoke(Id, () =>
     {
-        if (!Objects.Setup.HasStoppedWaiting!(sender)) Objects.GetOrOpen(Id).Handle(request, sender);
+        if (Objects.Setup.HasStoppedWaiting!(sender)) return;
+        if (Objects.Find(Objects.Redirects.Resolve(Id)) is { } current) current.Handle(request, sender);
+        else Respond(sender, ObjectProtocol.NotHere(Id));
     }) == true;
 
     // Requests the object from peers without a timeout, for as long as this peer runs.

@@ -58,6 +58,8 @@ internal sealed class OpenObjects(
     /// <summary>The allow list of each object.</summary>
     public ObjectAllowLists AllowLists { get; } = new(journal);
 
+    public ObjectRedirects Redirects { get; } = new(journal);
+
     /// <summary>
     /// The memory budget for received entries that cannot be applied yet, for example because a predecessor is missing. All objects share it.
     /// </summary>
@@ -181,15 +183,19 @@ internal sealed class OpenObjects(
         return GetOrOpen(old.Id);
     }
 
+    /// <summary>Closes an object that is being deleted, and fails its waiting requests and subscriptions with the given reason.</summary>
+    public void Close(ContentHash id, Reject reason)
+    {
+        if (!_open.Remove(id, out var open)) return;
+        open.End(reason);
+        foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
+    }
+
     /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>
     public Reject? Drop(ContentHash id)
     {
         Commit();
-        if (_open.Remove(id, out var open))
-        {
-            open.End(new(RejectCode.Declined, "the object was deleted"));
-            foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
-        }
+        Close(id, new(RejectCode.Declined, "the object was deleted"));
         return TryStore(() =>
         {
             ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);

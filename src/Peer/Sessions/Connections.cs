@@ -165,6 +165,12 @@ internal sealed class Connections
     /// <summary>Closes all sessions and delays redialling, because received data cannot be stored at present. See <see cref="Dialler.Suspend"/>.</summary>
     public void Pause(Reject why) => _dialler.Do((dialler, now) => dialler.Suspend(why, now));
 
+    /// <summary>Restarts an object's sync after its log was replaced, so that peers forget the announced heads and their open requests.</summary>
+    public void RestartSync(ContentHash id)
+    {
+        foreach (var session in _sessions.FindAll(session => session.HasJoined($"{id}"))) session.Reopen($"{id}");
+    }
+
     /// <summary>Rebuilds <see cref="States"/> and notifies the owner, after a connection has opened or closed, or its status has changed.</summary>
     public void PublishStates()
     {

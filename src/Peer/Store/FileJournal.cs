@@ -133,6 +133,14 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     }
 
     /// <inheritdoc/>
+    public void Scrub() => TranslateIoErrors(() =>
+    {
+        using var locked = _lock.EnterScope();
+        _pieces.EraseUnusedBytes();
+        Compact(LiveRecords());
+    });
+
+    /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
         using var locked = _lock.EnterScope();
@@ -340,7 +348,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     private void Apply(LogReplacement replacement)
     {
         long before = _memory.BytesOf(replacement.ObjectId);
-        ((IReplacingJournal)_memory).Replace(replacement with { Added = [], Settings = [] });
+        ((IReplacingJournal)_memory).Replace(replacement with { Added = [], Settings = [], Dropped = [] });
         _garbageBytes += before - _memory.BytesOf(replacement.ObjectId);
         foreach (var entry in replacement.Removed)
         {
@@ -348,6 +356,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
             _tombstones.AddEntry(replacement.ObjectId, entry);
         }
         Apply(new ObjectBatch(replacement.ObjectId, replacement.Added));
+        foreach (var id in replacement.Dropped) Apply(new StoredChange.Dropped(id));
         foreach (var (name, value) in replacement.Settings) Apply(new StoredChange.Setting(name, value?.AsMemory()));
     }
 
@@ -389,35 +398,47 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     }
 
     // Compacts the file if at least half of it is deleted data.
-    // A copy of the current contents is first appended to the file, then written at the start, and then the file is truncated.
-    // After a crash in between, the file still has a complete set of old or new records, so it loads with the same contents.
     private void CompactIfNeeded()
     {
         if (_garbageBytes < CompactBytesMin || _garbageBytes < _end / 2) return;
-        var live = new List<byte[]>();
-        foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
-        foreach (var stored in _memory.Objects) live.Add(RecordOfObject(stored.ObjectId).ToRecord(_format));
-        if (!_missing.IsEmpty) live.Add(_missing.KnownIds.ToRecord(_format));
-        byte[] all = [.. live.SelectMany(record => record)];
-        // Skip the compaction if the new contents would be longer than the current file.
-        // Writing them at the start would overwrite the safety copy at the end.
-        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;
-        // Reset the counter before writing. If the compaction fails for lack of disk space, it is then retried only after more data has been deleted.
-        _garbageBytes = 0;
+        byte[] all = LiveRecords();
+        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;   // The file would not shrink.
         try
         {
-            byte[] safetyCopy = [.. _tombstones.Deletions(_memory).SelectMany(deletion => deletion.ToRecord(_format)), .. all];
-            _file.Write(_end, safetyCopy);
-            _end += safetyCopy.Length;
-            _file.Write(RecordFraming.FileHeaderBytes, all);
-            _file.Truncate(RecordFraming.FileHeaderBytes + all.Length);
-            _end = RecordFraming.FileHeaderBytes + all.Length;
-            _tombstones = new();
+            Compact(all);
         }
         catch (IOException)
         {
             // A failed compaction is ignored: the file just stays large, and the change that triggered the compaction is already stored.
         }
+    }
+
+    private byte[] LiveRecords()
+    {
+        var live = new List<byte[]>();
+        foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
+        foreach (var stored in _memory.Objects) live.Add(RecordOfObject(stored.ObjectId).ToRecord(_format));
+        if (!_missing.IsEmpty) live.Add(_missing.KnownIds.ToRecord(_format));
+        return [.. live.SelectMany(record => record)];
+    }
+
+    // A copy of the current contents is first appended to the file, then written at the start, and then the file is truncated.
+    // After a crash in between, the file still has a complete set of old or new records, so it loads with the same contents.
+    private void Compact(byte[] all)
+    {
+        // Reset the counter before writing. If the compaction fails for lack of disk space, it is then retried only after more data has been deleted.
+        _garbageBytes = 0;
+        byte[] safetyCopy = [.. _tombstones.Deletions(_memory).SelectMany(deletion => deletion.ToRecord(_format)), .. all];
+        long length = RecordFraming.FileHeaderBytes + all.Length;
+        // If the new contents are longer than the file, they overwrite the start of the first copy. So a second copy follows it.
+        for (int copies = length > _end ? 2 : 1; copies > 0; copies--)
+        {
+            _file.Write(_end, safetyCopy);
+            _end += safetyCopy.Length;
+        }
+        _file.Write(RecordFraming.FileHeaderBytes, all);
+        _file.Truncate(length);
+        (_end, _tombstones) = (length, new());
     }
 
     private StoredChange.Entries RecordOfObject(ContentHash id) =>

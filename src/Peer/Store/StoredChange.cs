@@ -135,6 +135,7 @@ internal abstract record StoredChange
             buffer.Add(value is null ? RemovedKind : SettingKind);
             if (value is not null) buffer.AddLengthPrefixed(value);
         }
+        foreach (var id in replacement.Dropped) buffer.AddHash(id);
     }
 
     // Serializes one attachment change. The fields, in order: the attachment's id; a flag byte, followed by the create entry if the flag is
@@ -197,7 +198,9 @@ internal abstract record StoredChange
             for (int i = 0; i < added.Length; i++) added[i] = Entry();
             var settings = new (string, byte[]?)[Count()];
             for (int i = 0; i < settings.Length; i++) settings[i] = (Encoding.UTF8.GetString(Bytes().Span), Byte() == RemovedKind ? null : Bytes().ToArray());
-            return new(id, removed, added, settings);
+            var dropped = new List<ContentHash>();
+            while (!IsAtEnd) dropped.Add(Hash());
+            return new(id, removed, added, settings) { Dropped = dropped };
         }
 
         public PieceRun Run()

@@ -75,12 +75,18 @@ namespace Hhs.Actors.Journal;
             var removed = Validate(replacement);
             if (_objects.TryGetValue(id, out var stored)) Remove(stored, removed);
             foreach (var entry in replacement.Added) Store(id, entry);
+            foreach (var dropped in replacement.Dropped) Drop(dropped);
             foreach (var (name, value) in replacement.Settings)
             {
                 if (value is null) _settings.Remove(name);
                 else _settings[name] = [.. value];
             }
         }
+    }
+
+    /// <summary>Does nothing, because this store has no files.</summary>
+    void IReplacingJournal.Scrub()
+    {
     }
 
     /// <summary>Throws if a new entry would lack a predecessor. Returns the entries that the replacement removes, with their descendants.</summary>

@@ -85,6 +85,23 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reser
         }
     }
 
+    /// <summary>Writes zeros over the free slots, and over the end of each slot that holds a short piece.</summary>
+    public void EraseAllExcept(IEnumerable<Slot> used)
+    {
+        var lengths = used.ToLookup(slot => slot.Number, slot => slot.Length);
+        var (buffer, fileLength) = (new byte[PieceCodec.EncryptedBytes], file.Length);
+        for (int number = 0; StartOf(new(number, 0)) < fileLength; number++)
+        {
+            long start = EndOf(new(number, lengths[number].DefaultIfEmpty().Max())), end = Math.Min(StartOf(new(number + 1, 0)), fileLength);
+            if (start >= end) continue;
+            var unused = buffer.AsSpan(0, (int)(end - start));
+            file.Read(start, unused);
+            if (!unused.ContainsAnyExcept((byte)0)) continue;
+            unused.Clear();
+            file.Write(start, unused);
+        }
+    }
+
     public void Dispose() => file.Dispose();
 
     // Adjacent slots are written in one call, because each write waits for the disk.

@@ -105,6 +105,9 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         if (slots is not null) foreach (var run in runs) Apply(run);
     }
 
+    /// <summary>Overwrites the remains of deleted pieces.</summary>
+    public void EraseUnusedBytes() => slots?.EraseAllExcept(_chains.Values.SelectMany(chain => chain.Slots));
+
     /// <summary>Removes an attachment and frees its slots.</summary>
     public void Drop(ContentHash id)
     {

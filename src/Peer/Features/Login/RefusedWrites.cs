@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 
 namespace Hhs.Peer.Login;
 
@@ -11,29 +12,37 @@ namespace Hhs.Peer.Login;
 /// <remarks>Each replay adds settings of its own, so its cost does not grow with the earlier ones. The caller commits them with the new log.</remarks>
 internal sealed class RefusedWrites(ContentHash id, IJournal journal)
 {
-    private readonly string _writesPrefix = $"{RefusedReferences.WritesPrefix}{id}/", _repeatedPrefix = $"{StoreKeys.Login}repeated/{id}/";
     private IReadOnlyList<RejectedWrite>? _all;
     private HashSet<ContentHash>? _repeated;
 
     /// <summary>The refused writes that are not dismissed, oldest first. The instance changes only with its contents.</summary>
-    public IReadOnlyList<RejectedWrite> All => _all ??= [.. journal.Settings(_writesPrefix).SelectMany(setting => Parse(setting.Value.Span))];
+    public IReadOnlyList<RejectedWrite> All => _all ??= [.. journal.Settings(WritesPrefixOf(id)).SelectMany(setting => Parse(setting.Value.Span))];
 
     /// <summary>The entries of retired keys that were written again. The server may store them as ignored entries, but they are not rejected.</summary>
     public IReadOnlySet<ContentHash> Repeated => _repeated ??=
     [
-        .. journal.Settings(_repeatedPrefix)
+        .. journal.Settings(RepeatedPrefixOf(id))
             .SelectMany(setting => Encoding.UTF8.GetString(setting.Value.Span).Split(' '))
             .Select(hash => ContentHash.Parse(hash)),
     ];
 
-    /// <summary>Returns the settings that record one replay. Call <see cref="OnStored"/> when they are committed.</summary>
-    public IEnumerable<(string Name, byte[]? Value)> SettingsFor(IReadOnlyList<RejectedWrite> writes, IReadOnlyList<ContentHash> repeated)
+    /// <summary>The attachments that the refused writes refer to.</summary>
+    public IEnumerable<ContentHash> Files => FilesIn(All);
+
+    /// <summary>The removal of the refused writes' settings. Call <see cref="OnDismissed"/> when it is committed.</summary>
+    public IEnumerable<(string Name, byte[]? Value)> Dismissal => RemovalOf(WritesPrefixOf(id));
+
+    /// <summary>The removal of all settings of this class.</summary>
+    public IEnumerable<(string Name, byte[]? Value)> Removal => Dismissal.Concat(RemovalOf(RepeatedPrefixOf(id)));
+
+    /// <summary>Returns the settings that record one replay, after <paramref name="storedCount"/> earlier refused writes.</summary>
+    public static IEnumerable<(string Name, byte[]? Value)> SettingsFor(
+        ContentHash id, int storedCount, IReadOnlyList<RejectedWrite> writes, IReadOnlyList<ContentHash> repeated)
     {
-        if (repeated.Count > 0) yield return ($"{_repeatedPrefix}{repeated[0]}", Encoding.UTF8.GetBytes(string.Join(' ', repeated)));
+        if (repeated.Count > 0) yield return ($"{RepeatedPrefixOf(id)}{repeated[0]}", Encoding.UTF8.GetBytes(string.Join(' ', repeated)));
         if (writes.Count == 0) yield break;
-        yield return ($"{_writesPrefix}{All.Count:D10}", Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(ToLiteral))));
-        foreach (var file in writes.Select(write => write.Item).OfType<Literal>().SelectMany(FilesIn).Distinct())
-            yield return (RefusedReferences.MarkerOf(file), []);
+        yield return ($"{WritesPrefixOf(id)}{storedCount:D10}", Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(ToLiteral))));
+        foreach (var file in FilesIn(writes)) yield return (RefusedReferences.MarkerOf(file), []);
     }
 
     public void OnStored(IReadOnlyList<RejectedWrite> writes)
@@ -42,30 +51,31 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
         _repeated = null;
     }
 
-    /// <summary>Deletes all refused writes.</summary>
-    /// <exception cref="JournalException">The store is full.</exception>
-    public void Dismiss()
-    {
-        if (All.Count == 0) return;
-        var removals = journal.Settings(_writesPrefix).Select(setting => (setting.Key, (byte[]?)null));
-        ((IReplacingJournal)journal).Replace(LogReplacement.OfSettings(removals));
-        _all = [];
-    }
+    public void OnDismissed() => _all = [];
 
     /// <summary>Returns the ids of the attachments and previews that a value refers to.</summary>
     public static IEnumerable<ContentHash> FilesIn(Literal value) =>
         Attachment.FindIn(value).SelectMany(file => new[] { file, file.Preview }).OfType<Attachment>().Select(file => file.Id);
 
+    private static IEnumerable<ContentHash> FilesIn(IEnumerable<RejectedWrite> writes) =>
+        writes.Select(write => write.Item).OfType<Literal>().SelectMany(item => FilesIn(item)).Distinct();
+
+    private static string WritesPrefixOf(ContentHash id) => $"{RefusedReferences.WritesPrefix}{id}/";
+
+    private static string RepeatedPrefixOf(ContentHash id) => $"{StoreKeys.Login}repeated/{id}/";
+
+    private IEnumerable<(string, byte[]?)> RemovalOf(string prefix) => journal.Settings(prefix).Select(setting => (setting.Key, (byte[]?)null));
+
     private static Literal ToLiteral(RejectedWrite write) =>
-        write.Item is null ? new Literal.Array(write.Key, write.Reason) : new Literal.Array(write.Key, write.Reason, write.Item);
+        Literal.Map.Of(("key", write.Key), ("reason", write.Reason)).WithIf("item", write.Item).WithIf("own", write.OwnValues);
 
     private static List<RejectedWrite> Parse(ReadOnlySpan<byte> lines)
     {
         var writes = new List<RejectedWrite>();
         foreach (var line in lines.Split((byte)'\n'))
         {
-            var parts = ((Literal.Array)LiteralReader.ReadTrusted(lines[line])).Items;
-            writes.Add(new(((Literal.String)parts[0]).Value, parts.Length > 2 ? parts[2] : null, ((Literal.String)parts[1]).Value));
+            var map = (Literal.Map)LiteralReader.ReadTrusted(lines[line]);
+            writes.Add(new(map.Text("key")!, map["item"], map.Text("reason")!) { OwnValues = map["own"] });
         }
         return writes;
     }

@@ -68,7 +68,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     /// <summary>Replays if that is needed and possible now. Call it from a work item of its own, because it may reopen the object.</summary>
     public void RunIfDue()
     {
-        bool isDue = !_isPaused && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
+        bool isDue = !_isPaused && collection.IncomingId is null && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
         if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver)) Run(driver);
         if (IsAwaitingGrant) return;
         Action[] held = [.. _heldRequests];
@@ -112,7 +112,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private Reject? Replace(FullCopyDriver driver, ReplayPlan plan)
     {
         var (log, keys, rules) = (driver.Local.Replica.Log, collection.Keys, collection.Rules);
-        var copy = CopyWithout(driver.Id, log, plan.Removed);
+        var copy = CopyWithout(objects, driver.Id, log, plan.Removed);
         var writer = new ReplayWriter(copy, keys.Current);
         new LogReplay(plan, rules, writer)
         {
@@ -124,28 +124,26 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         var repeated = plan.Originals.Where(entry => plan.RoleOf(entry) == KeyRole.Replaced).Select(log.HashOf).ToList();
         int dismissedUpTo = collection.DismissedUpTo - plan.Removed.Count(entry => entry < collection.DismissedUpTo);
         var replacement = new LogReplacement(driver.Id, removed, copy.TakeUnstored(),
-            [.. collection.Refused.SettingsFor(writer.Rejected, repeated), .. collection.ToSettings(dismissedUpTo, replacedKeys: 0)]);
+        [
+            .. RefusedWrites.SettingsFor(driver.Id, collection.Refused.All.Count, writer.Rejected, repeated),
+            .. (collection.Stored with { DismissedUpTo = dismissedUpTo, ReplacedKeys = 0 }).ToSettings(collection.Name),
+        ]);
         var views = OpenViews.Capture(driver.Machine, removed);
         collection.Voided.Exclude(removed, log);
         if (OpenObjects.TryStore(() => ((IReplacingJournal)objects.Journal).Replace(replacement)) is { } error) return error;
 
         collection.OnReplayed(dismissedUpTo, writer.Rejected);
         views.Detach();
-        views.Attach(objects.Reopen(driver, replacement.Added, () => RestartSync(driver.Topic)).Machine, writer.Replayed);
+        views.Attach(objects.Reopen(driver, replacement.Added, () => connections.RestartSync(driver.Id)).Machine, writer.Replayed);
         return null;
     }
 
-    private LocalObject CopyWithout(ContentHash id, DagLog log, HashSet<int> removed)
+    /// <summary>Loads a second instance of an object without some entries. Writes to it stay in memory.</summary>
+    public static LocalObject CopyWithout(OpenObjects objects, ContentHash id, DagLog log, HashSet<int> removed)
     {
         var payloads = new PayloadStore(id, objects.Journal, PayloadCacheBytes);
         var index = Enumerable.Range(0, log.Count).Where(entry => !removed.Contains(entry)).Select(entry => (log.HeaderOf(entry), log.TagsOf(entry)));
         return new(Replica.Reopen(id, index, payloads, objects.Types, objects), payloads) { ReadsUnstored = true, CallFailed = objects.CallFailed };
-    }
-
-    // The server must forget the heads that this device has announced, and its open requests for removed entries.
-    private void RestartSync(string topic)
-    {
-        foreach (var session in connections.Sessions.Where(session => session.HasJoined(topic)).ToList()) session.Reopen(topic);
     }
 
     private void RetryLater(ContentHash id)

@@ -1,8 +1,9 @@
-using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -11,6 +12,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
@@ -22,6 +24,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     private VoidedWrites? _voided;
     private RefusedWrites? _refused;
     private WriteTally? _tally;
+    private StoredReceipts? _receipts;
 
     public string Name => name;
 
@@ -33,6 +36,27 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     }
 
     public string Kind { get; set; } = "";
+
+    /// <summary>The generation of the copy. It rises when the server deletes the collection or forgets its history.</summary>
+    public long Generation { get; set; }
+
+    /// <summary>The generation that the server has announced before its next answer; null if it has announced none.</summary>
+    public LoginMessage.Moved? AnnouncedMove { get; set; }
+
+    /// <summary>The object of a newer generation that is being fetched; null if there is none.</summary>
+    public ContentHash? IncomingId { get; set; }
+
+    /// <summary>The ids of the object and its permissions in the server's last answer.</summary>
+    public IReadOnlyList<ContentHash> OpenedObjects { get; set; } = [];
+
+    /// <summary>Whether the contents were erased, because the collection was deleted or the user has lost all access.</summary>
+    public bool IsGone { get; set; }
+
+    /// <summary>Whether the collection has left the store, so that it must not be saved again.</summary>
+    public bool IsRemoved { get; set; }
+
+    /// <summary>Whether the local name leads to the object. It does so from the end of the first download.</summary>
+    public bool IsNamed => new LocalNames(Journal).TryFind(name, out var id) && id == Id;
 
     /// <summary>The user's access, according to the server's last answer.</summary>
     public Access Access { get; set; }
@@ -74,7 +98,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public IReplayRules Rules => Kind == "space" ? SpaceRules : CollectionRules;
 
-    public StoredReceipts Receipts => field ??= new(name, Journal);
+    public StoredReceipts Receipts => _receipts ??= new(name, Journal);
 
     public Replayer Replayer => field ??= new(this, objects, connections);
 
@@ -84,13 +108,18 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public WriteTally Tally => _tally ??= new(this);
 
+    public StoredCollection Stored => new(Id!.Value, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
+    {
+        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId,
+    };
+
     /// <summary>Reads all collections that the store knows.</summary>
     public static IEnumerable<ServerCollection> ReadAll(OpenObjects objects, Connections connections)
     {
-        foreach (var (key, value) in objects.Journal.Settings(Prefix))
+        foreach (var (name, state) in StoredCollection.ReadAll(objects.Journal))
         {
-            var collection = new ServerCollection(key[Prefix.Length..], objects, connections);
-            collection.Read(Encoding.UTF8.GetString(value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries));
+            var collection = new ServerCollection(name, objects, connections);
+            collection.Load(state);
             yield return collection;
         }
     }
@@ -129,38 +158,46 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
         Refused.OnStored(refused);
     }
 
-    /// <summary>Persists the user's access, the signing keys and the saved version, if they have changed.</summary>
-    /// <remarks>If the store is full, the error is ignored so that the sync continues. The server repeats this information on the next connection.</remarks>
-    public void Save()
+    /// <summary>Takes over a state that is in the store, and discards all that was derived from the earlier log.</summary>
+    public void Load(StoredCollection state)
     {
-        if (Id is null) return;
-        var changed = ToSettings(DismissedUpTo, Keys.ReplacedCount).Where(IsChanged).ToList();
-        // The plain form is preferred, because earlier releases can read it.
-        if (changed is [(var key, { } value)]) OpenObjects.TryStore(() => Journal.PutSetting(key, value));
-        else if (changed.Count > 0) OpenObjects.TryStore(() => ((IReplacingJournal)Journal).Replace(LogReplacement.OfSettings(changed)));
+        (Id, Kind, Access, DismissedUpTo, Saved) = (state.Id, state.Kind, state.Access, state.DismissedUpTo, state.Saved);
+        while (Keys.Ids.Count < state.KeyCount) Keys.Retire(mayReplay: false);
+        (Keys.ReplacedCount, Generation, IsGone, IncomingId) = (state.ReplacedKeys, state.Generation, state.IsGone, state.IncomingId);
+        _receipts = null;
+        OutdateState();
+    }
+
+    /// <summary>Describes the copy for the server. Returns null if there is none.</summary>
+    public LoginMessage.HeldCopy? DescribeCopy() =>
+        Id is null || IsGone ? null : new(Generation, HasGrant(), [.. Keys.Ids.SkipLast(1).Select(id => KeyId.Parse(id))]);
+
+    /// <summary>Persists <see cref="Stored"/> if it has changed. Returns the store's error, or null.</summary>
+    /// <remarks>Most callers ignore a full store, so that the sync continues. The server repeats this information on the next connection.</remarks>
+    public Reject? Save()
+    {
+        if (Id is null || IsRemoved) return null;
+        return Stored.ToSettings(name).Where(IsChanged).ToList() switch
+        {
+            [] => null,
+            [(var key, { } value)] => OpenObjects.TryStore(() => Journal.PutSetting(key, value)),   // Earlier releases can read this form.
+            var changed => OpenObjects.TryStore(() => ((IReplacingJournal)Journal).Replace(LogReplacement.OfSettings(changed))),
+        };
 
         bool IsChanged((string Name, byte[]? Value) setting) =>
             Journal.TryGetSetting(setting.Name, out var stored) ? !stored.Span.SequenceEqual(setting.Value) : setting.Value is not null;
     }
 
-    /// <summary>Returns the stored form of the collection. The two values that a replay changes are passed in, so that it can commit them first.</summary>
-    public (string Name, byte[]? Value)[] ToSettings(int dismissedUpTo, int replacedKeys) =>
-    [
-        (Prefix + name, Encoding.UTF8.GetBytes($"{Id} {Kind} {(int)Access} {Keys.Ids.Count} {dismissedUpTo} {string.Join(' ', Saved)}")),
-        (ReplacedKeysPrefix + name, replacedKeys == 0 ? null : Encoding.UTF8.GetBytes($"{replacedKeys}")),
-    ];
-
     private IJournal Journal => objects.Journal;
 
-    private void Read(string[] parts)
+    // Returns whether the log has a grant for the current key, even one that was revoked later.
+    private bool HasGrant()
     {
-        (Id, Kind, Access) = (ContentHash.Parse(parts[0]), parts[1], (Access)int.Parse(parts[2], null));
-        while (Keys.Ids.Count < int.Parse(parts[3], null)) Keys.Retire(mayReplay: false);
-        (DismissedUpTo, Saved) = (int.Parse(parts[4], null), Position.Of([.. parts[5..].Select(tip => ContentHash.Parse(tip))]));
-        if (Journal.TryGetSetting(ReplacedKeysPrefix + name, out var replaced))
-            Keys.ReplacedCount = Math.Min(int.Parse(replaced.Span, null), Keys.Ids.Count - 1);
+        if (!MayHaveWritten || IncomingId is not null) return false;
+        if (objects.Find(Id!.Value) is not { } driver || ReadableObjectOf(driver) is not { } target) return false;
+        if (target is ReplicatedSpace) return (bool)new WriterMessages.IsEnrolled(Keys.Current.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
+        return MayWrite(target, Keys.Current) || Rules.FindGrant(target, Keys.Current.KeyId) > 0;
     }
 
-    private const string Prefix = StoreKeys.Login + "name/", ReplacedKeysPrefix = StoreKeys.Login + "replaced-keys/";
     private static readonly IReplayRules CollectionRules = new CollectionReplayRules(), SpaceRules = new SpaceReplayRules();
 }

@@ -26,14 +26,23 @@ internal sealed class StoredReceipts(string name, IJournal journal)
     {
         if (!_receipts.Contains(receipt)) (_receipts, _isStored) = (Prune([.. _receipts, receipt], log ?? new()), false);
         if (_isStored) return null;
-        byte[] bytes = [.. _receipts.SelectMany(each => each.ToBytes().Append(Separator))];
-        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, bytes));
+        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, ToBytes(_receipts)));
         _isStored = error is null;
         return error;
     }
 
     /// <summary>Returns the part of a log that the receipts prove.</summary>
     public DagVersion Covered(DagLog log) => log.VersionOf([.. _receipts.SelectMany(receipt => HeadsIn(log, receipt)).Distinct()]);
+
+    /// <summary>The removal of the setting that holds the receipts.</summary>
+    public (string Name, byte[]? Value) Removal => (Prefix + name, null);
+
+    /// <summary>Returns the setting with only the receipts of the given log, and the newest one, whose entries may still be on their way.</summary>
+    public (string Name, byte[]? Value) SettingFor(DagLog log) => _receipts.Count == 0
+        ? Removal
+        : (Prefix + name, ToBytes(_receipts.Where(receipt => receipt.Heads.Any(log.Contains) || receipt == _receipts[^1])));
+
+    private static byte[] ToBytes(IEnumerable<LoginMessage.Receipt> receipts) => [.. receipts.SelectMany(each => each.ToBytes().Append(Separator))];
 
     // Keeps each receipt that proves an entry which no newer receipt proves, and the newest of those whose heads are still to come.
     private static List<LoginMessage.Receipt> Prune(List<LoginMessage.Receipt> receipts, DagLog log)

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
 
@@ -8,7 +9,16 @@ namespace Hhs.Actors.Replay;
 /// <param name="Edit">The properties that the user set, and the amounts added to counters. Null if the user added the item.</param>
 internal sealed record ItemPut(StoredItem Item, StoredItem? Edit) : WriteIntent(Item.Key)
 {
-    public override RejectedWrite ToRejected(string reason) => new(Key, LiteralReader.ReadTrusted(Item.ToText()), reason);
+    public override RejectedWrite ToRejected(string reason) => new(Key, LiteralReader.ReadTrusted(Item.ToText()), reason)
+    {
+        OwnValues = Edit is { Itself: Literal.Boolean { Value: true } } ? ValuesOf(Edit) : null,
+    };
+
+    private static Literal.Map ValuesOf(StoredItem edit) => Literal.Map.FromPairs(
+    [
+        .. edit.Properties.Entries.ToArray().Where(StoredItem.IsPresent),
+        .. edit.Additions.Select(addition => KeyValuePair.Create(addition.Property, ItemNumber.ToLiteral(addition.Amount))),
+    ]);
 }
 
 /// <summary>Removes an item of a map or list.</summary>
@@ -27,7 +37,8 @@ internal sealed record OrderCreation() : WriteIntent("");
 /// <param name="Behind">Some keys before the new place, nearest first. Null for the end of the list.</param>
 internal sealed record KeyPlacement(string Key, StoredItem? Item, bool IsMove, IReadOnlyList<Literal>? Behind) : WriteIntent(Key)
 {
-    public override RejectedWrite? ToRejected(string reason) => Item is null ? null : new ItemPut(Item, null).ToRejected(reason);
+    public override RejectedWrite? ToRejected(string reason) =>
+        Item is null ? null : new ItemPut(Item, null).ToRejected(reason) with { OwnValues = Literal.Map.Empty };
 }
 
 /// <summary>Deletes a key from a list's order.</summary>

@@ -10,8 +10,8 @@ internal sealed record OperationIntent(Literal.Map Operation) : WriteIntent("")
 {
     public override RejectedWrite ToRejected(string reason)
     {
-        bool isRemoval = Operation.Text("action") == "delete";
-        return new("", isRemoval ? null : Operation["value"] ?? Operation["text"] ?? Operation, reason);
+        if (Operation.Text("action") == "delete") return new("", null, reason);
+        return (Operation["value"] ?? Operation["text"]) is { } value ? new("", value, reason) : new("", Operation, reason) { OwnValues = Literal.Map.Empty };
     }
 
     /// <summary>Returns the operation with each reference to a replayed entry changed to the new entry.</summary>

@@ -8,6 +8,12 @@ namespace Hhs.Actors.Collections;
 /// <param name="Reason">The reason, as a text for the user.</param>
 public sealed record RejectedWrite(string Key, Literal? Item, string Reason)
 {
+    /// <summary>The part of <see cref="Item"/> that the user wrote; null if the user wrote all of it.</summary>
+    internal Literal? OwnValues { get; init; }
+
+    /// <summary>Returns the write without the values that came from the collection, which the server may have erased.</summary>
+    internal RejectedWrite WithOwnValues() => new(Key, OwnValues ?? Item, Reason);
+
     internal RejectedWrite<T> Read<T>(ItemSerializer<T> serializer) where T : notnull
     {
         if (Item is null) return new(Key, default, IsRemoved: true, Reason);

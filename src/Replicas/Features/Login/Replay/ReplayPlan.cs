@@ -39,7 +39,7 @@ internal sealed class ReplayPlan
         ReplicatedObject source, Func<int, KeyRole> roleOf, DagVersion receipted, IEnumerable<EntryRefusal> refusals, Func<int, bool>? isIgnored)
     {
         (Source, RoleOf, _log) = (source, roleOf, source.Scope.Log);
-        _accepted = FindAccepted(receipted);
+        _accepted = FindAccepted(_log, receipted, roleOf);
         Refusals = refusals.ToLookup(refusal => refusal.Entry);
         foreach (int entry in _log.EntriesBetween(_accepted, _log.FrontierVersion).Order())
         {
@@ -67,13 +67,13 @@ internal sealed class ReplayPlan
     /// <summary>Returns whether the server is known to have accepted an entry.</summary>
     public bool IsAccepted(int entry) => _log.Includes(_accepted, entry);
 
-    // Entries of other authors come only through the server. So the server has accepted them and their ancestors, also without a receipt.
-    private DagVersion FindAccepted(DagVersion receipted)
+    /// <summary>Extends a version that the server has confirmed by the entries of other authors, which come only through the server.</summary>
+    public static DagVersion FindAccepted(DagLog log, DagVersion confirmed, Func<int, KeyRole> roleOf)
     {
-        var accepted = receipted;
-        foreach (int entry in _log.EntriesBetween(receipted, _log.FrontierVersion).OrderDescending())
+        var accepted = confirmed;
+        foreach (int entry in log.EntriesBetween(confirmed, log.FrontierVersion).OrderDescending())
         {
-            if (!_log.Includes(accepted, entry) && RoleOf(entry) == KeyRole.Foreign) accepted = _log.VersionOf([.. accepted.Tips, entry]);
+            if (!log.Includes(accepted, entry) && roleOf(entry) == KeyRole.Foreign) accepted = log.VersionOf([.. accepted.Tips, entry]);
         }
         return accepted;
     }

@@ -1,0 +1,131 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Deletes the device's copies of the server's collections.</summary>
+/// <remarks>
+/// Each method changes the log and all settings in one commit, and returns the store's error or null. <see cref="Scrubber"/> then frees the
+/// attachments and cleans the files. Use the class on the event loop.
+/// </remarks>
+internal sealed class CopyEraser(OpenObjects objects, Connections connections, Scrubber scrubber)
+{
+    /// <summary>Erases a collection's contents. Unsaved writes are rejected, and all rejected writes keep only the user's own values.</summary>
+    /// <remarks>The object keeps its create entry, so that open views show an empty collection, and the app can show the rejected writes.</remarks>
+    public Reject? Wipe(ServerCollection collection, string reason)
+    {
+        if (collection is not { Id: { } id, IsGone: false }) return null;
+        if (objects.Commit() is { } unstored) return unstored;
+        var driver = objects.Find(id) as FullCopyDriver;
+        var old = driver is not null && ServerCollection.ReadableObjectOf(driver) is { } source ? new OldCopy(collection, source) : null;
+        var rejected = collection.Refused.All.Concat(old?.Reject(old.MissingFrom(old.Confirmed), reason) ?? []);
+        var removed = Journal.ReadIndex(id).Select(entry => entry.Header.Hash).Where(entry => entry != id).ToHashSet();
+        var state = collection.Stored with { Access = Access.None, Saved = Position.Empty, DismissedUpTo = 0, ReplacedKeys = 0, IsGone = true };
+        var views = driver is { IsStored: true } ? OpenViews.Capture(driver.Machine, removed) : null;
+        var error = Commit(new(id, removed, [],
+        [
+            .. ContentSettingsOf(id), collection.Receipts.Removal, .. state.ToSettings(collection.Name), NoteFor(id),
+            // If the access returns, so do the ignored entries that the server has stored. They must not be reported again.
+            .. RefusedWrites.SettingsFor(id, 0, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
+        ]));
+        if (error is not null) return error;
+
+        collection.Load(state);
+        views?.Detach();
+        views?.Attach(objects.Reopen(driver!, [], () => connections.RestartSync(id)).Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
+        return null;
+    }
+
+    /// <summary>Deletes a collection with its permissions, name and settings. It scrubs only if the server had the contents erased.</summary>
+    public Reject? Remove(ServerCollection collection)
+    {
+        if (collection.Id is not { } id) return null;
+        if (objects.Commit() is { } unstored) return unstored;
+        ContentHash[] dropped = [.. ObjectsOf(id).Union(collection.OpenedObjects)];
+        List<(string, byte[]?)> settings =
+        [
+            .. dropped.SelectMany(SettingsOf), .. StoredCollection.RemovalOf(collection.Name), collection.Receipts.Removal,
+            .. objects.Redirects.SettingsFor(id, null),
+        ];
+        if (collection.IsNamed) settings.Add((StoreKeys.Name + collection.Name, null));
+        if (collection.IsGone || ReferenceMarkers.Has(Journal, id)) settings.Add(scrubber.NoteFor(id, FilesOf(id), scrubs: collection.IsGone));
+        if (objects.FindOpen(id) is { IsStored: true } driver) OpenViews.Clear(driver.Machine);
+        if (Commit(LogReplacement.OfSettings(settings) with { Dropped = dropped }) is { } error) return error;
+        collection.IsRemoved = true;
+        Close(dropped);
+        return null;
+    }
+
+    /// <summary>Deletes a collection's refused writes. They are scrubbed if they may be the last trace of erased data.</summary>
+    public Reject? Dismiss(ServerCollection collection)
+    {
+        if (collection.Refused.All.Count == 0) return null;
+        List<(string, byte[]?)> settings = [.. collection.Refused.Dismissal];
+        if (collection.IsGone || collection.Generation > 0) settings.Add(scrubber.NoteFor(collection.Id!.Value, collection.Refused.Files, scrubs: true));
+        if (Commit(LogReplacement.OfSettings(settings)) is { } error) return error;
+        collection.Refused.OnDismissed();
+        return null;
+    }
+
+    /// <summary>Erases an object that never became the collection's copy, such as a half-fetched generation.</summary>
+    public Reject? Discard(ContentHash id)
+    {
+        var error = objects.Commit() ?? Commit(LogReplacement.OfSettings([.. SettingsOf(id), NoteFor(id)]) with { Dropped = [id] });
+        if (error is null) Close([id]);
+        return error;
+    }
+
+    // The next members are the steps of a deletion. GenerationMover uses them too.
+
+    /// <summary>Returns an object's id, followed by the id of its permissions.</summary>
+    public IEnumerable<ContentHash> ObjectsOf(ContentHash id) => (objects.Find(id)?.References ?? []).Prepend(id);
+
+    /// <summary>Returns the removal of all settings of an object.</summary>
+    public IEnumerable<(string Name, byte[]? Value)> SettingsOf(ContentHash id) =>
+        [.. ContentSettingsOf(id), (StoreKeys.Audience + id, null), (StoreKeys.AttachmentsIn + id, null)];
+
+    /// <summary>Returns the note that has an object's attachments freed, and the store scrubbed.</summary>
+    public (string Name, byte[]? Value) NoteFor(ContentHash id) => scrubber.NoteFor(id, FilesOf(id), scrubs: true);
+
+    public Reject? Commit(LogReplacement replacement)
+    {
+        if (OpenObjects.TryStore(() => Journal.Replace(replacement)) is { } error) return error;
+        objects.Redirects.Invalidate();
+        scrubber.Start();
+        return null;
+    }
+
+    /// <summary>Closes objects that a commit has dropped, and stops their sync.</summary>
+    public void Close(IEnumerable<ContentHash> dropped)
+    {
+        foreach (var id in dropped)
+        {
+            objects.Close(id, OpenViews.Closed);
+            connections.OnObjectChanged(id);
+        }
+    }
+
+    private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
+
+    private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
+        [.. new RefusedWrites(id, Journal).Removal, (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null)];
+
+    // The whole history is read, because scans see only the present items.
+    private IEnumerable<ContentHash> FilesOf(ContentHash id)
+    {
+        var files = new RefusedWrites(id, Journal).Files.ToList();
+        foreach (var entry in ReferenceMarkers.Has(Journal, id) ? Journal.ReadIndex(id) : [])
+        {
+            if (Journal.TryReadPayload(id, entry.Header.Hash, out var json) && ReferenceMarkers.MayContainReference(json.Span))
+                files.AddRange(RefusedWrites.FilesIn(LiteralReader.ReadTrusted(json.Span)));
+        }
+        return files;
+    }
+}

@@ -1,0 +1,134 @@
+using System.Text;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Moves collections to their next object, after the server has forgotten their history or has reused a deleted name.</summary>
+/// <remarks>
+/// <para>
+/// The new object is fetched while the old one stays usable. When it is complete, <see cref="GenerationReplay"/> writes the unsaved writes into it.
+/// One commit then stores those writes, moves the name and drops the old object. So a crash leaves the device in one of the two generations.
+/// </para>
+/// <para>
+/// The server's message is kept only in memory, because the server repeats it until the device reports the new generation.
+/// Open handles follow by <see cref="ObjectRedirects"/>. Use the class on the event loop.
+/// </para>
+/// </remarks>
+internal sealed class GenerationMover(LoginClient login, OpenObjects objects, CopyEraser eraser)
+{
+    private readonly Dictionary<ContentHash, (ServerCollection Collection, LoginMessage.Moved Move)> _moves = [];
+    private readonly HashSet<ContentHash> _scheduled = [];
+
+    /// <summary>Prepares the move to an object that the caller then fetches. Returns the store's error, or null.</summary>
+    public Reject? Begin(ServerCollection collection, LoginMessage.Moved move)
+    {
+        if (collection.IncomingId != move.Id && Cancel(collection) is { } error) return error;
+        collection.IncomingId = move.Id;
+        _moves[move.Id] = (collection, move);
+        OnSyncActivity(move.Id);
+        return collection.Save();
+    }
+
+    /// <summary>Erases the object that a collection was moving to, if there is one. Returns the store's error, or null.</summary>
+    public Reject? Cancel(ServerCollection collection)
+    {
+        if (collection.IncomingId is not { } id) return null;
+        _moves.Remove(id);
+        if (eraser.Discard(id) is { } error) return error;
+        (collection.IncomingId, collection.OpenedObjects) = (null, []);
+        return collection.Save();
+    }
+
+    public void OnDisconnected() => _moves.Clear();
+
+    /// <summary>Schedules the end of the move to an object, if there is such a move.</summary>
+    public void OnSyncActivity(ContentHash id) => Schedule(id, SyncStateTracker.RefreshDelay);
+
+    private void Schedule(ContentHash id, TimeSpan delay)
+    {
+        if (_moves.ContainsKey(id) && _scheduled.Add(id)) objects.Loop.Schedule(delay, () => FinishIfFetched(id));
+    }
+
+    private void FinishIfFetched(ContentHash id)
+    {
+        _scheduled.Remove(id);
+        if (objects.Commit() is not null || !_moves.TryGetValue(id, out var pending)) return;
+        var (collection, oldId) = (pending.Collection, pending.Collection.Id!.Value);
+        if (objects.Find(id) is not FullCopyDriver next || !IsFetched(collection, next)) return;
+        collection.Error = Finish(collection, pending.Move, next)?.Detail;
+        if (collection.Error is not null)
+        {
+            Schedule(id, RetryDelay);
+            login.RefreshStates();
+            return;
+        }
+        _moves.Remove(id);
+        login.OnMoved(collection, oldId);
+    }
+
+    // The server offers a generation only when its copy is complete, so the first heads that it announces include all items.
+    private bool IsFetched(ServerCollection collection, FullCopyDriver next)
+    {
+        if (ServerCollection.ReadableObjectOf(next) is not { } target || next.Sync?.AnnouncedBy(login.Owner!.Server) is not { } heads) return false;
+        return heads.All(target.Scope.Log.Contains) && (collection.Access != Access.Write || ServerCollection.MayWrite(target, collection.Keys.Current));
+    }
+
+    private Reject? Finish(ServerCollection collection, LoginMessage.Moved move, FullCopyDriver next)
+    {
+        var (oldId, log) = (collection.Id!.Value, next.Local.Replica.Log);
+        var old = objects.Find(oldId) is { IsStored: true } stored ? stored : null;
+        var copy = Replayer.CopyWithout(objects, next.Id, log, []);
+        List<RejectedWrite> rejected = [.. collection.Refused.All];
+        if (old is not null && !collection.IsGone)
+        {
+            if (ServerCollection.ReadableObjectOf(old) is not { } source) return new(RejectCode.Declined, "the permissions have not arrived");
+            rejected.AddRange(Replay(collection, source, move.Heads, new(copy, collection.Keys.Current)));
+        }
+
+        var state = new StoredCollection(next.Id, collection.Kind, collection.Access, collection.Keys.Ids.Count, 0, log.Frontier) { Generation = move.Generation };
+        ContentHash[] dropped = [.. eraser.ObjectsOf(oldId).Except(eraser.ObjectsOf(next.Id))];
+        List<(string, byte[]?)> settings =
+        [
+            .. dropped.SelectMany(eraser.SettingsOf), eraser.NoteFor(oldId), .. objects.Redirects.SettingsFor(oldId, next.Id),
+            .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log),
+            .. RefusedWrites.SettingsFor(next.Id, 0, rejected.ConvertAll(write => write.WithOwnValues()), []),
+            (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
+        ];
+        if (ReferenceMarkers.Has(objects.Journal, oldId)) settings.Add((StoreKeys.AttachmentsIn + next.Id, []));
+        var (added, views) = (copy.TakeUnstored(), old is null ? null : OpenViews.CaptureAll(old.Machine));
+        if (eraser.Commit(new(next.Id, new HashSet<ContentHash>(), added, settings) { Dropped = dropped }) is { } error) return error;
+
+        collection.Load(state);
+        views?.Detach();
+        var current = added.Count == 0 ? next : objects.Reopen(next, added, () => login.Connections.RestartSync(next.Id));
+        views?.Attach(current.Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
+        eraser.Close(dropped);
+        return null;
+    }
+
+    // Writes the entries that the server's copy lacks, and returns those that are rejected.
+    private static IEnumerable<RejectedWrite> Replay(ServerCollection collection, ReplicatedObject source, Position heads, ReplayWriter writer)
+    {
+        var old = new OldCopy(collection, source);
+        // An unknown head was written by a copy of this store. It may follow any of the unconfirmed writes, so a replay could count them twice.
+        if (!source.Scope.Log.TryVersion(heads, out var copied)) return old.Reject(old.MissingFrom(old.Confirmed), Uncertain);
+        var missing = old.MissingFrom(copied).ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
+        var replayedIds = Enumerable.Range(0, writer.Target.Scope.Log.Count)
+            .Where(entry => collection.RoleOf(writer.Target, entry) != KeyRole.Foreign)
+            .Select(entry => collection.Rules.WriteIdOf(writer.Target, entry));
+        new GenerationReplay(source, collection.Rules, writer, replayedIds.ToHashSet()).Run([.. missing[true]]);
+        return old.Reject(missing[false], LogReplay.RightLost).Concat(writer.Rejected);
+    }
+
+    private const string Uncertain = "the history was erased, and it is unknown whether a copy of this device has saved this write";
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+}

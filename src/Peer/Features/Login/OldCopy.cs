@@ -1,0 +1,52 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Replay;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Finds the user's own work in a copy that is about to be erased.</summary>
+internal sealed class OldCopy(ServerCollection collection, ReplicatedObject source)
+{
+    private readonly Func<int, bool> _isIgnored = collection.Rules.FindIgnored(source);
+
+    /// <summary>The version that the server is known to have stored. It includes the entries of other authors, which come only from the server.</summary>
+    public DagVersion Confirmed => field ??= ReplayPlan.FindAccepted(Log, Acknowledged, RoleOf);
+
+    /// <summary>Returns the device's entries that do not count in a version of the server, except those that were replayed or dismissed.</summary>
+    public List<int> MissingFrom(DagVersion saved) => [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) switch
+    {
+        KeyRole.Foreign => false,
+        KeyRole.Former => !IsSettled(entry) && (_isIgnored(entry) || !(Log.Includes(saved, entry) || Log.Includes(Confirmed, entry))),
+        _ => !Log.Includes(saved, entry) || _isIgnored(entry),
+    })];
+
+    /// <summary>Returns the device's entries that do not count, including those that were replayed or dismissed.</summary>
+    public List<ContentHash> Uncounted() =>
+        [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign && (_isIgnored(entry) || !Log.Includes(Confirmed, entry)))
+            .Select(Log.HashOf)];
+
+    public KeyRole RoleOf(int entry) => collection.RoleOf(source, entry);
+
+    /// <summary>Describes entries as rejected writes. Those of a former key get their own reason.</summary>
+    public IEnumerable<RejectedWrite> Reject(IEnumerable<int> entries, string reason) =>
+        from entry in entries
+        from intent in collection.Rules.Read(source, entry)
+        let write = intent.ToRejected(RoleOf(entry) == KeyRole.Former ? LogReplay.RightLost : reason)
+        where write is not null
+        select write;
+
+    private DagLog Log => source.Scope.Log;
+
+    private DagVersion Acknowledged
+    {
+        get
+        {
+            var receipted = collection.Receipts.Covered(Log);
+            return Log.TryVersion(collection.Saved, out var saved) ? Log.MinimalVersionOf([.. saved.Tips, .. receipted.Tips]) : receipted;
+        }
+    }
+
+    private bool IsSettled(int entry) => entry < collection.DismissedUpTo || collection.Refused.Repeated.Contains(Log.HashOf(entry));
+}

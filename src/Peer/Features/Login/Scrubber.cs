@@ -1,0 +1,95 @@
+using System.Text;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Finishes a deletion in the background: it frees the attachments of the deleted entries, and removes the remains from the store's files.</summary>
+/// <remarks>The commit that deletes the entries also stores a note, so the work resumes after a crash. Many deletions share one scrub.</remarks>
+/// <param name="objects">The open objects.</param>
+/// <param name="attachments">The manager that frees attachments.</param>
+/// <param name="onFinished">Called on the event loop after each run.</param>
+internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachments, Action onFinished)
+{
+    private bool _isRunning;
+    private TimeSpan _retryDelay = RetryDelayMin;
+
+    /// <summary>Whether a run is due or under way. It is false between the retries of a failed run.</summary>
+    public bool IsBusy => _isRunning;
+
+    /// <summary>Returns the note for a deletion. Call <see cref="Start"/> after storing it.</summary>
+    /// <param name="id">The object that loses entries.</param>
+    /// <param name="files">The attachments that the deleted data refers to. Those with another reference are kept.</param>
+    /// <param name="scrubs">Whether the data must also vanish from the store's files.</param>
+    public (string Name, byte[]? Value) NoteFor(ContentHash id, IEnumerable<ContentHash> files, bool scrubs) =>
+        ($"{Prefix}{(scrubs ? ScrubMark : "")}{NewNoteId()}", Encoding.ASCII.GetBytes(string.Join(' ', files.Distinct().Prepend(id))));
+
+    /// <summary>Begins to work through the stored notes.</summary>
+    public void Start()
+    {
+        if (_isRunning || Journal.Settings(Prefix).Count == 0) return;
+        _isRunning = true;
+        objects.Loop.Schedule(BatchDelay, () => _ = RunAsync());
+    }
+
+    private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
+
+    private string NewNoteId()
+    {
+        Span<byte> random = stackalloc byte[8];
+        objects.Random.Fill(random);
+        return Convert.ToHexString(random);
+    }
+
+    private async Task RunAsync()
+    {
+        var (notes, freed) = (Journal.Settings(Prefix), new List<string>());
+        foreach (var (name, value) in notes)
+        {
+            ContentHash[] ids = [.. Encoding.ASCII.GetString(value.Span).Split(' ').Select(id => ContentHash.Parse(id))];
+            if (ids.Length == 1 || await TryFreeAsync(ids[0], ids[1..]).ConfigureAwait(false)) freed.Add(name);
+        }
+        objects.Loop.Post(() => Finish([.. notes.Select(note => note.Key)], freed));
+    }
+
+    private async Task<bool> TryFreeAsync(ContentHash id, ContentHash[] files)
+    {
+        try
+        {
+            return (await attachments.FreeOfAsync(id, files).ConfigureAwait(false)).InDoubt == 0;
+        }
+        catch (Exception failure) when (failure is HhsException or JournalException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
+    private void Finish(List<string> notes, List<string> freed)
+    {
+        var error = OpenObjects.TryStore(() =>
+        {
+            if (notes.Exists(name => name.StartsWith(Prefix + ScrubMark, StringComparison.Ordinal))) Journal.Scrub();
+            if (freed.Count > 0) Journal.Replace(LogReplacement.OfSettings(freed.Select(name => (name, (byte[]?)null))));
+        });
+        _isRunning = false;
+        if (error is null && freed.Count == notes.Count)
+        {
+            _retryDelay = RetryDelayMin;
+            Start();
+        }
+        else
+        {
+            objects.Log($"deleted data is not erased yet, and is tried again: {error?.Detail ?? "an attachment is in use, or cannot be freed"}");
+            objects.Loop.Schedule(_retryDelay, Start);
+            if (_retryDelay < RetryDelayMax) _retryDelay *= 2;
+        }
+        onFinished();
+    }
+
+    private const string Prefix = StoreKeys.Login + "erase/", ScrubMark = "scrub/";
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelayMin = TimeSpan.FromSeconds(5), RetryDelayMax = TimeSpan.FromHours(1);
+}
