@@ -38,12 +38,14 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (error is not null) return error;
 
         collection.Load(state);
+        collection.ScrubNumber = scrubber.NextRun;
         views?.Detach();
         views?.Attach(objects.Reopen(driver!, [], () => connections.RestartSync(id)).Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
         return null;
     }
 
-    /// <summary>Deletes a collection with its permissions, name and settings. It scrubs only if the server had the contents erased.</summary>
+    /// <summary>Deletes a collection with its permissions, name and settings.</summary>
+    /// <remarks>It scrubs too, because the device will not hear of it if the server deletes the collection later.</remarks>
     public Reject? Remove(ServerCollection collection)
     {
         if (collection.Id is not { } id) return null;
@@ -52,7 +54,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         List<(string, byte[]?)> settings =
         [
             .. dropped.SelectMany(SettingsOf), .. StoredCollection.RemovalOf(collection.Name), collection.Receipts.Removal,
-            .. objects.Redirects.SettingsFor(id, null),
+            .. objects.Redirects.SettingsFor(id, null), Scrubber.LazyNote,
         ];
         if (collection.IsNamed) settings.Add((StoreKeys.Name + collection.Name, null));
         if (collection.IsGone || ReferenceMarkers.Has(Journal, id)) settings.Add(scrubber.NoteFor(id, FilesOf(id), scrubs: collection.IsGone));
@@ -71,6 +73,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (collection.IsGone || collection.Generation > 0) settings.Add(scrubber.NoteFor(collection.Id!.Value, collection.Refused.Files, scrubs: true));
         if (Commit(LogReplacement.OfSettings(settings)) is { } error) return error;
         collection.Refused.OnDismissed();
+        collection.ScrubNumber = scrubber.NextRun;
         return null;
     }
 

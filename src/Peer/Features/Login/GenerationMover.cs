@@ -62,7 +62,7 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
     {
         _scheduled.Remove(id);
         if (objects.Commit() is not null || !_moves.TryGetValue(id, out var pending)) return;
-        var (collection, oldId) = (pending.Collection, pending.Collection.Id!.Value);
+        var collection = pending.Collection;
         if (objects.Find(id) is not FullCopyDriver next || !IsFetched(collection, next)) return;
         collection.Error = Finish(collection, pending.Move, next)?.Detail;
         if (collection.Error is not null)
@@ -72,7 +72,6 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
             return;
         }
         _moves.Remove(id);
-        login.OnMoved(collection, oldId);
     }
 
     // The server offers a generation only when its copy is complete, so the first heads that it announces include all items.
@@ -94,7 +93,10 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
             rejected.AddRange(Replay(collection, source, move.Heads, new(copy, collection.Keys.Current)));
         }
 
-        var state = new StoredCollection(next.Id, collection.Kind, collection.Access, collection.Keys.Ids.Count, 0, log.Frontier) { Generation = move.Generation };
+        var state = new StoredCollection(next.Id, collection.Kind, collection.Access, collection.Keys.Ids.Count, 0, log.Frontier)
+        {
+            Generation = move.Generation,
+        };
         ContentHash[] dropped = [.. eraser.ObjectsOf(oldId).Except(eraser.ObjectsOf(next.Id))];
         List<(string, byte[]?)> settings =
         [
@@ -108,10 +110,14 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         if (eraser.Commit(new(next.Id, new HashSet<ContentHash>(), added, settings) { Dropped = dropped }) is { } error) return error;
 
         collection.Load(state);
+        collection.ScrubNumber = login.Copies.Scrubber.NextRun;
+        login.OnIdChanged(collection, oldId);
+        login.RequestOpen(collection);
         views?.Detach();
         var current = added.Count == 0 ? next : objects.Reopen(next, added, () => login.Connections.RestartSync(next.Id));
         views?.Attach(current.Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
         eraser.Close(dropped);
+        login.States.ScheduleRefresh(next.Id);
         return null;
     }
 

@@ -48,7 +48,7 @@ internal sealed class LoginClient
     // The socket to the server. It is null until the server has confirmed that the logged-in user is the owner of this store.
     private LoginFrames? _socket;
     private (SyncStatus Status, string Why)? _failure;
-    private bool _isSignedOut, _isRevoked, _serverTakesReceipts;
+    private bool _isSignedOut, _isRevoked, _isServerCurrent;
 
     public LoginClient(OpenObjects objects, Connections connections, Device device)
     {
@@ -57,12 +57,19 @@ internal sealed class LoginClient
         _lossCheck = new(this, _states, objects, device);
         (Closer, Kept) = (new(this, objects), new(this, objects));
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
+        Copies = new(this, objects, device.Attachments);
+        objects.OnSyncActivity += Copies.Mover.OnSyncActivity;
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
         objects.TryHoldRequest = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
         foreach (var stored in ServerCollection.ReadAll(objects, connections)) _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
         if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
             _owner = welcome as LoginMessage.Welcome;
+        Loop.Post(Copies.Start);
     }
+
+    public CopyLifecycle Copies { get; }
+
+    public Connections Connections => _connections;
 
     public SyncStateTracker States => _states;
 
@@ -209,15 +216,23 @@ internal sealed class LoginClient
     /// <summary>Deletes a collection from this device. Returns the error, or null on success.</summary>
     public Reject? Remove(ServerCollection collection)
     {
-        if (collection.Id is not null) return new(RejectCode.Unsupported, "a downloaded collection cannot be removed");
+        if ((Copies.Mover.Cancel(collection) ?? Copies.Eraser.Remove(collection)) is { } error) return error;
+        if (collection.Id is { } id) _byId.Remove(id);
         _byName.Remove(collection.Name);
         return null;
+    }
+
+    /// <summary>Registers a collection under its new id. <paramref name="dropped"/> is its former object, if that has left the store.</summary>
+    public void OnIdChanged(ServerCollection collection, ContentHash? dropped)
+    {
+        if (dropped is { } oldId) _byId.Remove(oldId);
+        _byId[collection.Id!.Value] = collection;
     }
 
     /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
     public void Send(LoginMessage message)
     {
-        if (_serverTakesReceipts) _socket?.Send(message);
+        if (_isServerCurrent) _socket?.Send(message);
     }
 
     /// <inheritdoc cref="SyncStateTracker.StatesAsync"/>
@@ -254,7 +269,7 @@ internal sealed class LoginClient
     {
         if (_isSignedOut) return null;
         if (!_byId.TryGetValue(id, out var collection)) return _objects.Identity;
-        return collection.Access == Access.Write ? collection.Keys.Signing : null;
+        return collection is { Access: Access.Write, IsGone: false } ? collection.Keys.Signing : null;
     }
 
     private string? GetOpenError(ServerCollection collection)
@@ -276,7 +291,14 @@ internal sealed class LoginClient
                 _socket = null;
                 foreach (var collection in _byName.Values) (collection.IsAnswered, collection.Error) = (false, null);
                 foreach (var collection in _byName.Values) collection.Replayer.OnDisconnected();
+                Copies.Mover.OnDisconnected();
                 break;
+            case LoginMessage.Gone gone:
+                DisconnectOn(Copies.OnGone(gone));
+                break;
+            case LoginMessage.Moved moved when _byName.TryGetValue(moved.Name, out var collection):
+                collection.AnnouncedMove = moved;
+                return;
             // These messages are frequent, so they do not refresh the states of other collections.
             case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):
                 OnReceipt(collection, receipt);
@@ -326,8 +348,9 @@ internal sealed class LoginClient
             return;
         }
         (_socket, _failure) = (socket, null);
-        _serverTakesReceipts = welcome.Version > LoginMessage.FirstVersion;
-        if (_serverTakesReceipts) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion));
+        _isServerCurrent = welcome.Version > LoginMessage.FirstVersion;
+        if (_isServerCurrent) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion));
+        Copies.Scrubber.StartAll();
         foreach (var collection in _byName.Values) collection.OutdateState();
         foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);
         foreach (var collection in _byName.Values) RequestOpen(collection);
@@ -338,13 +361,17 @@ internal sealed class LoginClient
         (collection.IsAnswered, collection.Error, collection.Access) = (true, null, opened.Access);
         _isRevoked = false;
         if (opened.Access != Access.Write) collection.Keys.ReplacedCount = 0;
-        if (opened.Objects is [var id, ..] && id != collection.Id)
-        {
-            foreach (var objectId in opened.Objects) _objects.AllowLists.Set(objectId, [_owner!.Server]);
-            (collection.Id, collection.Kind, _byId[id]) = (id, opened.Kind, collection);
-        }
+        DisconnectOn(Copies.OnOpened(collection, opened));
         collection.Save();
-        foreach (var objectId in opened.Objects) _objects.Follow(objectId);
+    }
+
+    // The server's next messages build on the one that could not be stored. It repeats them all on the next connection.
+    private void DisconnectOn(Reject? storeError)
+    {
+        if (storeError is not { } error) return;
+        _socket?.Close(error.Detail);
+        _connections.Pause(error);
+        ReportFailure(SyncStatus.Offline, error.Detail);
     }
 
     // The entries that a receipt covers follow it on the socket. They must not be stored without it, so a full store ends the connection.
@@ -367,9 +394,12 @@ internal sealed class LoginClient
     public void RequestOpen(ServerCollection collection)
     {
         if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
-        if (IsConnected) collection.Replayer.OnConnected();
-        foreach (var receipt in _serverTakesReceipts ? collection.Receipts.All : []) _socket?.Send(receipt);
-        _socket?.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId));
+        if (_socket is null) return;
+        collection.Replayer.OnConnected();
+        foreach (var receipt in collection.Receipts.All) Send(receipt);
+        var copy = _isServerCurrent ? collection.DescribeCopy() : null;
+        collection.ReportedGeneration = copy?.Generation;
+        _socket.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId) with { Copy = copy });
     }
 
     public const string NoAccess = "you have no access to it";

@@ -14,11 +14,18 @@ namespace Hhs.Peer.Login;
 /// <param name="onFinished">Called on the event loop after each run.</param>
 internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachments, Action onFinished)
 {
-    private bool _isRunning;
+    private bool _isRunning, _isLazyScheduled, _isLazyDue;
+    private int _startedRuns, _endedRuns;
     private TimeSpan _retryDelay = RetryDelayMin;
 
-    /// <summary>Whether a run is due or under way. It is false between the retries of a failed run.</summary>
-    public bool IsBusy => _isRunning;
+    /// <summary>The number of the run that handles the notes which are stored now.</summary>
+    public int NextRun => _startedRuns + 1;
+
+    /// <summary>The note that has the files scrubbed at the next connection, or within a minute. It suits data that is not known to be erased.</summary>
+    public static (string Name, byte[]? Value) LazyNote => (LazyKey, []);
+
+    /// <summary>Returns whether a run has yet to end.</summary>
+    public bool IsPending(int run) => _isRunning && run > _endedRuns;
 
     /// <summary>Returns the note for a deletion. Call <see cref="Start"/> after storing it.</summary>
     /// <param name="id">The object that loses entries.</param>
@@ -30,9 +37,25 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
     /// <summary>Begins to work through the stored notes.</summary>
     public void Start()
     {
-        if (_isRunning || Journal.Settings(Prefix).Count == 0) return;
+        if (!_isLazyScheduled && Journal.TryGetSetting(LazyKey, out _))
+        {
+            _isLazyScheduled = true;
+            objects.Loop.Schedule(LazyDelay, () =>
+            {
+                StartAll();
+                _isLazyScheduled = false;
+            });
+        }
+        if (_isRunning || (!_isLazyDue && Journal.Settings(Prefix).Count == 0)) return;
         _isRunning = true;
         objects.Loop.Schedule(BatchDelay, () => _ = RunAsync());
+    }
+
+    /// <summary>Works like <see cref="Start"/>, and includes the <see cref="LazyNote"/>.</summary>
+    public void StartAll()
+    {
+        _isLazyDue = Journal.TryGetSetting(LazyKey, out _);
+        Start();
     }
 
     private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
@@ -46,6 +69,7 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
 
     private async Task RunAsync()
     {
+        _startedRuns++;
         var (notes, freed) = (Journal.Settings(Prefix), new List<string>());
         foreach (var (name, value) in notes)
         {
@@ -71,10 +95,15 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
     {
         var error = OpenObjects.TryStore(() =>
         {
-            if (notes.Exists(name => name.StartsWith(Prefix + ScrubMark, StringComparison.Ordinal))) Journal.Scrub();
+            if (_isLazyDue || notes.Exists(name => name.StartsWith(Prefix + ScrubMark, StringComparison.Ordinal)))
+            {
+                Journal.Scrub();
+                Journal.PutSetting(LazyKey, null);
+                _isLazyDue = false;
+            }
             if (freed.Count > 0) Journal.Replace(LogReplacement.OfSettings(freed.Select(name => (name, (byte[]?)null))));
         });
-        _isRunning = false;
+        (_isRunning, _endedRuns) = (false, _startedRuns);
         if (error is null && freed.Count == notes.Count)
         {
             _retryDelay = RetryDelayMin;
@@ -89,7 +118,7 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
         onFinished();
     }
 
-    private const string Prefix = StoreKeys.Login + "erase/", ScrubMark = "scrub/";
-    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100);
+    private const string Prefix = StoreKeys.Login + "erase/", ScrubMark = "scrub/", LazyKey = StoreKeys.Login + "scrub-later";
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100), LazyDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromSeconds(5), RetryDelayMax = TimeSpan.FromHours(1);
 }

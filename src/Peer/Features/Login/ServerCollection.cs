@@ -40,6 +40,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <summary>The generation of the copy. It rises when the server deletes the collection or forgets its history.</summary>
     public long Generation { get; set; }
 
+    /// <summary>The generation in the device's last request; null if it reported no copy.</summary>
+    public long? ReportedGeneration { get; set; }
+
+    /// <summary>The run of the <see cref="Scrubber"/> that erases this collection's old data.</summary>
+    public int ScrubNumber { get; set; }
+
     /// <summary>The generation that the server has announced before its next answer; null if it has announced none.</summary>
     public LoginMessage.Moved? AnnouncedMove { get; set; }
 

@@ -50,8 +50,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <summary>Stops reporting the writes of a collection that have been rejected so far.</summary>
     public void Dismiss(ContentHash id)
     {
-        var (collection, log) = (GetCollection(id), objects.GetOrOpen(id).Local!.Replica.Log);
-        if (OpenObjects.TryStore(collection.Refused.Dismiss) is { } error) throw new HhsException(error);
+        var (collection, log) = (GetCollection(id), objects.GetOrOpen(objects.Redirects.Resolve(id)).Local!.Replica.Log);
+        if (login.Copies.Eraser.Dismiss(collection) is { } error) throw new HhsException(error);
         collection.DismissedUpTo = log.Count;
         collection.Voided.Dismiss(log.Frontier);
         collection.Save();
@@ -62,7 +62,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id)
     {
         var collection = GetCollection(id);
-        return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(id).Object!);
+        return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(objects.Redirects.Resolve(id)).Object!);
     }
 
     /// <summary>Records the collection's current version as a checkpoint. Does nothing if the permissions cannot be read yet.</summary>
@@ -181,7 +181,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private IJournal Journal => objects.Journal;
 
     private ServerCollection GetCollection(ContentHash id) =>
-        login.Collections.GetValueOrDefault(id)
+        login.Collections.GetValueOrDefault(objects.Redirects.Resolve(id))
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
 
     private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
@@ -195,8 +195,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
     // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
-    private static bool IsOnline(ServerCollection collection) =>
-        collection is { IsAnswered: true, IsStateCurrent: true, Keys.ReplacedCount: 0 } && collection.State?.Access == collection.Access;
+    private bool IsOnline(ServerCollection collection) =>
+        collection is { IsAnswered: true, IsStateCurrent: true, Keys.ReplacedCount: 0 } && collection.State?.Access == collection.Access
+        && !login.Copies.IsChanging(collection);
 
     private void Refresh(ServerCollection collection)
     {

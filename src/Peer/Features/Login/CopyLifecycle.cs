@@ -1,0 +1,98 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Decides from the server's answers which object is the device's copy of a collection, and when that copy is moved or erased.</summary>
+/// <remarks>The methods run on the event loop, and return the store's error or null. After an error, the server's later messages must not be used.</remarks>
+internal sealed class CopyLifecycle
+{
+    private readonly LoginClient _login;
+    private readonly OpenObjects _objects;
+
+    public CopyLifecycle(LoginClient login, OpenObjects objects, AttachmentManager attachments)
+    {
+        (_login, _objects) = (login, objects);
+        Scrubber = new(objects, attachments, login.RefreshStates);
+        Eraser = new(objects, login.Connections, Scrubber);
+        Mover = new(login, objects, Eraser);
+    }
+
+    public Scrubber Scrubber { get; }
+
+    public CopyEraser Eraser { get; }
+
+    public GenerationMover Mover { get; }
+
+    /// <summary>Finishes the deletions of an earlier run. An erased collection loses its name too, once it has no rejected writes to show.</summary>
+    public void Start()
+    {
+        foreach (var collection in _login.Collections.Values.Where(collection => collection is { IsGone: true, Refused.All: [] }).ToList())
+            _login.Remove(collection);
+        Scrubber.Start();
+    }
+
+    /// <summary>Returns whether a collection is moving, or whether its erased data may still be in the store's files.</summary>
+    public bool IsChanging(ServerCollection collection) => collection.IncomingId is not null || Scrubber.IsPending(collection.ScrubNumber);
+
+    public Reject? OnGone(LoginMessage.Gone gone)
+    {
+        foreach (var collection in _login.Collections.Values.Where(collection => gone.Name.Length == 0 || gone.Name == collection.Name).ToList())
+        {
+            if ((Mover.Cancel(collection) ?? Eraser.Wipe(collection, gone.Why)) is { } error) return error;
+            collection.IsAnswered = false;
+        }
+        return null;
+    }
+
+    /// <summary>Begins to sync the objects that the server has named for a collection.</summary>
+    public Reject? OnOpened(ServerCollection collection, LoginMessage.Opened opened)
+    {
+        (var announced, collection.AnnouncedMove) = (collection.AnnouncedMove, null);
+        if (opened.Objects is not [var id, ..]) return Mover.Cancel(collection);
+        var move = announced?.Id == id ? announced : null;
+        if (collection.IsGone) move ??= new(collection.Name, 0, id, Position.Empty);
+        bool mustMove = move is not null && id != collection.Id && collection.IsNamed;
+        // The server's heads belong to the generation that the device has reported. If that is not the copy's, they would replay saved writes.
+        if (mustMove && !collection.IsGone && collection.ReportedGeneration != collection.Generation)
+        {
+            collection.IsAnswered = false;
+            _login.RequestOpen(collection);
+            return null;
+        }
+        var error = id == collection.Id ? null : OpenObjects.TryStore(() => RestrictToServer(opened));
+        if (mustMove) error ??= Mover.Begin(collection, move!);
+        else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
+        if (error is not null) return error;
+        collection.OpenedObjects = opened.Objects;
+        foreach (var objectId in opened.Objects) _objects.Follow(objectId);
+        return null;
+    }
+
+    private void RestrictToServer(LoginMessage.Opened opened)
+    {
+        foreach (var id in opened.Objects) _objects.AllowLists.Set(id, [_login.Owner!.Server]);
+    }
+
+    // Takes the server's object as the copy without a replay, because it is the same object, or the first one that the app gets.
+    private Reject? Adopt(ServerCollection collection, LoginMessage.Opened opened, LoginMessage.Moved? move)
+    {
+        if (Mover.Cancel(collection) is { } error) return error;
+        var (oldId, id, wasGone) = (collection.Id, opened.Objects[0], collection.IsGone);
+        if (move is not null && oldId is { } unfinished && unfinished != id && Eraser.Discard(unfinished) is { } notDiscarded) return notDiscarded;
+        (collection.Kind, collection.IsGone, collection.Generation) = (opened.Kind, false, move?.Generation ?? collection.Generation);
+        if (id != oldId)
+        {
+            collection.Id = id;
+            _login.OnIdChanged(collection, move is null ? null : oldId);
+        }
+        if (collection.Save() is not { } unsaved || (move is null && id == oldId)) return null;
+        // A collection that the store still knows as erased would be removed at the next start, so it must take no writes.
+        if (wasGone) (collection.IsGone, collection.Access) = (true, Access.None);
+        return unsaved;
+    }
+}
