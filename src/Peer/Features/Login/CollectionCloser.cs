@@ -45,6 +45,7 @@ internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
     private string? FindLoss(ServerCollection collection)
     {
         if (collection.Id is null) return null;
+        if (collection.IncomingId is not null) return NotSaved;
         var states = login.States;
         var state = states.ComputeState(collection);
         if (state is { Rejected.Count: > 0 } or { Refused.Count: > 0 } || collection.Refused.All.Count > 0) return HasRejected;

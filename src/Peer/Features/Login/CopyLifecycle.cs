@@ -32,7 +32,9 @@ internal sealed class CopyLifecycle
     public void Start()
     {
         foreach (var collection in _login.Collections.Values.Where(collection => collection is { IsGone: true, Refused.All: [] }).ToList())
-            _login.Remove(collection);
+        {
+            if (_login.Remove(collection) is null) _login.States.OnRemoved(collection);
+        }
         Scrubber.Start();
     }
 
@@ -57,8 +59,8 @@ internal sealed class CopyLifecycle
         var move = announced?.Id == id ? announced : null;
         if (collection.IsGone) move ??= new(collection.Name, 0, id, Position.Empty);
         bool mustMove = move is not null && id != collection.Id && collection.IsNamed;
-        // The server's heads belong to the generation that the device has reported. If that is not the copy's, they would replay saved writes.
-        if (mustMove && !collection.IsGone && collection.ReportedGeneration != collection.Generation)
+        // The message may have crossed the report of an earlier move. Heads of another generation would replay saved writes.
+        if (mustMove && !collection.IsGone && move!.From != collection.Generation)
         {
             collection.IsAnswered = false;
             _login.RequestOpen(collection);

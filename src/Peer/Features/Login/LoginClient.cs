@@ -398,7 +398,6 @@ internal sealed class LoginClient
         collection.Replayer.OnConnected();
         foreach (var receipt in collection.Receipts.All) Send(receipt);
         var copy = _isServerCurrent ? collection.DescribeCopy() : null;
-        collection.ReportedGeneration = copy?.Generation;
         _socket.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId) with { Copy = copy });
     }
 

@@ -40,9 +40,6 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <summary>The generation of the copy. It rises when the server deletes the collection or forgets its history.</summary>
     public long Generation { get; set; }
 
-    /// <summary>The generation in the device's last request; null if it reported no copy.</summary>
-    public long? ReportedGeneration { get; set; }
-
     /// <summary>The run of the <see cref="Scrubber"/> that erases this collection's old data.</summary>
     public int ScrubNumber { get; set; }
 
