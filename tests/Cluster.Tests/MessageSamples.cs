@@ -54,6 +54,7 @@ internal static class MessageSamples
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },
         new UserChanged(Id),
+        new CollectionReplaced("boards/a"),
         new CheckReported(new(Id), "boards/a", CheckOutcome.Refused, [1, 2, 3]),
         WatchGrowth.Instance,
         new ObjectsGrew([Id]),

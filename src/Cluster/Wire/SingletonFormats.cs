@@ -50,6 +50,7 @@ internal static class SingletonFormats
         Of<CheckReported>("check-reported-1",
             (m, to) => { to.Put(m.Device.Hash); to.Write(m.Name); to.Write((byte)m.Outcome); to.Write(m.Round); },
             from => new(new(from.ReadHash()), from.ReadString(), from.ToEnum<CheckOutcome>(from.ReadByte()), from.ReadRemaining())),
+        Of<CollectionReplaced>("collection-replaced-1", (m, to) => to.Write(m.Name), from => new(from.ReadString())),
         Of<UserChanged>("user-changed-1", (m, to) => to.Put(m.User), from => new(from.ReadHash())),
         Of<VisitProtocol.EndVisit>("end-visit-1",
             (m, to) => { to.Put(m.Id); to.Put(m.Peer.Hash); to.Write((byte)m.Kind); },

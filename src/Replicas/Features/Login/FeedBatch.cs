@@ -10,8 +10,11 @@ namespace Hhs.Actors.Collections;
 public sealed record FeedBatch<T>(string Name, string From, string To, IReadOnlyList<Change<T>> Changes) where T : notnull
 {
     /// <summary>
-    /// True if the server no longer has the history up to <see cref="From"/>, for example after a restored backup.
+    /// True if the server no longer has the history up to <see cref="From"/>, after a deletion, a forgetting or a restored backup.
     /// Discard your copy of the collection: this batch and the following ones build it again from empty.
     /// </summary>
     public bool IsReset { get; init; }
+
+    /// <summary>True if a deletion or a forgetting may have erased changes before this worker read them. <see cref="IsReset"/> is then true too.</summary>
+    public bool MayHaveMissedChanges { get; init; }
 }

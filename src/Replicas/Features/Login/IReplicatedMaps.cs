@@ -7,6 +7,26 @@ public interface IReplicatedFamily
 {
     /// <summary>Returns the keys of the existing collections, in ordinal order.</summary>
     Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default);
+
+    /// <summary>Deletes a collection with its history, permissions and files. Devices erase their copies when they connect.</summary>
+    /// <remarks>
+    /// Devices cannot open the name until the server's code reads or writes it again, which begins an empty collection.
+    /// A missing collection is no error. Source: docs/erasing.md.
+    /// </remarks>
+    /// <param name="key">The collection's key in this family.</param>
+    /// <param name="cancel">Cancels the wait, but the work continues, also after a restart.</param>
+    Task DeleteAsync(string key, CancellationToken cancel = default) => throw new NotSupportedException("this family does not implement DeleteAsync");
+
+    /// <summary>Erases a collection's history on the server and on devices, so that only its present items stay. Unsaved writes of devices are kept.</summary>
+    /// <remarks>This also ends undo, authorship, open conflicts and stored versions. A missing collection is no error. Source: docs/erasing.md.</remarks>
+    /// <inheritdoc cref="DeleteAsync" path="/param"/>
+    /// <exception cref="HhsException">The collection is a space, has no permissions, or has damaged entries.</exception>
+    Task ForgetHistoryAsync(string key, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this family does not implement ForgetHistoryAsync");
+
+    /// <summary>Returns the feed's cursor after all stored changes of a collection, or an empty text if the collection does not exist.</summary>
+    /// <remarks>A worker that has saved this cursor has handled all changes so far. Check that before you delete or forget. Source: docs/feed.md.</remarks>
+    Task<string> CursorAsync(string key, CancellationToken cancel = default) => throw new NotSupportedException("this family does not implement CursorAsync");
 }
 
 /// <summary>A family of maps on an app's server, with one map for each key.</summary>

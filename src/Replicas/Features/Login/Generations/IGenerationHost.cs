@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The server that runs <c>GenerationSteps</c>: a node, or the simulator's peer. Every call can be repeated.</summary>
+/// <summary>The server that runs <see cref="GenerationSteps"/>: a node, or the simulator's peer. Every call can be repeated.</summary>
 internal interface IGenerationHost
 {
     IJournal Journal { get; }

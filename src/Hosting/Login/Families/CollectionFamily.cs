@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Text;
@@ -21,6 +22,35 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
         [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
 
+    public async Task DeleteAsync(string key, CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        await host.Served.DeleteAsync(NameOf(key)).WaitAsync(cancel).ConfigureAwait(false);
+    }
+
+    public async Task ForgetHistoryAsync(string key, CancellationToken cancel = default)
+    {
+        cancel.ThrowIfCancellationRequested();
+        await host.Served.ForgetHistoryAsync(NameOf(key)).WaitAsync(cancel).ConfigureAwait(false);
+    }
+
+    public async Task<string> CursorAsync(string key, CancellationToken cancel = default)
+    {
+        var node = await host.NodeAsync(cancel).ConfigureAwait(false);
+        while (await host.Served.FindAsync(NameOf(key)).WaitAsync(cancel).ConfigureAwait(false) is { Id: { } id })
+        {
+            try
+            {
+                return await new ObjectHandle(node.ObjectHost, id).AskAsync<string>(new FeedMessages.GetEnd(), null, cancel).ConfigureAwait(false);
+            }
+            catch (HhsException refused) when (refused.Why == FrozenObjects.Refusal)
+            {
+                // The name has just got another object.
+            }
+        }
+        return "";
+    }
+
     /// <summary>Returns a collection only for its serializer. Nothing is stored for a collection until it is used.</summary>
     protected TCollection Unopened() => create(family);
 
@@ -30,7 +60,7 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     // Otherwise two different key strings could name the same stored collection.
     private string NameOf(string key)
     {
-        string name = $"{family}/{key}";
+        string name = $"{family}/{ArgumentChecks.NotNull(key)}";
         string? why = key is "" || NameNormalizer.Composed(name) != name
             ? $"'{Reject.Excerpt(key)}' cannot be a key: it is empty, or not in Unicode NFC"
             : null;

@@ -5,6 +5,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 
@@ -60,6 +61,11 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         {
             return null;
         }
+        catch (HhsException refused) when (refused.Why == FrozenObjects.Refusal)
+        {
+            queue.Add([], mayHaveMissed: true);   // The object was dropped during the read. A scan finds the name's new state.
+            return null;
+        }
         catch (Exception failure) when (failure is HhsException or JournalException)
         {
             Logging.GetLogger(node.System, typeof(HhsNode)).Warning("The feed cannot read '{0}', and will try again: {1}", name ?? family, failure.Message);
@@ -70,19 +76,37 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
 
     private async Task<(FeedBatch<T> Batch, bool HasMore)> ReadBatchAsync(HhsNode node, string name, string from, CancellationToken cancel)
     {
-        // Look the name up each time, because the collection can be deleted, or its name given to another object.
-        bool exists = new LocalNames(node.Journal).TryFind(name, out var id) && node.Journal.Contains(id, id);
-        if (!exists) return (new(name, from, "", []) { IsReset = true }, false);
+        if (await FindObjectAsync(node, name, cancel).ConfigureAwait(false) is not { } id)
+        {
+            var deleted = new GenerationStore(node.Journal).Read(name);
+            return (new(name, from, "", []) { IsReset = true, MayHaveMissedChanges = deleted.IsDeleted && from != deleted.PreviousEnd }, false);
+        }
 
-        var handle = await node.OpenAsync(id, cancel).ConfigureAwait(false);
-        var page = await handle.AskAsync<FeedMessages.Page>(new FeedMessages.Read(from), null, cancel).ConfigureAwait(false);
+        // A worker that had read everything before a forgetting skips the copied items.
+        var state = new GenerationStore(node.Journal).Read(name);
+        bool isCopy = FeedCursor.Parse(state.CopyEnd)?.ObjectId == id;
+        string start = isCopy && from == state.PreviousEnd ? state.CopyEnd : from;
+        var cursor = FeedCursor.Parse(start);
+        bool hasMissed = cursor is null ? isCopy : state.Number > 0 && cursor.ObjectId != id && from != state.PreviousEnd;
+
+        var handle = new ObjectHandle(node.ObjectHost, id);
+        var page = await handle.AskAsync<FeedMessages.Page>(new FeedMessages.Read(start), null, cancel).ConfigureAwait(false);
         // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
-        if (page.IsBehindCursor && node.Journal.Contains(id, FeedCursor.Parse(from)!.Last))
+        if (page.IsBehindCursor && node.Journal.Contains(id, cursor!.Last))
             throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
 
         var users = handle.UserIds();
         Change<T>[] changes = [.. page.Changes.Select(item => ToChange(name, item, users)).OfType<Change<T>>()];
-        return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset }, page.HasMore);
+        // The users' ids are deleted just after the object, so they are complete if the object is still there.
+        if (!node.Journal.Contains(id, id)) throw new HhsException(FrozenObjects.Refusal);
+        return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset || hasMissed, MayHaveMissedChanges = hasMissed }, page.HasMore);
+    }
+
+    // Waits for a pending step only if the name's object is gone. While the items are being copied, the feed can still catch up in the former object.
+    private async Task<ContentHash?> FindObjectAsync(HhsNode node, string name, CancellationToken cancel)
+    {
+        if (new LocalNames(node.Journal).TryFind(name, out var id) && node.Journal.Contains(id, id)) return id;
+        return (await host.Served.FindAsync(name).WaitAsync(cancel).ConfigureAwait(false)).Id;
     }
 
     // An item that does not fit the class counts as absent, as in ToDictionaryAsync. So its removal is no change, and returns null.

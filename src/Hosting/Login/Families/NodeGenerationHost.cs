@@ -1,0 +1,107 @@
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
+
+namespace Hhs.Hosting;
+
+/// <summary>Carries out the work of <see cref="GenerationSteps"/> on a node.</summary>
+/// <remarks>
+/// An object's id is derived from the node's key, the collection's name and the generation. So all nodes of a cluster create the same object.
+/// A server that has lost its data but kept its key also creates the same object again, if the name never left its first generation.
+/// </remarks>
+/// <param name="node">The node.</param>
+/// <param name="registrations">The app's collections and families.</param>
+/// <param name="onChanged">Receives each name that has moved, was deleted or is in use again.</param>
+internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> registrations, Action<string> onChanged) : IGenerationHost
+{
+    private readonly LoginRecords _records = new(node.Journal);
+
+    public IJournal Journal => node.Journal;
+
+    public SecretKey Identity => node.Identity;
+
+    public TimeProvider Time => TimeProvider.System;
+
+    public IObjectHost Objects => node.ObjectHost;
+
+    public Task WithStoreAsync(Action work) => Task.Run(work);
+
+    public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation)
+    {
+        var served = registrations.FirstOrDefault(one => one.Covers(name)) ?? throw HhsException.Invalid($"the app does not register '{name}'");
+        string seed = SeedOf(name, generation);
+        var data = served.Create(seed, node.PublicKey);
+        if (served.Kind == ServedSpace.Kind) return [data];
+
+        const string write = WriterMessages.Permission;
+        string originSeed = origin == generation ? seed : SeedOf(name, origin);
+        var permissions = CapabilityPayloads.Create(CapabilityType.Ours, originSeed, [node.PublicKey], new Dictionary<string, string[]> { [write] = [] });
+        var required = new Dictionary<string, string> { [AuthorityRules.All] = write };
+        return [permissions, new AuthorityRules($"{GenerationSteps.IdOf(permissions)}", required, [], RefAdvanceCreators: true).WriteTo(data)];
+    }
+
+    public async Task CreateAsync(string name, IReadOnlyList<Literal.Map> payloads)
+    {
+        // The name is recorded first, because the object looks its check up by that record.
+        var id = GenerationSteps.IdOf(payloads[^1]);
+        _records.SetName(id, name);
+        try
+        {
+            foreach (var payload in payloads)
+            {
+                await node.Peers.OfferToAsync(GenerationSteps.IdOf(payload), new Audience.Keys([node.KeyId])).ConfigureAwait(false);
+                await node.Objects.CreateAsync(payload).ConfigureAwait(false);
+            }
+        }
+        catch (HhsException) when (FrozenObjects.Contains(Journal, id))
+        {
+            DeleteSettings($"{StoreKeys.Login}collection/{id}");   // Another instance has deleted the collection, so its name must not remain.
+            throw;
+        }
+    }
+
+    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(node).PrepareAsync(frozen, copy);
+
+    public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) => WithStoreAsync(() =>
+    {
+        if (copy is { } id) _records.MoveRights(name, obsolete[0], id);
+        else _records.DeleteRights(name, obsolete);
+    });
+
+    public async Task DropAsync(ContentHash id)
+    {
+        // The node's public DropAsync would first search all other objects for references to this one.
+        await ((IDeviceHost)node).DeleteAsync(id).ConfigureAwait(false);
+        await new CollectionFiles(node).FreeAsync(id).ConfigureAwait(false);
+        ObjectSettingsCleanup.DeleteBeforeEntries(Journal, id);   // A node of a cluster skips these settings when it drops an object.
+        ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);
+        foreach (string kind in RecordsOfObject) DeleteSettings($"{StoreKeys.Login}{kind}/{id}");
+    }
+
+    public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
+    {
+        foreach (var id in obsolete) GrowthActor.Announce(node.System, id);   // This makes the feeds look at the name.
+        onChanged(name);
+    }
+
+    // A name has no control characters, so the tab cannot make the seed of another name.
+    private string SeedOf(string name, long generation) => NodeActor.SeedOf(node.Identity, generation == 0 ? name : $"{name}\t{generation}");
+
+    private void DeleteSettings(string prefix)
+    {
+        foreach (var (key, _) in Journal.Settings(prefix)) Journal.PutSetting(key, null);
+    }
+
+    // The kinds of login records whose keys continue with an object's id.
+    private static readonly string[] RecordsOfObject = ["author", "check", "collection", "copied", "readable"];
+}

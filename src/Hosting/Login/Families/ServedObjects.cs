@@ -1,0 +1,114 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Hosting;
+
+/// <summary>Finds, creates and deletes the replicated objects that a server shares with its logged-in users.</summary>
+/// <remarks>
+/// A new object is hidden from all peers, and every write needs a permission. <see cref="GenerationSteps"/> decides which object has a name.
+/// The app's own code reaches a family's collections through a <see cref="GenerationRouter"/>. All members are thread-safe.
+/// </remarks>
+internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> names) : INamedObjects
+{
+    private readonly ConcurrentDictionary<string, GenerationRouter> _routers = new(StringComparer.Ordinal);
+    private GenerationSteps? _steps;
+
+    /// <summary>Raised with a name that this instance has moved, deleted or begun again. Handlers must not block.</summary>
+    public event Action<string>? Changed;
+
+    /// <summary>The app's access callback, or null if the app has not called <c>MapHhs</c>.</summary>
+    public AccessCallback? Callback { get; set; }
+
+    public bool HasFamilies => names.Any(served => served.IsFamily);
+
+    // Returns the registration that covers a collection name, or null. Only names in Unicode normal form are accepted.
+    // Another form of a name would open the same object, but the app's access callback might not recognize the name.
+    public ServedName? Find(string name) =>
+        LocalNames.WhyInvalid(name) is null && NameNormalizer.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
+
+    public bool IsServed(string name) => RegistrationOf(name) is not null;
+
+    /// <summary>Returns the objects of a registered name, after finishing any deletion or forgetting of that name.</summary>
+    public async Task<ServedCollection> FindAsync(string name) => await (await StepsAsync().ConfigureAwait(false)).FindAsync(name).ConfigureAwait(false);
+
+    /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name stays deleted.</summary>
+    public async Task<ServedCollection> CreateForDeviceAsync(string name) =>
+        await (await StepsAsync().ConfigureAwait(false)).OpenAsync(name, mayReuse: false).ConfigureAwait(false);
+
+    public async Task DeleteAsync(string name) => await (await StepsAsync().ConfigureAwait(false)).DeleteAsync(name).ConfigureAwait(false);
+
+    public async Task ForgetHistoryAsync(string name)
+    {
+        await (await StepsAsync().ConfigureAwait(false)).ForgetAsync(name).ConfigureAwait(false);
+        if (!_routers.TryGetValue(name, out var router)) return;
+        // Update the binding now, so that the next handle shows the new object's id.
+        await TryBindAsync(await host.NodeAsync(CancellationToken.None).ConfigureAwait(false), name, Task.CompletedTask).ConfigureAwait(false);
+        router.UpdateBinding();
+    }
+
+    public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    {
+        if (isPrivate || LocalNames.WhyInvalid(name) is not null || RegistrationOf(name) is not { } served)
+            return await host.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+        var node = await host.NodeAsync(cancel).ConfigureAwait(false);
+        cancel.ThrowIfCancellationRequested();
+        var direct = await OpenForAppAsync(node, name, served).WaitAsync(cancel).ConfigureAwait(false);
+        if (!served.IsFamily) return direct;
+        var router = _routers.GetOrAdd(name, _ => new(node, direct, () => OpenForAppAsync(node, name, served)));
+        router.UpdateBinding();
+        return router.Binding;
+    }
+
+    /// <summary>Returns the permissions of a name's current object, or null for any other object.</summary>
+    public static Model.Hashing.ContentHash? PermissionsOf(HhsNode node, Model.Hashing.ContentHash id, string name, ServedName served)
+    {
+        var state = new GenerationStore(node.Journal).Read(name);
+        var payloads = new NodeGenerationHost(node, [served], _ => { }).PayloadsOf(name, state.Origin, state.Number);
+        return GenerationSteps.IdOf(payloads[^1]) == id ? GenerationSteps.IdOf(payloads[0]) : null;
+    }
+
+    public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
+        host.JoinAsync(invitation, name, part, cancel);
+
+    public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
+
+    private async Task<NameBinding> OpenForAppAsync(HhsNode node, string name, ServedName served)
+    {
+        var steps = await StepsAsync().ConfigureAwait(false);
+        while (true)
+        {
+            var found = await steps.OpenAsync(name, mayReuse: true).ConfigureAwait(false);
+            // A repeated request expects the list's order or the space's members that the former object had.
+            var completed = found.Generation.Number > 0 ? served.CompleteAsync(new(node.ObjectHost, found.Id!.Value)) : Task.CompletedTask;
+            if (await TryBindAsync(node, name, completed).ConfigureAwait(false) is { } binding) return binding;
+        }
+    }
+
+    // Returns null if another deletion or forgetting has begun meanwhile.
+    private static async Task<NameBinding?> TryBindAsync(HhsNode node, string name, Task completed)
+    {
+        try
+        {
+            await completed.ConfigureAwait(false);
+            return await node.Device.TryOpenAsync(name).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == FrozenObjects.Refusal)
+        {
+            return null;
+        }
+    }
+
+    private async Task<GenerationSteps> StepsAsync()
+    {
+        var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        return LazyInitializer.EnsureInitialized(ref _steps, () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name))));
+    }
+
+    // A single collection without a check is served only if the app has called MapHhs.
+    private ServedName? RegistrationOf(string name) =>
+        names.FirstOrDefault(one => one.Covers(name) && (Callback is not null || one.IsFamily || one.IsChecked));
+}

@@ -1,0 +1,240 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Creates and deletes the collections of an app's server, and forgets their history. Source: docs/protocol/generations.md.</summary>
+/// <remarks>
+/// <para>
+/// A call first stores its intent as the name's <see cref="PendingStep"/>. Forgetting then freezes the object, copies its items into the next
+/// generation, and cleans up. Deleting only cleans up, which moves or removes the name, and drops the obsolete objects.
+/// </para>
+/// <para>
+/// Threading: calls for one name run one at a time. Other instances may run the same step at once, and each stage ends with a compare-and-swap.
+/// A slow instance cannot bring data back, because a dropped object's id stays frozen.
+/// </para>
+/// <para>Invariant: no caller gets a name's object while a step is pending. So nobody writes to a copy while the former object can still be read.</para>
+/// </remarks>
+internal sealed class GenerationSteps(IGenerationHost host)
+{
+    private readonly GenerationStore _store = new(host.Journal);
+    private readonly LocalNames _names = new(host.Journal);
+    private readonly Dictionary<string, Task> _lastCalls = new(StringComparer.Ordinal);
+
+    /// <summary>Finishes a name's pending step, and returns its objects.</summary>
+    public Task<ServedCollection> FindAsync(string name) => InOrderAsync(name, () => FinishAsync(name));
+
+    /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name begins again only if <paramref name="mayReuse"/> is set.</summary>
+    public Task<ServedCollection> OpenAsync(string name, bool mayReuse) => InOrderAsync(name, async () =>
+    {
+        while (true)
+        {
+            var found = await FinishAsync(name).ConfigureAwait(false);
+            var state = found.Generation;
+            if (found.Id is not null || (state.IsDeleted && !mayReuse)) return found;
+            if (!state.IsDeleted) await RunStageAsync(name, state, () => CreateAsync(name, state)).ConfigureAwait(false);
+            else if (await TryReplaceAsync(name, state, state with { IsDeleted = false }).ConfigureAwait(false)) host.OnChanged(name, []);
+        }
+    });
+
+    /// <summary>Deletes a collection. It also marks an unknown name as deleted, because devices may have a collection that a restored server lacks.</summary>
+    public Task DeleteAsync(string name) => InOrderAsync(name, async () =>
+    {
+        // A deletion takes over a pending step instead of finishing it, so a copy that keeps failing cannot prevent it.
+        NameGeneration state, deleted;
+        do
+        {
+            state = _store.Read(name);
+            long next = NextNumber(state);
+            deleted = new() { Number = next, Origin = next, IsDeleted = true, Pending = new(name, CopyTo: 0, AllObjectsOf(name, state)) };
+        }
+        while (!await TryReplaceAsync(name, state, deleted).ConfigureAwait(false));
+        return await FinishAsync(name).ConfigureAwait(false);
+    });
+
+    /// <summary>Replaces a collection by a copy of its present items. It does nothing if the collection does not exist.</summary>
+    /// <exception cref="HhsException">The collection cannot be copied.</exception>
+    public Task ForgetAsync(string name) => InOrderAsync(name, async () =>
+    {
+        for (bool isNoted = false; ;)
+        {
+            var found = await FinishAsync(name).ConfigureAwait(false);
+            if (isNoted || found.Id is not { } id) return found;
+            var state = found.Generation;
+            await RunStageAsync(name, state, () => RequireCopyableAsync(name, id, found.Permissions)).ConfigureAwait(false);
+            isNoted = await TryReplaceAsync(name, state, state with { Pending = new(name, NextNumber(state), [id]) }).ConfigureAwait(false);
+        }
+    });
+
+    /// <summary>Returns the id of the object that a payload creates.</summary>
+    public static ContentHash IdOf(Literal.Map create) => TypeRegistry.BuiltIn.CreateEntry(create, null).Hash;
+
+    private async Task<ServedCollection> FinishAsync(string name)
+    {
+        while (true)
+        {
+            // Read the name first. A step changes the state before the name, so the name is then never newer than the state.
+            ContentHash? id = _names.TryFind(name, out var named) ? named : null;
+            var state = _store.Read(name);
+            if (state.Pending is { } step)
+            {
+                await RunStageAsync(name, state, () => step.CopyTo > 0 ? CopyAsync(state, step) : CleanUpAsync(state, step)).ConfigureAwait(false);
+                continue;
+            }
+            if (id is null && (state.Number == 0 || state.IsDeleted)) return new(state, null, null);
+            var payloads = host.PayloadsOf(name, state.Origin, state.Number);
+            var own = IdOf(payloads[^1]);
+            if (id == own) return new(state, id, IdOf(payloads[0]));
+
+            // A slow instance may have changed the name for a step that was finished long ago.
+            ContentHash? right = host.Journal.Contains(own, own) ? own : null;
+            bool isOutdated = id is null ? right is not null : FrozenObjects.Contains(host.Journal, named);
+            if (!isOutdated) return new(state, id, null);
+            await SetNameAsync(name, right).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RunStageAsync(string name, NameGeneration state, Func<Task> stage)
+    {
+        try
+        {
+            await stage().ConfigureAwait(false);
+        }
+        catch (HhsException) when (!_store.Holds(name, state))
+        {
+            // Another instance is ahead, and has frozen or dropped an object of this stage. The caller goes on from the new state.
+        }
+    }
+
+    private async Task CreateAsync(string name, NameGeneration state)
+    {
+        var payloads = host.PayloadsOf(name, state.Origin, state.Number);
+        await host.CreateAsync(name, payloads).ConfigureAwait(false);
+        await SetNameAsync(name, IdOf(payloads[^1])).ConfigureAwait(false);
+    }
+
+    private async Task RequireCopyableAsync(string name, ContentHash id, ContentHash? permissions)
+    {
+        if (permissions is null) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot forget: copy its items to a new name");
+        if (permissions == id) throw HhsException.Invalid($"'{name}' is a space, which cannot forget its history: delete it instead");
+        if ((await HandleOf(id).StatusAsync().ConfigureAwait(false)).MissingEntries > 0)
+            throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: let a device sync it first"));
+    }
+
+    private async Task CopyAsync(NameGeneration state, PendingStep step)
+    {
+        var payloads = host.PayloadsOf(step.Name, state.Origin, step.CopyTo);
+        var (former, next) = (HandleOf(step.Obsolete[0]), HandleOf(IdOf(payloads[^1])));
+        var frozen = await former.SendAsync<ObjectProtocol.Status>(ObjectProtocol.Freeze.Instance).ConfigureAwait(false);
+        CollectionCopy copy = null!;
+        await host.WithStoreAsync(() =>
+        {
+            copy = CollectionCopy.Of(host.Journal, former.Id, frozen.Frontier, payloads[^1], host.Identity);
+            _store.PutLastEntries(step.Name, state.Number, copy.LastEntries);
+        }).ConfigureAwait(false);
+
+        await host.CreateAsync(step.Name, payloads).ConfigureAwait(false);
+        foreach (var batch in copy.Batches) await next.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(batch)).ConfigureAwait(false);
+        await host.PrepareFilesAsync(former.Id, next.Id).ConfigureAwait(false);
+        var copied = state with
+        {
+            Number = step.CopyTo,
+            Pending = step with { CopyTo = 0 },
+            PreviousEnd = await former.AskAsync<string>(new FeedMessages.GetEnd()).ConfigureAwait(false),
+            CopyEnd = await next.AskAsync<string>(new FeedMessages.GetEnd()).ConfigureAwait(false),
+        };
+        await TryReplaceAsync(step.Name, state, copied).ConfigureAwait(false);
+    }
+
+    private async Task CleanUpAsync(NameGeneration state, PendingStep step)
+    {
+        var done = state with { Pending = null };
+        ContentHash? copy = null;
+        if (state.IsDeleted) done = done with { PreviousEnd = await FreezeForDeletionAsync(step.Obsolete).ConfigureAwait(false) };
+        else copy = IdOf(host.PayloadsOf(step.Name, state.Origin, state.Number)[^1]);
+
+        await SetNameAsync(step.Name, copy).ConfigureAwait(false);
+        await host.MoveRightsAsync(step.Name, step.Obsolete, copy).ConfigureAwait(false);
+        foreach (var id in step.Obsolete) await host.DropAsync(id).ConfigureAwait(false);
+        await host.WithStoreAsync(() => _store.DeleteLastEntriesBefore(step.Name, state.Origin)).ConfigureAwait(false);
+        await TryReplaceAsync(step.Name, state, done).ConfigureAwait(false);
+        host.OnChanged(step.Name, step.Obsolete);
+    }
+
+    // Returns the feed's cursor at the end of the first object, or an empty text if that object is gone.
+    private async Task<string> FreezeForDeletionAsync(IReadOnlyList<ContentHash> objects)
+    {
+        string end = "";
+        foreach (var id in objects)
+        {
+            // A missing object is marked too, because another instance may be about to create it.
+            if (!host.Journal.Contains(id, id)) await host.WithStoreAsync(() => FrozenObjects.Add(host.Journal, id)).ConfigureAwait(false);
+            try
+            {
+                await HandleOf(id).SendAsync<ObjectProtocol.Status>(ObjectProtocol.Freeze.Instance).ConfigureAwait(false);
+                await host.PrepareFilesAsync(id, copy: null).ConfigureAwait(false);
+                if (id == objects[0]) end = await HandleOf(id).AskAsync<string>(new FeedMessages.GetEnd()).ConfigureAwait(false);
+            }
+            catch (HhsException refused) when (refused.Why == FrozenObjects.Refusal)
+            {
+                // The object never existed, or an earlier attempt has dropped it.
+            }
+        }
+        return end;
+    }
+
+    private ContentHash[] AllObjectsOf(string name, NameGeneration state)
+    {
+        List<ContentHash> ids = _names.TryFind(name, out var named) ? [named] : [];
+        ids.AddRange(state.Pending?.Obsolete ?? []);
+        if (state.Pending is { CopyTo: > 0 and var copy }) ids.Add(IdOf(host.PayloadsOf(name, state.Origin, copy)[^1]));
+        ids.AddRange(host.PayloadsOf(name, state.Origin, state.Number).Reverse().Select(IdOf));
+        return [.. ids.Distinct()];
+    }
+
+    private long NextNumber(NameGeneration state) =>
+        Math.Max(host.Time.GetUtcNow().ToUnixTimeMilliseconds(), Math.Max(state.Number, state.Pending?.CopyTo ?? 0) + 1);
+
+    private ObjectHandle HandleOf(ContentHash id) => new(host.Objects, id);
+
+    private Task SetNameAsync(string name, ContentHash? id) => host.WithStoreAsync(() =>
+    {
+        if (id is { } target) _names.Assign(name, target);
+        else foreach (string spelling in NameNormalizer.Spellings(name)) _names.Remove(spelling);
+    });
+
+    private async Task<bool> TryReplaceAsync(string name, NameGeneration expected, NameGeneration next)
+    {
+        bool isReplaced = false;
+        await host.WithStoreAsync(() => isReplaced = _store.TryReplace(name, expected, next)).ConfigureAwait(false);
+        return isReplaced;
+    }
+
+    // Chains tasks instead of using a semaphore, which resumes on the thread pool and would make simulations nondeterministic.
+    private async Task<ServedCollection> InOrderAsync(string name, Func<Task<ServedCollection>> work)
+    {
+        var done = new TaskCompletionSource();
+        Task previous;
+        lock (_lastCalls)
+        {
+            previous = _lastCalls.GetValueOrDefault(name, Task.CompletedTask);
+            _lastCalls[name] = done.Task;
+        }
+        try
+        {
+            await previous.ConfigureAwait(false);
+            return await work().ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_lastCalls)
+            {
+                if (_lastCalls[name] == done.Task) _lastCalls.Remove(name);
+            }
+            done.SetResult();
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Reflection;
+using Hhs.Actors.Collections;
+using Hhs.Hosting.Tests.Login;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.Hosting.Tests.Generations;
+
+/// <summary>A second instance stalls in the middle of a deletion or forgetting, and the server goes on without it.</summary>
+public sealed class InterruptedStepTests
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_restarted_server_finishes_the_step_without_a_use_of_the_name(bool deletes)
+    {
+        using var folder = new DataFolder();
+        await using (var first = await StartAsync())
+        {
+            await first.Boards["a"].AddAsync(new("x"));
+            var (steps, host) = Stalling(first, atCall: 3);
+            _ = deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a");
+            await host.Stalled.Task;
+            Assert.Equal(["boards/a"], new GenerationStore(first.Node.Journal).PendingNames);
+        }
+
+        await using var server = await StartAsync();
+        await Eventually.Holds(() => new GenerationStore(server.Node.Journal).PendingNames.Count == 0, "the step is finished");
+        if (deletes) ServerErasureTests.AssertNothingLeft(server);
+        else Assert.Equal(["x"], await server.TitlesAsync());
+
+        Task<TeamServer> StartAsync() => new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:data-directory"] = folder.Path);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_stalled_forgetting_brings_nothing_back_after_a_deletion() => AtEachCallAsync(
+        steps => steps.ForgetAsync("boards/a"),
+        meanwhile: server => server.Boards.DeleteAsync("a"),
+        check: server => Task.Run(() => ServerErasureTests.AssertNothingLeft(server)));
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public Task A_stalled_step_does_not_harm_later_writes_and_generations(bool deletes) => AtEachCallAsync(
+        steps => deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a"),
+        meanwhile: async server =>
+        {
+            await server.Boards["a"].AddAsync(new("later"));
+            await server.Boards.ForgetHistoryAsync("a");
+        },
+        check: async server =>
+        {
+            Assert.Equal(["a"], await server.Boards.NamesAsync());
+            Assert.Equal(deletes ? ["later"] : ["later", "x"], await server.TitlesAsync());
+            Assert.Equal(2, server.Node.Journal.Objects.Count(stored => stored.EntryCount > 0));
+        });
+
+    // The first call stores the intent, so the stalls begin at the second.
+    private static async Task AtEachCallAsync(Func<GenerationSteps, Task> start, Func<TeamServer, Task> meanwhile, Func<TeamServer, Task> check)
+    {
+        await using var server = await new TeamServer().StartAsync();
+        int call = 2;
+        for (; ; call++)
+        {
+            await server.Boards.DeleteAsync("a");
+            await server.Boards["a"].AddAsync(new("x"));
+            var (steps, host) = Stalling(server, call);
+            var running = start(steps);
+            await await Task.WhenAny(running, host.Stalled.Task);
+            if (running.IsCompleted) break;
+            await meanwhile(server);
+            host.Resume.SetResult();
+            await running;
+            await check(server);
+        }
+        Assert.InRange(call, 8, 30);
+    }
+
+    private static (GenerationSteps Steps, StallingHost Host) Stalling(TeamServer server, int atCall)
+    {
+        var proxy = DispatchProxy.Create<IGenerationHost, StallingHost>();
+        var host = (StallingHost)proxy;
+        host.Inner = new NodeGenerationHost(server.Node, server.Services.GetServices<ServedName>(), _ => { });
+        host.CallsLeft = atCall;
+        return (new(proxy), host);
+    }
+
+    /// <summary>Passes calls on to a real host, and waits before one of the asynchronous ones.</summary>
+    public class StallingHost : DispatchProxy
+    {
+        public object? Inner { get; set; }
+
+        public int CallsLeft { get; set; }
+
+        public TaskCompletionSource Stalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Resume { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.ReturnType == typeof(Task) && --CallsLeft == 0 ? StallAsync(targetMethod, args) : targetMethod.Invoke(Inner, args);
+
+        private async Task StallAsync(MethodInfo method, object?[]? args)
+        {
+            Stalled.SetResult();
+            await Resume.Task;
+            await (Task)method.Invoke(Inner, args)!;
+        }
+    }
+}
