@@ -293,6 +293,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     // Drop has deleted the events of objects, so only those of earlier settings are left.
     string? IScrubbingJournal.Scrub()
     {
+        // Akka only marks the last deleted event of a stream, and keeps its content. So that event must be a harmless one.
+        _tableSettings.Put("scrubbed", null);
         EraseOldValues();
         if (!_settings.IsShared) return null;
         return "The events are deleted, but the database's files keep them until you rewrite Akka's journal table, on PostgreSQL with VACUUM FULL.";

@@ -26,7 +26,8 @@ public sealed class CollectionCopyTests : IDisposable
     public void A_map_loses_overwritten_values_removed_items_and_other_fields_and_keeps_the_sum_of_concurrent_additions()
     {
         var map = Create(RecordPayloads.Create("old"));
-        Write(map, Put("a", ("name", "erased"), ("stock", 10)), Put("a", ("name", "kept")), Put("erased", ("n", 1)), Put("erased", ("n", 2)));
+        Write(map, new RecordMessages.Set(("a/", Literal.Map.Of(("", 0), ("name", "erased"), ("stock", 10)))));
+        Write(map, Put("a", ("name", "kept")), Put("erased", ("n", 1)), Put("erased", ("n", 2)));
         Write(map, new MapMessages.Remove("erased"), new RecordMessages.Set(("other", "erased"), ("plain/", 7), ("plain/left", "erased")));
         var add = new ObjectMessages.At(map.Replica.Log.Frontier, new MapMessages.Put([new StoredItem("a", true, Literal.Map.Empty).Adding("stock", 3)]));
         Write(map, add);
@@ -40,7 +41,7 @@ public sealed class CollectionCopyTests : IDisposable
         var map = Create(RecordPayloads.Create("old"));
         var deep = Enumerable.Range(0, Limits.JsonDepthMax - 2).Aggregate((Literal)1, (inner, _) => new Literal.Array(inner));
         string huge = new('x', 65_530);
-        Write(map, new RecordMessages.Set(("odd/", Literal.Map.Of(("", 1), ("a/b", new string('y', 2_000)), (new('n', 200), 3)))));
+        Write(map, new RecordMessages.Set(("odd/", Literal.Map.Of(("a/b", new string('y', 2_000)), (new('n', 200), 3)))));
         Write(map, [Put("odd", ("deep", deep)), .. Enumerable.Range(0, 20).Select(i => Put("odd", ($"huge{i}", huge)))]);
         Write(map, Put("twice", ("name", "first")), new RecordMessages.Set(("twice/Name", "last")));
         Write(map, [.. Enumerable.Range(0, 100).Select(i => Put("wide", ($"p{i}", new string('z', 500))))]);

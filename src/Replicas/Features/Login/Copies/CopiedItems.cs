@@ -35,6 +35,7 @@ internal static class CopiedItems
         int capacity = InlineBytesMax;
         foreach (var property in item.Properties.Entries.ToArray().OrderBy(property => CanHaveField(item.Key, property.Key)))
         {
+            if (property.Key.Length == 0) continue;   // This name reads as the whole main field, with its overwritten values.
             byte[] json = JsonText.Write(property.Value);
             int size = property.Key.Length + json.Length;
             if (!CanHaveField(item.Key, property.Key) || (size <= capacity && MayBeInline(property.Value, json)))
@@ -54,7 +55,7 @@ internal static class CopiedItems
     private static bool CanHaveField(string key, string property)
     {
         string field = ItemLayout.Field(key, property);
-        return property.Length > 0 && RecordPayloads.IsName(field) && ItemLayout.ParseField(field).Key == key;
+        return RecordPayloads.IsName(field) && ItemLayout.ParseField(field).Key == key;
     }
 
     // An item can have both "name" and "Name". Readers that ignore case take the one written last, which is also the last in the item's text.
