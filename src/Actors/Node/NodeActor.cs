@@ -406,6 +406,7 @@ namespace Hhs.Actors.Node;
         Receive<WatchGrowth>(watch => GrowthActor.ChildOf(Context).Forward(watch));
         Receive<UserChanged>(Context.System.EventStream.Publish);
         Receive<CheckReported>(Context.System.EventStream.Publish);
+        Receive<CollectionReplaced>(Context.System.EventStream.Publish);
         Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
         // The readiness check lives here, and not in the command-line tool. So an app that embeds the node gets the same health check as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>

@@ -1,4 +1,3 @@
-using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 
