@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -119,7 +120,7 @@ internal static partial class Page
         }
         catch (HhsException refused)
         {
-            return $"-{refused.Why.Code} {refused.Message}";
+            return ErrorOf(refused);
         }
         catch (JournalException full)
         {
@@ -145,7 +146,7 @@ internal static partial class Page
         }
         catch (HhsException refused)
         {
-            Tell(number, $"-{refused.Why.Code} {refused.Message}");
+            Tell(number, ErrorOf(refused));
         }
         catch (JournalException failure)
         {
@@ -170,6 +171,10 @@ internal static partial class Page
         Task<Literal> ReadAsync() => AttachmentCalls.ReadAsync(call, bytes => Collect(number, bytes.ToArray()), Progress, cancel);
         Finish(number, await ToResponseAsync(arguments.Text("as") == "attach" ? AddAsync : ReadAsync).ConfigureAwait(false));
     }
+
+    // A closed collection has its own code, because views take it as their normal end.
+    private static string ErrorOf(HhsException refused) =>
+        refused.Why == OpenViews.Closed ? $"-Dropped {refused.Message}" : $"-{refused.Why.Code} {refused.Message}";
 
     private static Literal.Map Read(string json) =>
         LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), int.MaxValue, out var literal, out var why)

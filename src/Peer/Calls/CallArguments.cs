@@ -20,6 +20,9 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
     /// <remarks>If the argument <c>private</c> is true, the handle refuses an object that is not encrypted.</remarks>
     public async Task<ObjectHandle> GetObjectAsync()
     {
+        // Following a closed collection would make the peer search for it without end.
+        if (Flag("isOfServer") && await peer.Loop.GetAsync(() => LoginCalls.IsClosed(peer, Id("id"))).ConfigureAwait(false))
+            throw new HhsException(OpenViews.Closed);
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
         if (Flag("private")) handle = handle.RequirePrivate();
         if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(ParseId(child)).ConfigureAwait(false);

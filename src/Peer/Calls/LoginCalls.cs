@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;
@@ -19,6 +21,8 @@ internal static class LoginCalls
         }),
         Idempotent("login.checkSignOut", call => CallResults.DoneAsync(call.Peer.Login.CheckSignOutAsync())),
         Once("login.dismiss", call => CallResults.DoneAsync(call.Peer.Loop.InvokeAsync(() => call.Peer.Login.Dismiss(call.Id("id"))))),
+        Once("login.dismissByName", call => CallResults.DoneAsync(call.Peer.Loop.InvokeAsync(() => Dismiss(call.Peer, call.TextOrNull("name"))))),
+        Idempotent("login.close", call => CallResults.DoneAsync(call.Peer.Login.Closer.CloseAsync(call.Text("name")))),
         Idempotent("login.signOut", call => CallResults.DoneAsync(call.Peer.Login.SignOutAsync(call.Flag("lose")))),
     ];
 
@@ -28,7 +32,28 @@ internal static class LoginCalls
         ("refused", CallResults.List(state.Refused.Select(ToJson))), ("ignoredReason", LogReplay.RightLost),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
-    private static Literal ToJson(RejectedWrite write) =>
+    /// <summary>Streams the sync state of all collections together.</summary>
+    public static async IAsyncEnumerable<Literal> StoreStatesAsync(LoopPeer peer, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await foreach (var state in peer.Login.States.Store.StatesAsync(cancel).ConfigureAwait(false))
+        {
+            var rejected = state.Rejected.SelectMany(each => each.Value.Select(write => ToJson(write).With("name", each.Key)));
+            yield return Literal.Map.Of(
+                ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
+                ("unsaved", state.Unsaved), ("loading", state.Loading), ("rejected", CallResults.List(rejected)));
+        }
+    }
+
+    /// <summary>Returns true if a collection that a page has opened is no longer on this device. Call it on the event loop.</summary>
+    public static bool IsClosed(LoopPeer peer, ContentHash id) => !peer.Replicas.Has(peer.Replicas.Redirects.Resolve(id));
+
+    private static void Dismiss(LoopPeer peer, string? name)
+    {
+        if (name is null) peer.Login.States.Store.DismissAll();
+        else if (peer.Login.Find(name)?.Id is { } id) peer.Login.Dismiss(id);
+    }
+
+    private static Literal.Map ToJson(RejectedWrite write) =>
         Literal.Map.Of(("key", write.Key), ("item", CallResults.OrNull(write.Item)), ("removed", write.Item is null), ("reason", write.Reason));
 
     // Starts connecting to the app's server. The web page has already asked the server who is logged in, and passes the answer in the

@@ -17,9 +17,18 @@ namespace Hhs.Peer.Calls;
 /// <summary>Converts the changes of an object into the JSON that a page's listener receives.</summary>
 internal static class PageChanges
 {
+    /// <summary>Returns the messages for a listener to an object, a family or the whole store.</summary>
+    public static IAsyncEnumerable<Literal> WatchAsync(LoopPeer peer, Literal.Map arguments, CancellationToken cancel) => arguments.Text("as") switch
+    {
+        "family" => FamilyCalls.ChangesAsync(new(peer, arguments), cancel),
+        "familyQuery" => FamilyCalls.ResultsAsync(new(peer, arguments), cancel),
+        "storeSync" => LoginCalls.StoreStatesAsync(peer, cancel),
+        _ => WatchObjectAsync(peer, arguments, cancel),
+    };
+
     /// <summary>Returns the changes of an object from now on, in the form that the argument <c>as</c> selects.</summary>
     /// <remarks>With <c>since</c>, the first item is the change since that version. With <c>all</c>, the first item is the current contents.</remarks>
-    public static async IAsyncEnumerable<Literal> WatchAsync(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
+    private static async IAsyncEnumerable<Literal> WatchObjectAsync(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
     {
         var call = new CallArguments(peer, arguments);
         var items = new PageItems(call);
@@ -35,7 +44,8 @@ internal static class PageChanges
         if (call.TextOrNull("as") == "sync")
         {
             await foreach (var state in peer.Login.StatesAsync(handle.Root, cancel).ConfigureAwait(false)) yield return LoginCalls.ToJson(state);
-            yield break;
+            cancel.ThrowIfCancellationRequested();
+            throw new HhsException(OpenViews.Closed);
         }
         if (call.TextOrNull("as") == "presence")
         {
@@ -95,7 +105,7 @@ internal static class PageChanges
 
     // Computes the changed items of a map. For the initial state of an empty map, it returns an empty list instead of "no change".
     // Otherwise a web page that waits for its first list of items would wait forever.
-    private sealed record ItemChanges : IObjectDelta
+    public sealed record ItemChanges : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             new MapMessages.Changes().Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);

@@ -1,7 +1,9 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Attachments, setFetchMax } from './attachments.js';
+import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
+import { followStoreSync } from './listen.js';
 import { Login } from './login.js';
 import { ItemList, ReplicatedMap } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
@@ -107,11 +109,15 @@ class Hhs {
   }
 
   async map(name, options) {
-    const { version, ...named } = options ?? {}, versionIn = version ?? undefined;
-    if (versionIn !== undefined && (typeof versionIn !== 'string' || versionIn === '')) {
-      throw new HhsError('InvalidOperation', "'version' is to be the name of a property, such as '_rev'");
-    }
-    return this.#named(name, 'record', named, ReplicatedMap, { versionIn });
+    const { version, ...named } = options ?? {};
+    return this.#named(name, 'record', named, ReplicatedMap, { versionIn: versionProperty(version) });
+  }
+
+  async maps(name, options) {
+    this.#requireServer('maps');
+    const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version));
+    await this.#link.call('family.open', { family: family.name });
+    return family;
   }
 
   set(name, options) { return this.#named(name, 'set', options); }
@@ -155,6 +161,18 @@ class Hhs {
   async goOnline(online = true) { await Promise.all([this.#link.wish('online', 'peer.online', { online }), online && this.#login?.check()]); }
   onPeers(told) { return this.#link.onPeers(told); }
   onCleared(told) { return this.#link.onCleared(told); }
+
+  onSync(told) {
+    this.#requireServer('onSync');
+    const ending = new AbortController();
+    followStoreSync(this.#link, told, ending.signal);
+    return () => ending.abort();
+  }
+
+  async dismissRejected(name) {
+    this.#requireServer('dismissRejected');
+    await this.#link.call('login.dismissByName', { name: normal(name) });
+  }
 
   onSignedOut(told) { return this.#login?.onSignedOut(told) ?? (() => {}); }
 
@@ -221,7 +239,17 @@ class Hhs {
     throw new HhsError('InvalidOperation', `a server has maps, lists, texts, logs and spaces. For a ${type} of this store alone, add { local: true }`);
   }
 
+  #requireServer(call) {
+    if (!this.#login) throw new HhsError('InvalidOperation', `hhs.${call} needs a store that was opened with a server`);
+  }
+
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }
+}
+
+function versionProperty(version) {
+  if (version === undefined || version === null) return undefined;
+  if (typeof version === 'string' && version !== '') return version;
+  throw new HhsError('InvalidOperation', "'version' is to be the name of a property, such as '_rev'");
 }
 
 const ServerKinds = ['map', 'list', 'text', 'log', 'space'];

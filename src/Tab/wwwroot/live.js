@@ -4,7 +4,7 @@ const lives = new WeakMap();
 
 /** Keeps what `object.all()` answers up to date, or what a map finds for a query, while somebody subscribes. */
 export function live(object, query) {
-  if (typeof object?.told !== 'function') throw new TypeError('live() takes an object of a store, such as: await hhs.map(name)');
+  if (typeof (object?.told ?? object?.watch) !== 'function') throw new TypeError('live() takes an object of a store, such as: await hhs.map(name)');
   if (query !== undefined && query !== null && typeof query !== 'number') {   // a number is the index of objects.map(live)
     if (!object.find) throw new TypeError(`only a map takes a query, and this is a ${object.type}`);
     return new Live(object, query);   // not kept: a search box makes a query for each key
@@ -46,6 +46,7 @@ class Live {
       if (link.isSignedOut) this.#show(undefined, null);
     } catch (failure) {
       if (link.isSignedOut) return this.#show(undefined, null);
+      if (failure.code === 'Dropped') return this.#show(emptyLike(this.#value), null);
       const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
       if (!isOver) this.#show(failure.code === 'Cleared' ? undefined : this.#value, failure);
     } finally {
@@ -78,11 +79,12 @@ async function* readings(object, signal) {
 
 /** The new value, made of the old one's objects where they are equal: frameworks redraw what is another object. */
 export function reused(before, now) {
+  if (before === now) return now;
   if (before instanceof Map && now instanceof Map) {
     const items = new Map([...now].map(([key, item]) => [key, reused(before.get(key), item)]));
     return areSame([...before.keys()], [...items.keys()]) && areSame([...before.values()], [...items.values()]) ? before : items;
   }
-  if (before === now || !isObject(before) || !isObject(now)) return now;
+  if (!isObject(before) || !isObject(now)) return now;
   if (!Array.isArray(before) || !Array.isArray(now)) return JSON.stringify(before) === JSON.stringify(now) ? before : now;
   // By contents, since an insertion shifts the items behind it.
   const unused = new Map();
@@ -92,6 +94,11 @@ export function reused(before, now) {
   }
   const items = now.map(item => isObject(item) ? unused.get(JSON.stringify(item))?.pop() ?? item : item);
   return areSame(before, items) ? before : items;
+}
+
+function emptyLike(value) {
+  if (Array.isArray(value)) return [];
+  return typeof value === 'string' ? '' : undefined;
 }
 
 const isObject = value => typeof value === 'object' && value !== null;

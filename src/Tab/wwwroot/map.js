@@ -28,7 +28,12 @@ export class ReplicatedMap extends ReplicatedObject {
   /** The items of a query, or all, now and after each change. */
   async *watch(query = {}, options) {
     const { signal = options?.signal, ...asked } = plain(query);
-    yield* Object.keys(asked).length > 0 ? this.#watchSome(checked(asked), signal) : this.#watchAll(signal);
+    try {
+      yield* Object.keys(asked).length > 0 ? this.#watchSome(checked(asked), signal) : this.#watchAll(signal);
+    } catch (failure) {
+      if (failure.code !== 'Dropped') throw failure;
+      yield new Map();
+    }
   }
 
   // Only what has changed is read.
@@ -114,7 +119,7 @@ const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 const mapOf = entries => new Map(entries.map(({ key, item }) => [key, item]));
 
 // The peer checks the rest of a query (PageQuery.cs).
-function checked(query) {
+export function checked(query) {
   for (const [name, part] of Object.entries(plain(query))) if (part !== undefined) complete(name, part);
   const copy = copyOf(query);
   return copy.orderBy ? { ...copy, orderBy: [query.orderBy].flat().flatMap(oneEach) } : copy;
@@ -125,7 +130,7 @@ const oneEach = order => order?.constructor === Object && Object.keys(order).len
   ? Object.entries(order).map(([name, way]) => ({ [name]: way }))
   : [order];
 
-function plain(query) {
+export function plain(query) {
   if (Object.prototype.toString.call(query) === '[object Object]') return query;
   throw new HhsError('InvalidOperation', "a query is an object, such as { where: { done: false }, orderBy: 'due', take: 20 }");
 }

@@ -1,6 +1,6 @@
 // The objects of a store, with a class for each type. Maps are in map.js. Types: hhs.d.ts.
 
-import { cleared, Feed, newStamp, watched } from './link.js';
+import { cleared, Feed, HhsError, newStamp, watched } from './link.js';
 import { reused } from './live.js';
 import { presenceOf } from './presence.js';
 import { stepsOf } from './undo.js';
@@ -10,14 +10,12 @@ export class ReplicatedObject {
   #about;
   #find;            // opens it by its name; none for one that was opened by its id
   #store;           // the key id of the store in which it was found
-  #isOfServer;
   #finding = null;
   #reads = { begun: 0, answered: 0 };   // calls of all(), by number
 
   constructor(link, { id, type, name, private: isPrivate, find, isOfServer = false }, path = []) {
-    this.#isOfServer = isOfServer;
     [this.#link, this.#find, this.#store] = [link, find, link.identity?.keyId];
-    this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }) };
+    this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }), ...(isOfServer && { isOfServer }) };
     this.id = path.at(-1) ?? id;
     this.type = type;
     this.name = name ?? null;
@@ -27,7 +25,7 @@ export class ReplicatedObject {
   get place() { return { link: this.#link, id: this.#about.id, path: this.#about.path ?? [] }; }
 
   /** Whether the app's server has the object, so that unsaved writes can leave its log. */
-  get isOfServer() { return this.#isOfServer; }
+  get isOfServer() { return this.#about.isOfServer === true; }
 
   ask(call, args) {
     if (this.#isGone) return Promise.reject(cleared());
@@ -87,12 +85,20 @@ export class ReplicatedObject {
   /** Tells the state of the sync with the app's server, now and after each change of it. Answers a function that ends it. */
   onSync(told) {
     const ending = new AbortController();
-    this.#followSync(told, ending.signal).catch(failure => this.#link.ending.aborted || this.#link.isSignedOut || reportError(failure))
+    this.#followSync(told, ending.signal)
+      .catch(failure => failure.code === 'Dropped' ? ending.signal.aborted || told({ ...Dropped, trouble: failure.message }) : Promise.reject(failure))
+      .catch(failure => this.#link.ending.aborted || this.#link.isSignedOut || reportError(failure))
       .then(() => { if (this.#link.isSignedOut && !ending.signal.aborted) told(SignedOut); });
     return () => ending.abort();
   }
 
   dismissRejected() { return this.ask('login.dismiss'); }
+
+  async close() {
+    if (!this.isOfServer) throw new HhsError('InvalidOperation', 'only a collection of your server can be closed: use drop() for other objects');
+    await Promise.all([...this.#link.editors].map(finish => finish()));
+    await this.ask('login.close', { name: this.name });
+  }
 
   /** Gives a refused write the properties of `compare`, which all entries of `rejected` have. */
   rejectedWrite({ key, item, removed, reason }) { return { key, item, removed, reason }; }
@@ -178,6 +184,7 @@ export class ReplicatedObject {
 }
 
 const SignedOut = Object.freeze({ access: 'none', status: 'signedOut', trouble: null, unsaved: 0, rejected: [] });
+const Dropped = { ...SignedOut, status: 'offline' };
 
 class ReplicatedSet extends ReplicatedObject {
   listensAs = 'set';

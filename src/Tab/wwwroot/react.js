@@ -33,14 +33,31 @@ export function usePresence(object) {
   return useSyncExternalStore(subscribe, () => presence?.people ?? Nobody, () => Nobody);
 }
 
-/** The state of an object's sync with the app's server. */
+/** Opens the map of a name; undefined until it is open. A failure goes to the nearest error boundary. */
+export function useMap(hhs, name, options) {
+  const request = useMemo(() => ({ name, options }), [hhs, name, JSON.stringify(options)]);
+  const [opened, setOpened] = useState();
+  useEffect(() => {
+    let isWanted = true;
+    const settle = outcome => isWanted && setOpened({ request, ...outcome });
+    if (name) hhs.map(name, options).then(map => settle({ map }), failure => settle({ failure }));
+    return () => { isWanted = false; };
+  }, [request]);
+  if (opened?.request !== request) return undefined;
+  if (opened.failure) throw opened.failure;
+  return opened.map;
+}
+
+/** The state of the sync of an object, or of the whole store, with the app's server. */
 export function useSync(object) {
   const [told, tell] = useState();
   useEffect(() => object?.onSync(state => tell({ object, state })), [object]);
-  return told && told.object === object ? told.state : NotYet;
+  if (told && told.object === object) return told.state;
+  return object?.maps ? StoreNotYet : NotYet;
 }
 
 const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
+const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [] });
 const never = () => () => {};
 const Nobody = Object.freeze([]);
 const NoSteps = { undo: async () => false, redo: async () => false, group: work => work(), onChange: never, canUndo: false, canRedo: false };

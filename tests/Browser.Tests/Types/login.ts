@@ -1,6 +1,6 @@
 // Uses of an app's own server that have to compile, and some that must not.
 import { keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
-import { useAll, useSync } from '../../../src/Tab/wwwroot/react.js';
+import { useAll, useMap, useSync } from '../../../src/Tab/wwwroot/react.js';
 
 interface Card { title: string }
 const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true });
@@ -18,6 +18,14 @@ export const reasons: string[] = useSync(board).rejected.map(({ key, item, reaso
 const shop = await hhs.space('shops/a');
 export const order: Card = (await shop.items<Card>('Orders')).first;
 shop.onSync(({ rejected }) => rejected[0].reason?.trim());
+const boards = await hhs.maps<Card>('boards');
+const page = await boards.find({ where: { title: { $contains: 'pump' } }, orderBy: 'title', take: 20 });
+export const next: Card | undefined = useAll(boards, { after: page[0], take: 20 })?.[0].item;
+export const kept: Card | undefined = useAll(boards)?.get('boards/a')?.get('first');
+await hhs.dismissRejected(useSync(hhs).rejected[0].name);
+await useMap<Card>(hhs, 'boards/b')?.close();
+// @ts-expect-error: a card has no such property
+await boards.find({ orderBy: 'text' });
 await board.dismissRejected();
 hhs.onSignedOut(() => {})();
 await hhs.signOut({ lose: true });

@@ -161,7 +161,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
 
     private async Task<NameBinding> TargetAsync(CancellationToken cancel)
     {
-        if (_target is { } known) return known;
+        if (_target is { IsReleased: false } known) return known;
         var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.

@@ -40,7 +40,7 @@ internal static class ListMessages
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at)
         {
-            var order = OrderOf(target, at) ?? throw new ArgumentException("the list has no order");
+            var order = OrderOf(target, at) ?? throw new ArgumentException(NoOrder.Detail);
             var insert = SequencePayloads.Insert(order.View(at), PositionOf(target, at, Index, null), [.. Keys.Select(key => (Literal)key)]);
             return RecordPayloads.Update(order.Id, insert);
         }
@@ -51,7 +51,7 @@ internal static class ListMessages
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at)
         {
-            var order = OrderOf(target, at) ?? throw new ArgumentException("the list has no order");
+            var order = OrderOf(target, at) ?? throw new ArgumentException(NoOrder.Detail);
             var view = order.View(at);
             int from = view.Items().TakeWhile(key => !key.Equals(Key)).Count(), to = PositionOf(target, at, Index, Key);
             return RecordPayloads.Update(order.Id, from < view.Count ? SequencePayloads.Move(view, from, to) : SequencePayloads.Insert(view, to, Key));
@@ -147,6 +147,9 @@ internal static class ListMessages
     }
 
     private static ReplicatedSequence? OrderOf(ReplicatedRecord record, DagVersion at) => record.View(at).Child(Order) as ReplicatedSequence;
+
+    /// <summary>The refusal of an <see cref="Insert"/> or <see cref="Move"/> that comes before <see cref="Begin"/>.</summary>
+    public static readonly Reject NoOrder = new(RejectCode.InvalidOperation, "the list has no order");
 
     /// <summary>The name of the field that holds the order of the keys.</summary>
     public const string Order = ItemLayout.Order;

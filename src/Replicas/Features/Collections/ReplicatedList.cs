@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
@@ -41,7 +42,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<Lis
         if ((await _record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).Count == 0)
             throw new HhsException(new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'"));
         await EnsureOrderAsync(cancel).ConfigureAwait(false);
-        await _record.ApplyAsync(new ListMessages.Move(key, index), cancel).ConfigureAwait(false);
+        await ChangeOrderAsync(new ListMessages.Move(key, index), cancel).ConfigureAwait(false);
     }
 
     public Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default) => _items.UpdateAsync(key, change, cancel);
@@ -95,11 +96,19 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T>, IChangeBatches<Lis
         {
             await EnsureOrderAsync(cancel).ConfigureAwait(false);
             return Task.WhenAll(added.Chunk(SequencePayloads.ItemsMax)
-                .Select(chunk => _record.ApplyAsync(new ListMessages.Insert(index, [.. chunk.Select(each => each.Key)]), cancel)));
+                .Select(chunk => ChangeOrderAsync(new ListMessages.Insert(index, [.. chunk.Select(each => each.Key)]), cancel)));
         }, cancel).ConfigureAwait(false);
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
         await orderWritten.ConfigureAwait(false);
         return [.. added.Select(each => each.Key)];
+    }
+
+    // A list that the app's server has deleted begins again without an order, although its handle stays the same.
+    private async Task ChangeOrderAsync(IObjectCommand change, CancellationToken cancel)
+    {
+        if (await _record.TryApplyAsync(change, ListMessages.NoOrder, cancel).ConfigureAwait(false)) return;
+        await _record.TryApplyAsync(new ListMessages.Begin(), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        await _record.ApplyAsync(change, cancel).ConfigureAwait(false);
     }
 
     private async Task EnsureOrderAsync(CancellationToken cancel)

@@ -54,6 +54,15 @@ internal sealed class OpenViews
             machine.Resume(subscriber, change.Delta, () => change.Complete(target, empty, empty));
     }
 
+    /// <summary>
+    /// Tells the subscribers that all contents are removed, if no log follows.
+    /// Call it after <see cref="CaptureAll"/>, and just before ending the object with <see cref="Closed"/>.
+    /// </summary>
+    public void ReportEmpty()
+    {
+        foreach (var (subscriber, change) in _subscribers) _old.Resume(subscriber, change.Delta, () => change.Back is { } back ? [back] : []);
+    }
+
     /// <summary>Takes the subscribers from the old object, so that closing it does not end their subscriptions.</summary>
     public void Detach() => _old.TakeSubscribers();
 

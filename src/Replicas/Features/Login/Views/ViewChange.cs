@@ -14,7 +14,6 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 internal sealed class ViewChange
 {
-    private readonly object? _back;
     private readonly string? _shownText;
     private readonly ExceptionDispatchInfo? _failure;
 
@@ -25,8 +24,8 @@ internal sealed class ViewChange
         var shown = old.Replica.Log.TryVersion(told, out var version) ? version : DagVersion.Empty;
         try
         {
-            _back = delta.Between(old.Replica.Object!, shown, kept);
-            if (_back is TextDelta && old.Replica.Object is ReplicatedText text) _shownText = text.View(shown).Text;
+            Back = delta.Between(old.Replica.Object!, shown, kept);
+            if (Back is TextDelta && old.Replica.Object is ReplicatedText text) _shownText = text.View(shown).Text;
         }
         catch (Exception failure) when (old.IsCallFailure(failure))
         {
@@ -36,14 +35,17 @@ internal sealed class ViewChange
 
     public IObjectDelta Delta { get; }
 
+    /// <summary>The change of the way back, or null if there is none.</summary>
+    public object? Back { get; }
+
     /// <summary>Computes the way forward in the new log, and returns the changes to send.</summary>
     public IReadOnlyList<object> Complete(ReplicatedObject target, DagVersion kept, DagVersion now)
     {
         _failure?.Throw();
         var position = ObjectMessages.Changes.BoundedPosition(target, now);
         object? forward = Delta.Between(target, kept, now);
-        if (Merge(_back, forward) is { } merged) return [merged];
-        return [.. new[] { _back, forward }.OfType<object>()];
+        if (Merge(Back, forward) is { } merged) return [merged];
+        return [.. new[] { Back, forward }.OfType<object>()];
 
         // Returns null if the two changes cannot be merged.
         object? Merge(object? back, object? next) => back switch
