@@ -173,6 +173,30 @@ public sealed class HhsBuilder
         return this;
     }
 
+    /// <summary>Names the collections that a user's devices hold, in the family that was just registered. Source: docs/many-collections.md.</summary>
+    /// <remarks>
+    /// The callback runs when a device connects, at each regular check, and at <see cref="HhsUsers.RefreshAsync"/>.
+    /// It gives no access: the callback of <c>MapHhs</c> still guards each name. If it fails, a device keeps its previous list.
+    /// </remarks>
+    /// <param name="keys">
+    /// Returns the collections' keys or whole names as a sequence of strings, such as a list or a database query, directly or as a task.
+    /// Its parameters can be the <see cref="ClaimsPrincipal"/>, a <see cref="CancellationToken"/> and services.
+    /// </param>
+    /// <exception cref="ArgumentException">The callback does not return a sequence of strings.</exception>
+    /// <exception cref="InvalidOperationException">The registration is not a family, or already has such a callback.</exception>
+    public HhsBuilder Keep(Delegate keys)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        if (_registered is not { IsFamily: true } served) throw new InvalidOperationException("call Keep on a family, such as the result of AddMaps");
+        if (served.Keep is not null) throw new InvalidOperationException($"'{served.Name}' has a Keep already: return all its keys from one");
+        served.Keep = new(served.Name, keys);
+        var families = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<ServedName>();
+        // The names of these families must fit into the server's first message.
+        if (families.Where(family => family.Keep is not null).Sum(family => family.Name.Length + 1) > KeptFamiliesLengthMax)
+            throw new InvalidOperationException($"the names of all families with Keep can have {KeptFamiliesLengthMax} characters together");
+        return this;
+    }
+
     private static ServedName ItemsNamed<T>(string name, string kind, bool isFamily, JsonTypeInfo<T>? type) where T : notnull => new(name, kind, isFamily)
     {
         CreateReader = options => new ItemChangeReader<T>(new(isFamily ? ItemOptions.ForWeb(type) : type), isList: kind == "list", options),
@@ -240,6 +264,7 @@ public sealed class HhsBuilder
         return $"{kind.ToLowerInvariant()} of {collection.GenericTypeArguments[0].Name}";
     }
 
+    private const int KeptFamiliesLengthMax = 1200;
     private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>)];
 }
 

@@ -57,7 +57,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNode>(provider => provider.GetRequiredService<HostedNode>()));
         services.TryAddSingleton<ServedObjects>();
         services.TryAddSingleton<INamedObjects>(provider => provider.GetRequiredService<ServedObjects>());
-        services.TryAddSingleton(provider => new HhsUsers(provider.GetRequiredService<HostedNode>(), provider.GetRequiredService<ServedObjects>(),
+        services.TryAddSingleton(provider => new HhsUsers(provider,
             provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CookieAuthenticationOptions>, CookieStamps>());

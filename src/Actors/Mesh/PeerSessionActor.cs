@@ -60,7 +60,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             _session.OnAdmitted(_peerTopics, Now);
             (_connection as ILoginConnection)?.Identified(_session.Remote.Key, Self);
         });
-        Receive<AllowList>(list => _session.OnTopicsChanged(_peerTopics!.SetAllowList(list.Topics), Now));
+        Receive<AllowList>(list =>
+        {
+            _peerTopics!.SetAllowList(list.Topics);
+            _session.OnTopicsChanged(list.Changed, Now);
+        });
         Receive<MeshProtocol.Probe>(_ =>
         {
             if (_connection.IsStranded) _session.Close(new(RejectCode.TimedOut, "this machine has another address now"));
@@ -277,6 +281,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             _connection.Consumed(message.FrameBytes);
             return;
         }
+        (_connection as ILoginConnection)?.OnReceived(message.Topic, message.Payload);
         var (channel, credit, _) = _joined[message.Topic];
         credit.Add(message.FrameBytes);
         channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _peerId, message.Payload, () => credit.Release(message.FrameBytes)));

@@ -78,12 +78,8 @@ internal sealed class PeerTopics : IOpenTopics
         return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.Unrestricted.TryGetValue(topic, out carried) && carried.IsQuiet;
     }
 
-    /// <summary>Replaces the set of topics (object ids) that a logged-in user may sync. Returns the topics that were added or removed.</summary>
-    public string[] SetAllowList(ImmutableHashSet<string> topics)
-    {
-        (var before, _allowed) = (_allowed!, topics);
-        return [.. before.SymmetricExcept(topics)];
-    }
+    /// <summary>Replaces the set of topics (object ids) that a logged-in user may sync.</summary>
+    public void SetAllowList(ImmutableHashSet<string> topics) => _allowed = topics;
 
     /// <summary>Replaces the node's topics, and checks again whether the peer may sync each changed topic.</summary>
     public void Update(CarriedTopics topics, IEnumerable<string> changed)

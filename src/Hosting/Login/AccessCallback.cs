@@ -13,16 +13,23 @@ internal sealed class AccessCallback(Delegate callback, IServiceProvider service
     /// <summary>Calls the callback for a user and a collection. Throws the callback's exception, or a <see cref="TimeoutException"/>.</summary>
     public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name)
     {
-        var access = await _callback.CallAsync(services, options.CallbackTimeout, user, name).ConfigureAwait(false);
+        await using var scope = new CallbackScope(services, options.CallbackTimeout);
+        return await GetAccessAsync(user, name, scope).ConfigureAwait(false);
+    }
+
+    /// <summary>Calls the callback in a scope that it shares with other calls.</summary>
+    public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name, CallbackScope scope)
+    {
+        var access = await scope.RunAsync((scoped, cancel) => _callback.CallAsync(scoped, [user, name, cancel])).ConfigureAwait(false);
         return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is not a valid Access value");
     }
 
     /// <summary>Calls the callback for a device's request. Its exception is wrapped, so that the exception's text never reaches the device.</summary>
-    public async Task<Access> GetAccessForDeviceAsync(ClaimsPrincipal user, string name)
+    public async Task<Access> GetAccessForDeviceAsync(ClaimsPrincipal user, string name, CallbackScope scope)
     {
         try
         {
-            return await GetAccessAsync(user, name).ConfigureAwait(false);
+            return await GetAccessAsync(user, name, scope).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

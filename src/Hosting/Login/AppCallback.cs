@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Hhs.Hosting;
 
 /// <summary>A delegate of the app whose parameters are bound by their types, as in a minimal API. It returns its result directly or as a task.</summary>
-/// <remarks>Services come from a new dependency injection scope for each call.</remarks>
 internal sealed class AppCallback<TResult>
 {
     private readonly Delegate _callback;
@@ -13,7 +12,7 @@ internal sealed class AppCallback<TResult>
     private readonly bool _usesServices;
 
     /// <summary>Binds the parameters of a delegate.</summary>
-    /// <param name="callback">The app's delegate, for which <see cref="HasResultType"/> is true.</param>
+    /// <param name="callback">The app's delegate.</param>
     /// <param name="argumentTypes">The types of the arguments of each call. A <see cref="CancellationToken"/> is always available too.</param>
     public AppCallback(Delegate callback, params Type[] argumentTypes)
     {
@@ -41,41 +40,26 @@ internal sealed class AppCallback<TResult>
         return Array.Find(_parameters, parameter => parameter.IsService && !registered.IsKeyedService(parameter.Type, parameter.ServiceKey))?.Info;
     }
 
-    /// <summary>Calls the delegate on the thread pool. Throws the delegate's exception, or a <see cref="TimeoutException"/>.</summary>
-    public async Task<TResult> CallAsync(IServiceProvider services, TimeSpan timeout, params object[] arguments)
-    {
-        using var deadline = new CancellationTokenSource();
-        var cancel = deadline.Token;
-        try
-        {
-            return await Task.Run(() => InvokeAsync(services, arguments, cancel), cancel).WaitAsync(timeout, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            await deadline.CancelAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
-
-    /// <summary>Calls the delegate on the caller's thread, without a time limit.</summary>
+    /// <summary>Calls the delegate in a new scope of services, on the caller's thread and without a time limit.</summary>
     public async Task<TResult> InvokeAsync(IServiceProvider services, object[] arguments, CancellationToken cancel)
     {
-        if (!_usesServices) return await Invoke(services, [.. arguments, cancel]).ConfigureAwait(false);
+        if (!_usesServices) return await CallAsync(services, [.. arguments, cancel]).ConfigureAwait(false);
         await using var scope = services.CreateAsyncScope();
-        return await Invoke(scope.ServiceProvider, [.. arguments, cancel]).ConfigureAwait(false);
+        return await CallAsync(scope.ServiceProvider, [.. arguments, cancel]).ConfigureAwait(false);
     }
 
-    private ValueTask<TResult> Invoke(IServiceProvider services, object[] arguments)
+    /// <summary>Calls a delegate for which <see cref="HasResultType"/> is true. The last argument is the cancellation token.</summary>
+    public Task<TResult> CallAsync(IServiceProvider scope, object[] arguments) => Call(scope, arguments) switch
     {
-        var values = Array.ConvertAll<Parameter, object?>(_parameters, parameter => parameter.Bind(services, arguments));
-        return _invoker.Invoke(_callback, values.AsSpan()) switch
-        {
-            ValueTask<TResult> pending => pending,
-            Task<TResult> task => new(task),
-            null when _callback.Method.ReturnType != typeof(TResult) => throw new InvalidOperationException("the callback returned null instead of a task"),
-            var result => new((TResult)result!),
-        };
-    }
+        ValueTask<TResult> pending => pending.AsTask(),
+        Task<TResult> task => task,
+        null when _callback.Method.ReturnType != typeof(TResult) => throw new InvalidOperationException("the callback returned null instead of a task"),
+        var result => Task.FromResult((TResult)result!),
+    };
+
+    /// <summary>Calls the delegate, and returns its result unchanged. The last argument is the cancellation token.</summary>
+    public object? Call(IServiceProvider scope, object[] arguments) =>
+        _invoker.Invoke(_callback, Array.ConvertAll<Parameter, object?>(_parameters, parameter => parameter.Bind(scope, arguments)).AsSpan());
 
     private sealed record Parameter(ParameterInfo Info, int ArgumentIndex)
     {

@@ -23,10 +23,20 @@ public sealed class HhsLoginOptions
     /// <summary>The maximum number of devices per user. A further device replaces the least recently used one, or is refused if all are connected.</summary>
     public int DevicesMax { get; set; } = 20;
 
-    /// <summary>
-    /// The maximum number of collections that one device can have open. It also limits how many collections one user can make the server create.
-    /// </summary>
+    /// <summary>The maximum number of collections that one device can have open at a time. Closing a collection frees its place.</summary>
     public int NamesMax { get; set; } = 1000;
+
+    /// <summary>
+    /// The maximum number of collections that one user can make the server create, or null for <see cref="NamesMax"/>.
+    /// Collections that your own code creates, or that <see cref="HhsBuilder.Keep"/> lists, do not count.
+    /// </summary>
+    public int? CreatedMax { get; set; }
+
+    /// <summary>
+    /// Makes a device erase its copy of a collection when the access callback denies all access to it, and all its copies when its login is revoked.
+    /// A callback that fails and a login that expires erase nothing.
+    /// </summary>
+    public bool WipeOnLostAccess { get; set; }
 
     /// <summary>The interval at which the access callback is called again for each open collection.</summary>
     public TimeSpan CheckEvery { get; set; } = TimeSpan.FromMinutes(1);

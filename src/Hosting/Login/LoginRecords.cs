@@ -39,7 +39,23 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void Put(LoginDevice device) => Put($"device/{device.User}/{device.Key}", WriteDevice(device));
 
-    public void Delete(LoginDevice device) => Put($"device/{device.User}/{device.Key}", null);
+    public void Delete(LoginDevice device)
+    {
+        Put($"progress/{device.User}/{device.Key}", null);
+        Put($"device/{device.User}/{device.Key}", null);
+    }
+
+    /// <summary>Deletes the devices and keys of a user without rights. The time of the revocation stays, so that earlier logins stay invalid.</summary>
+    public void DeleteUser(ContentHash user)
+    {
+        foreach (var (key, _) in ReadAll("owner/").Where(found => found.Text == $"{user}")) Put($"owner/{key}", null);
+        foreach (var device in DevicesOf(user)) Delete(device);
+        Put($"created/{user}", null);
+    }
+
+    public DeviceProgress? ProgressOf(LoginDevice device) => Get($"progress/{device.User}/{device.Key}") is { } text ? DeviceProgress.Parse(text) : null;
+
+    public void SetProgress(LoginDevice device, DeviceProgress progress) => Put($"progress/{device.User}/{device.Key}", progress.ToText());
 
     public IReadOnlyList<LoginDevice> RetiredDevicesOf(ContentHash user) =>
         [.. ReadAll($"retired/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];

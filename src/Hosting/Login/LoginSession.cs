@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -12,9 +12,8 @@ namespace Hhs.Hosting;
 /// <summary>Decides which collections the device of one <see cref="LoginSocket"/> may sync.</summary>
 /// <remarks>
 /// <para>
-/// The inputs are the device's requests, a periodic timer, and the calls of <see cref="HhsUsers"/> after a user's rights have changed.
-/// To open a collection, this class calls the app's <see cref="AccessCallback"/>, and <see cref="UserRights"/> grants or revokes
-/// the write permission. The outputs are a change of the <see cref="OpenCollections"/>, and a response to the device.
+/// The inputs are the device's requests, a periodic timer, and the calls of <see cref="HhsUsers"/> after rights or collections have changed.
+/// To open a collection, this class calls the app's <see cref="AccessCallback"/>, and passes the result to <see cref="CollectionOpener"/>.
 /// </para>
 /// <para>
 /// The inputs come from different threads, and wait in one <see cref="RequestQueue"/>. Only queued work opens a collection.
@@ -29,13 +28,19 @@ namespace Hhs.Hosting;
 internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
 {
     private readonly RequestQueue _queue = new(users.Options.NamesMax);
+    private readonly CollectionOpener _opener = new(socket, node, users.Options, served);
+    private readonly ConcurrentDictionary<string, bool> _replaced = new(StringComparer.Ordinal);   // The names whose reopening is queued.
+    private int _regularChecks;
     private PublicKey? _key;
     private bool _haveRightsChanged;   // True if the user's rights have changed, and the open collections have not been rechecked yet.
 
     /// <summary>The id of the device's key, or null until the handshake has authenticated it.</summary>
     public KeyId? Key => _key?.KeyId;
 
-    private LoginDevice Device => login with { Key = Key ?? default };
+    /// <summary>The key of the device. It is known to all queued work.</summary>
+    public PublicKey PublicKey => _key!;
+
+    public LoginDevice Device => login with { Key = Key ?? default };
 
     private OpenCollections Collections => socket.Collections;
 
@@ -47,19 +52,43 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         {
             await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys()))).ConfigureAwait(false);
             users.CountLogin();
+            if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
             _queue.Start();
         });
 
         KeyId[] ConnectedKeys() => [.. users.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
     }
 
-    /// <summary>Lets the waiting requests finish if the device never authenticated its key. They do nothing, because the socket is closed.</summary>
+    /// <summary>Ends the session after its socket has closed.</summary>
     public void OnEnded()
     {
+        // Without a key, the queue has not started. Its requests must still finish, and do nothing.
         if (_key is null) _queue.Start();
+        // The socket of a lost connection can end after the device has connected again.
+        else if (!users.SocketsOf(login.User).Any(other => other != socket && other.Session.Key == Key)) socket.Progress.Save(Device, isConnected: false);
     }
 
-    public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request, previousAccess: null));
+    public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request));
+
+    /// <summary>Frees a collection's place. The right stays on record, because the key can still write, and may have to be revoked later.</summary>
+    public void Close(string name) => _ = EnqueueAsync(name, () =>
+    {
+        Collections.Remove(name);
+        socket.Progress.SetOpen(name, null);
+        socket.Receipts.Close(name);
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Tells the device that a collection was deleted or has a new generation, if it has that collection open. It does not block.</summary>
+    public void OnReplaced(string name)
+    {
+        if (!_opener.Uses(name) || !_replaced.TryAdd(name, true)) return;
+        _ = EnqueueAsync(name, () =>
+        {
+            _replaced.TryRemove(name, out _);
+            return ReopenAsync(name);
+        });
+    }
 
     public void SignOut() => _ = EnqueueAsync("", async () =>
     {
@@ -76,12 +105,12 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         await RunGuardedAsync("", () => CloseIfRevokedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
         if (_key is null || socket.IsClosed) return;
         if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
-        await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : RecheckAllAsync(haveRightsChanged: false)).ConfigureAwait(false);
+        await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : CheckRegularlyAsync()).ConfigureAwait(false);
     }
 
     /// <summary>Answers the device's last request for a collection again, if the collection is open. Call it from queued work.</summary>
     public Task ReopenAsync(string name) =>
-        Collections.ByName.TryGetValue(name, out var open) ? OpenAsync(open.Request, previousAccess: null) : Task.CompletedTask;
+        Collections.ByName.TryGetValue(name, out var open) ? OpenAsync(open.Request) : Task.CompletedTask;
 
     /// <summary>Queues work for a collection, or for the whole socket if the name is empty.</summary>
     public Task EnqueueAsync(string name, Func<Task> work)
@@ -91,52 +120,61 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         return _queue.RunAsync(async () =>
         {
             // A change of rights is applied before the device's own requests.
-            if (Interlocked.Exchange(ref _haveRightsChanged, false)) await RecheckAllAsync(haveRightsChanged: true).ConfigureAwait(false);
+            if (Interlocked.Exchange(ref _haveRightsChanged, false)) await RunGuardedAsync("", ApplyChangedRightsAsync).ConfigureAwait(false);
             await RunGuardedAsync(name, work).ConfigureAwait(false);
         });
     }
 
-    private async Task RecheckAllAsync(bool haveRightsChanged)
+    /// <summary>Runs work under the user's lock, unless the socket has closed or the login has been revoked.</summary>
+    public Task WithUserLockAsync(Func<UserRights, Task> work) => users.WithUserLockAsync(login.User, async rights =>
     {
-        foreach (var (name, (request, response)) in Collections.ByName)
-        {
-            Access? previousAccess = haveRightsChanged ? null : response.Access;
-            await RunGuardedAsync(name, () => OpenAsync(request, previousAccess)).ConfigureAwait(false);
-        }
+        if (!await CloseIfRevokedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
+    });
+
+    // In a cluster, the news of a replaced collection can be lost. Finding one costs a query, so the names take turns.
+    private async Task CheckRegularlyAsync()
+    {
+        int turns = 1 + (Collections.ByName.Count / GenerationsPerCheck);
+        int position = _regularChecks++;
+        await RecheckAllAsync(mustAnswer: open => node.IsShared && position++ % turns == 0 && _opener.IsOutdated(open)).ConfigureAwait(false);
+        if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
     }
 
-    // Asks the app's access callback about one collection, applies the result, and responds to the device.
-    // If the callback returns `previousAccess` again, nothing is changed or sent.
-    private async Task OpenAsync(LoginMessage.Open request, Access? previousAccess)
+    // The device's key may have been retired even if its access is the same. So only a right that is still on record needs no answer.
+    private Task ApplyChangedRightsAsync()
     {
-        string name = request.Name;
-        if (previousAccess is null) Validate(request);
-        var type = served.Find(name);
-        if (type is { IsChecked: true } && socket.Version <= LoginMessage.FirstVersion)
-        {
-            // Such a device cannot remove a refused write, so all its later writes would stay unsaved.
-            await socket.SendAsync(new LoginMessage.Trouble(name, OutOfDate)).ConfigureAwait(false);
-            return;
-        }
+        var rights = new LoginRecords(node.Journal).RightsOf(login.User).Where(right => right.Device == Key);
+        var stored = rights.Select(right => (right.Name, right.Writer)).ToHashSet();
+        return RecheckAllAsync(mustAnswer: open => !stored.Contains((open.Request.Name, WriterOf(open))));
 
-        var access = type is null ? Access.None : await served.Callback!.GetAccessForDeviceAsync(login.Claims, name).ConfigureAwait(false);
-        if (access == previousAccess) return;
-        // Stop syncing the collection at once, without waiting until the loss of access has been stored.
-        if (access == Access.None) Collections.Remove(name);
-
-        LoginMessage? response = null;
-        await WithUserLockAsync(async rights =>
-        {
-            response = await rights.ApplyAsync(Device, name, request.Writer ?? _key!, access).ConfigureAwait(false);
-        }).ConfigureAwait(false);
-        if (response is null) return;   // The socket has closed, or the login was revoked meanwhile.
-
-        if (response is LoginMessage.Opened { Objects: [var id, ..] }) await PrepareCheckAsync(name, id, type!.IsChecked).ConfigureAwait(false);
-        if (response is LoginMessage.Opened opened) Collections.Set(new(request, opened));
-        else Collections.Remove(name);
-        await socket.SendAsync(response).ConfigureAwait(false);
-        if (response is LoginMessage.Opened { Access: Access.Write }) await socket.Checks.RepeatFailureAsync(name).ConfigureAwait(false);
+        KeyId? WriterOf(OpenCollection open) => open.Allowed == Access.Write ? (open.Request.Writer ?? PublicKey).KeyId : null;
     }
+
+    // Asks the app again about each open collection, and then about the kept names.
+    private async Task RecheckAllAsync(Func<OpenCollection, bool> mustAnswer)
+    {
+        await using var scope = users.CreateScope();
+        foreach (var (name, open) in Collections.ByName)
+        {
+            await RunGuardedAsync(name, async () =>
+            {
+                var access = await GetAccessAsync(name, scope).ConfigureAwait(false);
+                if (access != open.Allowed || mustAnswer(open)) await _opener.AnswerAsync(open.Request, access).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+        }
+        if (!socket.IsClosed) await socket.Kept.RefreshAsync().ConfigureAwait(false);
+    }
+
+    private async Task OpenAsync(LoginMessage.Open request)
+    {
+        Validate(request);
+        Access access;
+        await using (var scope = users.CreateScope()) access = await GetAccessAsync(request.Name, scope).ConfigureAwait(false);
+        await _opener.AnswerAsync(request, access).ConfigureAwait(false);
+    }
+
+    private Task<Access> GetAccessAsync(string name, CallbackScope scope) =>
+        served.Find(name) is null ? Task.FromResult(Access.None) : served.Callback!.GetAccessForDeviceAsync(login.Claims, name, scope);
 
     private void Validate(LoginMessage.Open request)
     {
@@ -145,28 +183,13 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         if (!request.IsProvedFor(_key!.KeyId)) throw HhsException.Invalid("the writer's key is not proved");
     }
 
-    // The object may run on another instance, which must know of the check and of the device's receipts before an entry arrives.
-    private async Task PrepareCheckAsync(string name, ContentHash id, bool isChecked)
-    {
-        if (node.IsShared) CheckedObjects.Mark(node.Journal, id, isChecked);
-        var shown = socket.ShownReceipts.Take(name);
-        if (!isChecked) return;
-        new LoginRecords(node.Journal).SetName(id, name);
-        await socket.Receipts.OpenAsync(name, id, _key!.KeyId, shown).ConfigureAwait(false);
-    }
-
-    // Runs work under the user's lock, unless the socket has closed or the login has been revoked.
-    private Task WithUserLockAsync(Func<UserRights, Task> work) => users.WithUserLockAsync(login.User, async rights =>
-    {
-        if (!await CloseIfRevokedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
-    });
-
     // Closes the socket if its login has been revoked. Returns true if the socket is closed, for that or any other reason.
     private async Task<bool> CloseIfRevokedAsync(UserRights rights)
     {
         if (socket.IsClosed || _key is null || !rights.IsLoginRevoked(Device)) return socket.IsClosed;
         Collections.CloseAll();
         if (login.Issued is null) LogNoTime(log, login.User);
+        if (users.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", "your login was revoked")).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         socket.End("the login was revoked");
         return true;
@@ -200,5 +223,5 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     [LoggerMessage(4, LogLevel.Warning, "A device's request for '{Name}' is refused: {Why}")]
     private static partial void LogTrouble(ILogger log, Exception? failure, string name, string why);
 
-    private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
+    private const int GenerationsPerCheck = 20;
 }

@@ -41,6 +41,8 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         Receipts = new(node);
         ShownReceipts = new(users.Options.NamesMax);
         Checks = new(this, users);
+        Kept = new(this, users, log);
+        Progress = new(node, users.Time);
         Session = new(this, login, node, users, served, log);
     }
 
@@ -54,6 +56,10 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
 
     public CheckReporter Checks { get; }
 
+    public KeptLists Kept { get; }
+
+    public ProgressTracker Progress { get; }
+
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
 
@@ -63,7 +69,11 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     public async Task RunAsync(CancellationToken end)
     {
         _users.Add(this, _user, _node);
-        await SendAsync(new LoginMessage.Welcome($"{_user}", _node.KeyId) { Version = LoginMessage.CurrentVersion }).ConfigureAwait(false);
+        await SendAsync(new LoginMessage.Welcome($"{_user}", _node.KeyId)
+        {
+            Version = LoginMessage.CurrentVersion,
+            KeptFamilies = [.. _users.KeptFamilies.Select(family => family.Name)],
+        }).ConfigureAwait(false);
         _node.Accept(this);
         using var checks = _users.Time.CreateTimer(
             state => _ = Session.RecheckAsync(haveRightsChanged: false), null, _users.Options.CheckEvery, _users.Options.CheckEvery);
@@ -72,8 +82,8 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
 
         // This wait has a timeout, because the connection never reports its end if the node has already stopped.
         await Ended.WaitAsync(EndTimeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _users.Remove(this);
         Session.OnEnded();
+        _users.Remove(this);
     }
 
     public void Identified(PublicKey key, IActorRef session)
@@ -86,6 +96,8 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
 
     public void OnSending(string topic, ReadOnlyMemory<byte> message) => Receipts.OnSending(topic, message);
+
+    public void OnReceived(string topic, ReadOnlyMemory<byte> message) => Progress.OnReceived(topic, message);
 
     /// <summary>Lets the device leave one topic without a penalty. Call it before a message that makes the device reopen an object.</summary>
     public void ExpectLeave() => Interlocked.Increment(ref _expectedLeaves);
@@ -119,6 +131,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     {
         while (await base.ReadFrameAsync(cancel).ConfigureAwait(false) is { } bytes)
         {
+            Progress.OnFrame();
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
             if (!LoginMessage.TryRead(bytes, out var message))
                 throw new FrameFaultException(RejectCode.Malformed, "the frame is not a valid login message");
@@ -139,12 +152,19 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         {
             case LoginMessage.Hello hello:
                 Version = hello.Version;
+                _ = Session.EnqueueAsync("", Kept.RefreshAsync);
                 break;
             case LoginMessage.Receipt receipt:
                 ShownReceipts.Add(receipt);
                 break;
             case LoginMessage.Open open:
                 Session.Open(open);
+                break;
+            case LoginMessage.Close close:
+                // The device leaves the collection's object and its permissions.
+                if (Collections.ByName.ContainsKey(close.Name)) Interlocked.Add(ref _expectedLeaves, 2);
+                ShownReceipts.Take(close.Name);
+                Session.Close(close.Name);
                 break;
             case LoginMessage.Ended:
                 Session.SignOut();

@@ -1,21 +1,24 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>A collection that a device has opened, with the device's request and the server's last response.</summary>
-internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Opened Response)
-{
-    public IEnumerable<string> Topics => Response.Objects.Select(id => id.ToString());
-}
+/// <summary>A collection that a device has opened.</summary>
+/// <param name="Request">The device's request.</param>
+/// <param name="Response">The server's last response.</param>
+/// <param name="Allowed">The result of the access callback. The response gives less access if the collection is deleted.</param>
+/// <param name="Generation">The name's state at the time of the response.</param>
+internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Opened Response, Access Allowed, NameGeneration Generation);
 
 /// <summary>The collections that are open on one socket. It keeps the allow list of the socket's sync session equal to their objects.</summary>
 /// <remarks>Any thread may call this class. The allow list starts empty, and stays empty after <see cref="CloseAll"/>.</remarks>
 internal sealed class OpenCollections
 {
     private readonly Lock _lock = new();
+    private readonly Dictionary<string, int> _nameCounts = new(StringComparer.Ordinal);   // By topic, because an object can have several names.
     private volatile ImmutableDictionary<string, OpenCollection> _byName = ImmutableDictionary.Create<string, OpenCollection>(StringComparer.Ordinal);
     private volatile ImmutableHashSet<string> _topics = [];
     private bool _isClosed;
@@ -29,27 +32,45 @@ internal sealed class OpenCollections
     /// <summary>The ids of the objects that the device may sync.</summary>
     public IReadOnlySet<string> Topics => _topics;
 
-    public void Set(OpenCollection collection) => Change(byName => byName.SetItem(collection.Request.Name, collection));
+    public void Set(OpenCollection collection) => Replace(collection.Request.Name, collection);
 
-    public void Remove(string name) => Change(byName => byName.Remove(name));
+    public void Remove(string name) => Replace(name, null);
 
     public void CloseAll()
     {
         lock (_lock)
         {
-            Change(byName => byName.Clear());
             _isClosed = true;
+            _byName = _byName.Clear();
+            Publish([], [.. _topics]);
         }
     }
 
-    private void Change(Func<ImmutableDictionary<string, OpenCollection>, ImmutableDictionary<string, OpenCollection>> change)
+    private void Replace(string name, OpenCollection? collection)
     {
         lock (_lock)
         {
             if (_isClosed) return;
-            _byName = change(_byName);
-            _topics = [.. _byName.Values.SelectMany(collection => collection.Topics)];
-            Session.Tell(new AllowList(_topics), ActorRefs.NoSender);
+            string[] added = [.. TopicsOf(collection).Where(topic => AddToCount(topic, 1) == 1)];
+            string[] removed = [.. TopicsOf(ByName.GetValueOrDefault(name)).Where(topic => AddToCount(topic, -1) == 0)];
+            _byName = collection is null ? _byName.Remove(name) : _byName.SetItem(name, collection);
+            Publish(_topics.Union(added).Except(removed), [.. added, .. removed]);
         }
     }
+
+    private int AddToCount(string topic, int amount)
+    {
+        _nameCounts.Remove(topic, out int count);
+        count += amount;
+        if (count > 0) _nameCounts[topic] = count;
+        return count;
+    }
+
+    private void Publish(ImmutableHashSet<string> topics, string[] changed)
+    {
+        _topics = topics;
+        if (changed.Length > 0) Session.Tell(new AllowList(topics, changed), ActorRefs.NoSender);
+    }
+
+    private static IEnumerable<string> TopicsOf(OpenCollection? collection) => collection?.Response.Objects.Select(id => id.ToString()) ?? [];
 }

@@ -13,7 +13,7 @@ internal sealed class RequestQueue(int burst)
     private int _length;
 
     /// <summary>True if more requests wait than an honest device causes.</summary>
-    public bool IsFull => Volatile.Read(ref _length) >= (2L * burst) + 16;
+    public bool IsFull => Volatile.Read(ref _length) >= (4L * burst) + 16;
 
     public void Start() => _turn.Release();
 

@@ -27,6 +27,9 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     /// <summary>Completes the collection's object before a device opens it, or null if there is nothing to complete.</summary>
     public Func<ObjectHandle, Task>? Prepare { get; init; }
 
+    /// <summary>Lists the family's collections that a user's devices hold, or null. It is set only while the app registers its services.</summary>
+    public KeepCallback? Keep { get; set; }
+
     public bool IsChecked => Rule is not null;
 
     public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;

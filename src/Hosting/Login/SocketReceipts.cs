@@ -13,7 +13,8 @@ namespace Hhs.Hosting;
 internal sealed class SocketReceipts(HhsNode node)
 {
     private readonly ReceiptIssuer _issuer = new(node.Identity);
-    // A collection stays here when it closes, because the session may still be sending its entries.
+    private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);   // Only queued requests use this field.
+    // A collection stays here when the device loses access, because the session may still be sending its entries.
     private readonly ConcurrentDictionary<string, Collection> _byTopic = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<(long Frame, Collection Collection, ReadOnlyMemory<byte> Message)> _pending = new();
     private long _queuedFrames;    // Only the session's actor uses this field.
@@ -22,12 +23,21 @@ internal sealed class SocketReceipts(HhsNode node)
     /// <summary>Starts issuing receipts for a collection, and passes the device's own receipts to its object. Call it before the device may sync.</summary>
     public async Task OpenAsync(string name, ContentHash id, KeyId device, IEnumerable<LoginMessage.Receipt> shown)
     {
-        _byTopic[id.ToString()] = new(name, id);
+        string topic = id.ToString();
+        if (_topicsByName.GetValueOrDefault(name) != topic) Close(name);
+        _topicsByName[name] = topic;
+        _byTopic[topic] = new(name, id);
         var heads = Position.Of([.. shown.Where(receipt => _issuer.Verify(id, receipt)).SelectMany(receipt => receipt.Heads).Distinct()]);
         // The store lacks accepted entries only after a restore.
         if (heads.All(head => node.Journal.Contains(id, head))) return;
         var handle = await node.OpenAsync(id).ConfigureAwait(false);
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(device, heads), CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Stops issuing receipts for a copy that the device drops.</summary>
+    public void Close(string name)
+    {
+        if (_topicsByName.Remove(name, out string? topic)) _byTopic.TryRemove(topic, out _);
     }
 
     /// <summary>Notes a sync message that the next queued frame carries.</summary>

@@ -1,6 +1,5 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -58,52 +57,68 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         return RemoveAsync(_records.RightsOf(user), mayReplay: false);
     }
 
-    /// <summary>Sets a device's access to a collection, after the app's access callback has decided it. Returns the response for the device.</summary>
-    /// <exception cref="HhsException">A limit is reached, or read-only access is requested for a collection that cannot restrict writing.</exception>
-    public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
+    /// <summary>Revokes all rights, and deletes the user's devices with their claims.</summary>
+    public async Task DeleteAsync()
     {
+        await RevokeAllAsync().ConfigureAwait(false);
+        _records.DeleteUser(user);
+    }
+
+    /// <summary>Sets a device's access to a collection. Returns the response for the device.</summary>
+    /// <param name="device">The device.</param>
+    /// <param name="request">The device's request, whose writer is set.</param>
+    /// <param name="access">The access to give. It is none if the collection does not exist.</param>
+    /// <param name="collection">The objects behind the requested name.</param>
+    /// <exception cref="HhsException">The key belongs to another user, or the collection cannot restrict writing as the app requires.</exception>
+    public async Task<LoginMessage> ApplyAsync(LoginDevice device, LoginMessage.Open request, Access access, ServedCollection collection)
+    {
+        var (name, writer) = (request.Name, request.Writer!);
         // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
         if (_records.FindDevice(user, device.Key) is null) Register(device);
         var old = _records.RightsOf(user, name).FirstOrDefault(right => right.Device == device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
-        var none = new LoginMessage.Opened(name, Access.None, "", []);
-        var existingId = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
-        if (served.Find(name) is not { } type || (existingId is null && access == Access.None)) return none;
-        var id = existingId ?? await CreateAsync(name, type).ConfigureAwait(false);
-        var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
-        if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))
+        var permissions = await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false);
+        if (permissions is not null && await permissions.IsRetiredAsync(writer.KeyId).ConfigureAwait(false))
             return new LoginMessage.Retired(name, writer.KeyId) { MayReplay = access == Access.Write && Permits.Has(name, writer.KeyId) };
-        if (access == Access.None) return none;
+        if (access == Access.None) return new LoginMessage.Opened(name, Access.None, "", []);
 
+        var (type, id) = (served.Find(name)!, collection.Id!.Value);
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
         if (permissions is null && type.IsChecked) throw HhsException.Invalid($"'{name}' was made without permissions, so its writes cannot be checked");
         RequireOwnKey(writer.KeyId);
         await type.PrepareAsync(node, id).ConfigureAwait(false);
-        if (access == Access.Read) _records.Put(user, new DeviceRight(device.Key, name, id, null));
-        else
-        {
-            var former = await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false);
-            _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId) { FormerWriter = former });
-            _records.SetUserId(id, writer.KeyId, device.UserId!);
-            if (permissions is not null) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
-        }
         // A space holds its own permissions.
-        return new LoginMessage.Opened(name, access, type.Kind, permissions is null || permissions.Id == id ? [id] : [id, permissions.Id]);
+        var opened = new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]);
+        if (access == Access.Read)
+        {
+            _records.Put(user, new DeviceRight(device.Key, name, id, null));
+            return opened;
+        }
+
+        var former = await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false);
+        _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId) { FormerWriter = former });
+        _records.SetUserId(id, writer.KeyId, device.UserId!);
+        if (permissions is null) return opened;
+        _records.SetOwner(writer.KeyId, user);
+        // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
+        bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
+        if (!hasGrant) await permissions.GrantAsync(writer).ConfigureAwait(false);
+        return opened;
     }
 
     /// <summary>
     /// Asks the app's access callback again about each collection that the user's devices have access to, and lowers the access where
     /// needed. Each call uses the claims of that device's latest login.
     /// </summary>
-    public async Task RefreshAsync()
+    public async Task RefreshAsync(CallbackScope scope)
     {
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
         foreach (var right in _records.RightsOf(user))
         {
             // Skip a right whose device is no longer stored. That happens while another cluster node is removing the device.
             if (!devices.TryGetValue(right.Device, out var device)) continue;
-            var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
+            var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name, scope).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
         await Permits.ReviewAsync(served.Callback!).ConfigureAwait(false);
@@ -115,13 +130,6 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         _records.Put(device);
         _records.SetOwner(device.Key, user);
         _records.DeleteRetired(device);
-    }
-
-    private async Task<ContentHash> CreateAsync(string name, ServedName type)
-    {
-        if (!_records.TryCountCreated(user, options.NamesMax))
-            throw HhsException.Invalid($"you have created {options.NamesMax} collections, which is the limit");
-        return (await served.OpenAsync(name, seed => type.Create(seed, node.PublicKey), false, default).ConfigureAwait(false)).Current.Object.Id;
     }
 
     private async Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay)
@@ -154,17 +162,6 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         await Permits.ReviewAsync(served.Callback!, name).ConfigureAwait(false);
     }
 
-    private async Task GrantAsync(CapabilitiesHandle permissions, ContentHash id, PublicKey writer)
-    {
-        _records.SetOwner(writer.KeyId, user);
-        if (!await permissions.HasAsync(writer.KeyId, WriterMessages.Permission).ConfigureAwait(false))
-        {
-            IObjectCommand[] grant = [new CapabilityMessages.AddIdentity(writer), new CapabilityMessages.Grant(writer.KeyId, WriterMessages.Permission)];
-            await permissions.Object.ApplyAllAsync(grant).ConfigureAwait(false);
-        }
-        await AdvanceAsync(id, writer.KeyId, mayWrite: true).ConfigureAwait(false);
-    }
-
     // Returns the previous key of a device that now writes with another one. Any key before that is revoked.
     // An honest device replaces only a retired key, so a server that still grants the previous key was restored from a backup.
     // Revoking it now would void its saved writes that have not come back yet. Devices bring the original revocation back with them.
@@ -180,47 +177,24 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         foreach (var writer in right.Writers) await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);
     }
 
-    private async Task RevokeWriterAsync(DeviceRight right, KeyId writer, bool mayReplay)
+    // The collection is found by its name, because it may have moved to another object since the grant.
+    private Task RevokeWriterAsync(DeviceRight right, KeyId writer, bool mayReplay) => WritePermissions.RetryIfReplacedAsync(async () =>
     {
-        if (await PermissionsAsync(right.Object, right.Name).ConfigureAwait(false) is not { } permissions) return;
+        if (served.Find(right.Name) is null) return;
+        var collection = await served.FindAsync(right.Name).ConfigureAwait(false);
+        if (await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false) is not { } permissions) return;
         HasRevoked = true;
-        if (await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false))
-        {
-            // The permit comes first, because a device on another instance can learn of the revocation at once.
-            if (mayReplay) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
-            await permissions.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
-        }
-        await AdvanceAsync(right.Object, writer, mayWrite: false).ConfigureAwait(false);
+        // The permit comes first, because a device on another instance can learn of the revocation at once.
+        if (mayReplay && await permissions.HasAsync(writer).ConfigureAwait(false)) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
+        await permissions.RevokeAsync(writer).ConfigureAwait(false);
+        // A move during the revocation can have applied the earlier permissions to the new object.
+        if ((await served.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
+            await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);
         if (writer != right.Device) _records.SetOwner(writer, null);
-    }
-
-    // Waits until the collection `id` reflects that `writer` has gained or lost the write permission.
-    // Permissions are stored in a separate object. In a cluster, the node that runs the collection may receive the change a moment later.
-    private async Task AdvanceAsync(ContentHash id, KeyId writer, bool mayWrite)
-    {
-        var handle = await node.OpenAsync(id).ConfigureAwait(false);
-        for (int tries = 0; await handle.AskAsync<bool>(new WriterMessages.MayWrite(writer)).ConfigureAwait(false) != mayWrite; tries++)
-        {
-            if (tries == TriesMax) throw new HhsException(new(RejectCode.TimedOut, $"the new permissions have not reached object {id}"));
-            await Task.Delay(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);
-            await handle.AdvanceReferenceAsync().ConfigureAwait(false);
-        }
-    }
-
-    private static async Task<bool> IsRetiredAsync(CapabilitiesHandle permissions, KeyId writer) =>
-        await permissions.Object.AskAsync<bool>(new WriterMessages.IsEnrolled(writer)).ConfigureAwait(false)
-        && !await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
-
-    // Opens the object that stores a collection's write permissions.
-    // Returns null if the collection has no such object, if the app has deleted the collection, or if the app no longer registers its name.
-    private async Task<CapabilitiesHandle?> PermissionsAsync(ContentHash id, string name) =>
-        node.Journal.Contains(id, id) && served.Find(name) is { } type && ServedObjects.PermissionsOf(node, id, name, type) is { } permissions
-            ? new(await node.OpenAsync(permissions).ConfigureAwait(false)) : null;
+    });
 
     private void RequireOwnKey(KeyId key)
     {
         if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw HhsException.Invalid("this device belongs to another user");
     }
-
-    private const int TriesMax = 8;
 }

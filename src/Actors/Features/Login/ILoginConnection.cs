@@ -22,12 +22,15 @@ internal interface ILoginConnection : IFrameConnection
     /// <summary>Called with each outgoing sync message, before its encrypted frame is sent. The connection can send a receipt first.</summary>
     void OnSending(string topic, ReadOnlyMemory<byte> message);
 
+    /// <summary>Called with each incoming sync message, before it has been validated.</summary>
+    void OnReceived(string topic, ReadOnlyMemory<byte> message);
+
     /// <inheritdoc cref="Protocols.Session.IOpenTopics.TryExcuseLeave"/>
     bool TryExcuseLeave();
 }
 
-/// <summary>The objects that the peer of an <see cref="ILoginConnection"/> may sync from now on.</summary>
-internal sealed record AllowList(ImmutableHashSet<string> Topics);
+/// <summary>The objects that the peer of an <see cref="ILoginConnection"/> may sync from now on, and those that were added or removed.</summary>
+internal sealed record AllowList(ImmutableHashSet<string> Topics, string[] Changed);
 
 /// <summary>Event: a user's access rights may have changed. Each node of a cluster publishes it on its event stream.</summary>
 internal sealed record UserChanged(ContentHash User) : ISingletonMessage;

@@ -1,0 +1,149 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Answers one device's requests for collections, after the app's access callback has decided.</summary>
+/// <remarks>
+/// <para>
+/// It finds or creates the collection, has <see cref="UserRights"/> grant or revoke the write permission, and compares the device's copy
+/// with the collection's generation. The outputs are a change of the <see cref="OpenCollections"/>, and the responses to the device.
+/// </para>
+/// <para>All work runs in the device's request queue. Source: docs/protocol/login.md.</para>
+/// </remarks>
+internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLoginOptions options, ServedObjects served)
+{
+    private readonly LoginRecords _records = new(node.Journal);
+    private readonly GenerationStore _generations = new(node.Journal);
+    private volatile string? _answering;
+
+    private LoginSession Session => socket.Session;
+
+    /// <summary>Returns true if the collection is open, or is about to open. Any thread may call it.</summary>
+    public bool Uses(string name) => _answering == name || socket.Collections.ByName.ContainsKey(name);
+
+    /// <summary>Returns true if the collection was deleted or replaced since the last response.</summary>
+    public bool IsOutdated(OpenCollection open) => _generations.Read(open.Request.Name) is var now
+        && (now.Pending is not null || (now.Number, now.IsDeleted) != (open.Generation.Number, open.Generation.IsDeleted));
+
+    public async Task AnswerAsync(LoginMessage.Open request, Access allowed)
+    {
+        _answering = request.Name;
+        try
+        {
+            // Stop syncing the collection at once, without waiting until the loss of access has been stored.
+            if (allowed == Access.None) socket.Collections.Remove(request.Name);
+            await WritePermissions.RetryIfReplacedAsync(() => DecideAsync(request, allowed)).ConfigureAwait(false);
+        }
+        finally
+        {
+            _answering = null;
+        }
+    }
+
+    private async Task DecideAsync(LoginMessage.Open request, Access allowed)
+    {
+        var type = served.Find(request.Name);
+        var collection = type is null ? new(new(), null, null) : await served.FindAsync(request.Name).ConfigureAwait(false);
+        if (allowed != Access.None && WhyCannotSync(request, type!, collection.Generation) is { } why)
+        {
+            await RefuseAsync(request.Name, new LoginMessage.Trouble(request.Name, why)).ConfigureAwait(false);
+            return;
+        }
+
+        LoginMessage? response = null;
+        await Session.WithUserLockAsync(async rights =>
+        {
+            if (allowed != Access.None && collection is { Id: null, Generation.IsDeleted: false })
+                collection = await CreateAsync(request.Name).ConfigureAwait(false);
+            var access = collection.Id is null ? Access.None : allowed;
+            response = await rights.ApplyAsync(Session.Device, request with { Writer = request.Writer ?? Session.PublicKey }, access, collection)
+                .ConfigureAwait(false);
+        }).ConfigureAwait(false);
+
+        // There is no response if the socket has closed, or the login was revoked meanwhile.
+        if (response is LoginMessage.Opened opened) await OpenAsync(new(request, opened, allowed, collection.Generation), type).ConfigureAwait(false);
+        else if (response is not null) await RefuseAsync(request.Name, response).ConfigureAwait(false);
+    }
+
+    // A device of the first version can neither remove a refused write nor move to another generation.
+    private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation)
+    {
+        if (socket.Version <= LoginMessage.FirstVersion && (type.IsChecked || generation.Number > 0)) return OutOfDate;
+        return generation.FateOf(request.Copy?.Generation) == CopyFate.Ahead ? Ahead : null;
+    }
+
+    private Task<ServedCollection> CreateAsync(string name)
+    {
+        int limit = options.CreatedMax ?? options.NamesMax;
+        // The limit stops a device from inventing names. A kept name comes from the app.
+        if (!socket.Kept.Contains(name) && !_records.TryCountCreated(Session.Device.User, limit))
+            throw HhsException.Invalid($"you have created {limit} collections, which is the limit");
+        return served.CreateForDeviceAsync(name);
+    }
+
+    private Task RefuseAsync(string name, LoginMessage response)
+    {
+        socket.Collections.Remove(name);
+        return socket.SendAsync(response);
+    }
+
+    private async Task OpenAsync(OpenCollection open, ServedName? type)
+    {
+        var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
+        var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
+        if (id is not null) await PrepareCheckAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
+        if (type is not null && WhyErase(open) is { } why)
+        {
+            request = request with { Copy = null };
+            await socket.SendAsync(new LoginMessage.Gone(name, why)).ConfigureAwait(false);
+        }
+        if (id is not null && generation != (request.Copy?.Generation ?? 0))
+        {
+            var moved = new LoginMessage.Moved(name, generation, id.Value, CopiedHeadsOf(request)) { From = request.Copy?.Generation };
+            await socket.SendAsync(moved).ConfigureAwait(false);
+        }
+
+        // The request is answered again after each change, so it must describe the copy that the device now downloads.
+        if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
+        socket.Progress.SetOpen(name, id);
+        socket.Collections.Set(open with { Request = request });
+        await socket.SendAsync(open.Response).ConfigureAwait(false);
+        if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(name).ConfigureAwait(false);
+    }
+
+    // A deletion is also reported without access, because an app usually deletes the rights together with the collection.
+    private string? WhyErase(OpenCollection open)
+    {
+        if (open.Request.Copy is not { } copy) return null;
+        if (open.Allowed == Access.None && options.WipeOnLostAccess) return "you no longer have access to it";
+        return open.Generation.FateOf(copy.Generation) == CopyFate.Gone ? "it was deleted" : null;
+    }
+
+    private Position CopiedHeadsOf(LoginMessage.Open request)
+    {
+        if (request.Copy is not { } copy) return Position.Empty;
+        var lastEntries = _generations.LastEntriesOf(request.Name, copy.Generation);
+        KeyId[] writers = [.. copy.FormerWriters, (request.Writer ?? Session.PublicKey).KeyId];
+        return Position.Of([.. writers.Distinct().SelectMany(writer => lastEntries.GetValueOrDefault(writer, Position.Empty))]);
+    }
+
+    // The object may run on another instance, which must know of the check and of the device's receipts before an entry arrives.
+    private async Task PrepareCheckAsync(string name, ContentHash id, bool isChecked)
+    {
+        if (node.IsShared) CheckedObjects.Mark(node.Journal, id, isChecked);
+        var shown = socket.ShownReceipts.Take(name);
+        if (!isChecked) return;
+        _records.SetName(id, name);
+        await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
+    }
+
+    private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
+    private const string Ahead = "the server was restored from a backup that is older than this copy: tell its operator. Your data stays on this device";
+}

@@ -1,0 +1,62 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Hosting;
+
+/// <summary>Builds the result of one call of <see cref="HhsUsers.DevicesAsync"/>. It reads the store's summaries, and loads no collection.</summary>
+internal sealed class DeviceReport(HhsNode node, HhsUsers users, AccessCallback access, ContentHash user)
+{
+    private readonly LoginRecords _records = new(node.Journal);
+    private readonly LocalNames _names = new(node.Journal);
+    private readonly Dictionary<ContentHash, ContentHash> _versions = node.Journal.Objects
+        .Where(summary => summary.Frontier is not null).ToDictionary(summary => summary.ObjectId, summary => DeviceProgress.HashOf(summary.Frontier!));
+
+    public async Task<IReadOnlyList<DeviceStatus>> BuildAsync()
+    {
+        var accessible = _records.RightsOf(user).ToLookup(right => right.Device, right => right.Name);
+        var devices = new List<DeviceStatus>();
+        foreach (var device in _records.DevicesOf(user)) devices.Add(await StatusOfAsync(device, accessible[device.Key]).ConfigureAwait(false));
+        return [.. devices.OrderByDescending(device => device.LastSeen)];
+    }
+
+    private async Task<DeviceStatus> StatusOfAsync(LoginDevice device, IEnumerable<string> accessible)
+    {
+        var (lastSeen, isConnected, versions) = ProgressOf(device);
+        var held = accessible.Where(name => versions.ContainsKey(DeviceProgress.HashOf(name))).ToHashSet(StringComparer.Ordinal);
+        var outdated = held.Where(name => versions[DeviceProgress.HashOf(name)] != VersionOf(name));
+        var missing = await MissingAsync(device, held).ConfigureAwait(false);
+        return new($"{device.Key}", lastSeen > device.Used ? lastSeen : device.Used, isConnected, [.. outdated.Concat(missing).Order(StringComparer.Ordinal)])
+        {
+            ObsoleteCopies = versions.Count - held.Count,
+        };
+    }
+
+    private DeviceProgress ProgressOf(LoginDevice device)
+    {
+        var sockets = users.SocketsOf(user).Where(socket => socket.Session.Key == device.Key).ToList();
+        if (sockets.Select(socket => socket.Progress.Read()).OfType<DeviceProgress>().MaxBy(progress => progress.LastSeen) is { } live) return live;
+        var stored = _records.ProgressOf(device) ?? new(device.Used, IsConnected: false, new Dictionary<ContentHash, ContentHash>());
+        // Another instance renews the record at each regular check, until that instance crashes.
+        bool isElsewhere = node.IsShared && stored.IsConnected && users.Time.GetUtcNow() - stored.LastSeen < 2 * users.Options.CheckEvery;
+        return stored with { IsConnected = sockets.Count > 0 || isElsewhere };
+    }
+
+    // Returns the existing collections that the device should keep and may read, but does not have.
+    private async Task<List<string>> MissingAsync(LoginDevice device, HashSet<string> held)
+    {
+        await using var scope = users.CreateScope();
+        var missing = new List<string>();
+        foreach (var family in users.KeptFamilies)
+        {
+            var kept = await family.Keep!.GetNamesAsync(scope, device.Claims, users.Options.NamesMax).ConfigureAwait(false);
+            foreach (string name in kept.Where(name => !held.Contains(name) && _names.TryFind(name, out _)))
+            {
+                if (await access.GetAccessAsync(device.Claims, name, scope).ConfigureAwait(false) != Access.None) missing.Add(name);
+            }
+        }
+        return missing;
+    }
+
+    private ContentHash? VersionOf(string name) => _names.TryFind(name, out var id) && _versions.TryGetValue(id, out var version) ? version : null;
+}

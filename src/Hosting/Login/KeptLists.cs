@@ -1,0 +1,59 @@
+using Hhs.Protocols.Login;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Sends one device the names that it should keep, for each family with <c>Keep</c>. All work runs in the device's request queue.</summary>
+/// <remarks>A list is sent only when it has changed. If the app's callback fails, the device goes on with the list that it has.</remarks>
+internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILogger log)
+{
+    private readonly Dictionary<string, HashSet<string>> _sent = new(StringComparer.Ordinal);   // By family.
+    private bool _isRetryScheduled;
+
+    public bool Contains(string name) => _sent.Values.Any(names => names.Contains(name));
+
+    /// <summary>Asks the app for each list, and sends those that have changed.</summary>
+    public async Task RefreshAsync()
+    {
+        if (socket.Version <= LoginMessage.FirstVersion) return;
+        foreach (var family in users.KeptFamilies)
+        {
+            try
+            {
+                await RefreshAsync(family).ConfigureAwait(false);
+            }
+            catch (Exception failure)   // The app's callback can throw anything.
+            {
+                LogFailure(log, failure, family.Name, failure.Message);
+                _sent.Remove(family.Name);
+                await socket.SendAsync(new LoginMessage.Trouble($"{family.Name}/", "the server cannot list your collections now")).ConfigureAwait(false);
+                if (!_isRetryScheduled) _ = RetryAsync();
+            }
+        }
+    }
+
+    private async Task RefreshAsync(ServedName family)
+    {
+        await using var scope = users.CreateScope();
+        var names = await family.Keep!.GetNamesAsync(scope, socket.Session.Device.Claims, users.Options.NamesMax).ConfigureAwait(false);
+        if (_sent.TryGetValue(family.Name, out var before) && before.SetEquals(names)) return;
+        _sent[family.Name] = [.. names];
+        foreach (var part in LoginMessage.Keep.Split(family.Name, names)) await socket.SendAsync(part).ConfigureAwait(false);
+    }
+
+    private async Task RetryAsync()
+    {
+        _isRetryScheduled = true;
+        await Task.Delay(RetryDelay, users.Time).ConfigureAwait(false);
+        await socket.Session.EnqueueAsync("", () =>
+        {
+            _isRetryScheduled = false;
+            return RefreshAsync();
+        }).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(8, LogLevel.Error, "The Keep of '{Family}' has failed, so a device keeps its previous list: {Why}")]
+    private static partial void LogFailure(ILogger log, Exception failure, string family, string why);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+}

@@ -1,0 +1,87 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Hosting;
+
+/// <summary>Collects the <see cref="DeviceProgress"/> of one socket from the heads that its device announces. Any thread may call this class.</summary>
+internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ContentHash> _versionsByTopic = new(StringComparer.Ordinal);
+    private DateTimeOffset _lastSeen = time.GetUtcNow();
+    private bool _hasAnswered, _hasChanged;
+
+    /// <summary>Returns the progress, or null if no request was answered yet. The progress of the previous connection then still holds.</summary>
+    public DeviceProgress? Read()
+    {
+        lock (_lock)
+        {
+            var versions = _topicsByName.ToDictionary(open => DeviceProgress.HashOf(open.Key), open => _versionsByTopic.GetValueOrDefault(open.Value));
+            return _hasAnswered ? new(_lastSeen, IsConnected: true, versions) : null;
+        }
+    }
+
+    /// <summary>Notes the object that the device syncs under a name, or null if it syncs none.</summary>
+    public void SetOpen(string name, ContentHash? id)
+    {
+        string? topic = id?.ToString();
+        lock (_lock)
+        {
+            _hasAnswered = _hasChanged = true;
+            if (_topicsByName.Remove(name, out string? before) && before != topic) _versionsByTopic.Remove(before);
+            if (topic is null) return;
+            _topicsByName[name] = topic;
+            _versionsByTopic.TryAdd(topic, default);
+        }
+    }
+
+    public void OnFrame()
+    {
+        lock (_lock) _lastSeen = time.GetUtcNow();
+    }
+
+    public void OnReceived(string topic, ReadOnlyMemory<byte> message)
+    {
+        lock (_lock)
+        {
+            if (!_versionsByTopic.TryGetValue(topic, out var before) || HeadsIn(message) is not { } heads) return;
+            var version = _versionsByTopic[topic] = DeviceProgress.HashOf(heads);
+            _hasChanged |= version != before;
+        }
+    }
+
+    /// <summary>Stores the progress. An unchanged one is stored only at the end, or to show other instances that the device is still connected.</summary>
+    public void Save(LoginDevice device, bool isConnected)
+    {
+        DateTimeOffset lastSeen;
+        lock (_lock)
+        {
+            if (isConnected && !_hasChanged && !node.IsShared) return;
+            (_hasChanged, lastSeen) = (false, isConnected ? time.GetUtcNow() : _lastSeen);
+        }
+        try
+        {
+            var records = new LoginRecords(node.Journal);
+            if (records.FindDevice(device.User, device.Key) is null) return;
+            var versions = (Read() ?? records.ProgressOf(device))?.Versions ?? new Dictionary<ContentHash, ContentHash>();
+            records.SetProgress(device, new(lastSeen, isConnected, versions));
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            // The progress is only shown to admins, so a full or closed store must not disturb the sync.
+            lock (_lock) _hasChanged = true;
+        }
+    }
+
+    private static Position? HeadsIn(ReadOnlyMemory<byte> message)
+    {
+        if (message.Length > AnnouncementBytesMax || !EntriesMessage.IsAnnouncement(message.Span)) return null;
+        return EntriesMessage.TryOpen(message, out var packed, out _) && packed.TryRead(out _, out var heads, out _) ? heads : null;
+    }
+
+    private const int AnnouncementBytesMax = 64 << 10;
+}
