@@ -67,6 +67,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         services.TryAddSingleton(provider => new HhsStorage(provider.GetRequiredService<HostedNode>()));
+        services.AddHostedService<PendingStepsService>();
         return new(services);
     }
 

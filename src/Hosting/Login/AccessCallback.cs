@@ -20,7 +20,7 @@ internal sealed class AccessCallback(Delegate callback, IServiceProvider service
     /// <summary>Calls the callback in a scope that it shares with other calls.</summary>
     public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name, CallbackScope scope)
     {
-        var access = await scope.RunAsync((scoped, cancel) => _callback.CallAsync(scoped, [user, name, cancel])).ConfigureAwait(false);
+        var access = await scope.RunAsync((provider, cancel) => _callback.CallAsync(provider, [user, name, cancel])).ConfigureAwait(false);
         return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is not a valid Access value");
     }
 

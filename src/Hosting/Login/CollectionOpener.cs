@@ -28,9 +28,14 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     /// <summary>Returns true if the collection is open, or is about to open. Any thread may call it.</summary>
     public bool Uses(string name) => _answering == name || socket.Collections.ByName.ContainsKey(name);
 
-    /// <summary>Returns true if the collection was deleted or replaced since the last response.</summary>
-    public bool IsOutdated(OpenCollection open) => _generations.Read(open.Request.Name) is var now
-        && (now.Pending is not null || (now.Number, now.IsDeleted) != (open.Generation.Number, open.Generation.IsDeleted));
+    /// <summary>Returns true if the collection was deleted or replaced since the last response, and the device must hear of it.</summary>
+    public bool IsOutdated(OpenCollection open)
+    {
+        var now = _generations.Read(open.Request.Name);
+        // A response after a move would show a user without access that the collection exists.
+        if (open.Allowed == Access.None) return open.Request.Copy is { } copy && now.FateOf(copy.Generation) == CopyFate.Gone;
+        return now.Pending is not null || (now.Number, now.IsDeleted) != (open.Generation.Number, open.Generation.IsDeleted);
+    }
 
     public async Task AnswerAsync(LoginMessage.Open request, Access allowed)
     {

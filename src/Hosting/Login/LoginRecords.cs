@@ -41,8 +41,8 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void Delete(LoginDevice device)
     {
-        Put($"progress/{device.User}/{device.Key}", null);
         Put($"device/{device.User}/{device.Key}", null);
+        SetProgress(device, null);
     }
 
     /// <summary>Deletes the devices and keys of a user without rights. The time of the revocation stays, so that earlier logins stay invalid.</summary>
@@ -55,7 +55,7 @@ internal sealed class LoginRecords(IJournal journal)
 
     public DeviceProgress? ProgressOf(LoginDevice device) => Get($"progress/{device.User}/{device.Key}") is { } text ? DeviceProgress.Parse(text) : null;
 
-    public void SetProgress(LoginDevice device, DeviceProgress progress) => Put($"progress/{device.User}/{device.Key}", progress.ToText());
+    public void SetProgress(LoginDevice device, DeviceProgress? progress) => Put($"progress/{device.User}/{device.Key}", progress?.ToText());
 
     public IReadOnlyList<LoginDevice> RetiredDevicesOf(ContentHash user) =>
         [.. ReadAll($"retired/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];

@@ -86,7 +86,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         _ = EnqueueAsync(name, () =>
         {
             _replaced.TryRemove(name, out _);
-            return ReopenAsync(name);
+            return Collections.ByName.TryGetValue(name, out var open) && _opener.IsOutdated(open) ? OpenAsync(open.Request) : Task.CompletedTask;
         });
     }
 

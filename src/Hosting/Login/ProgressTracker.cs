@@ -69,6 +69,8 @@ internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
             if (records.FindDevice(device.User, device.Key) is null) return;
             var versions = (Read() ?? records.ProgressOf(device))?.Versions ?? new Dictionary<ContentHash, ContentHash>();
             records.SetProgress(device, new(lastSeen, isConnected, versions));
+            // The device can have been deleted meanwhile, because the user's lock is not held.
+            if (records.FindDevice(device.User, device.Key) is null) records.SetProgress(device, null);
         }
         catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
         {
