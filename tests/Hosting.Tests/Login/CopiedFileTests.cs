@@ -54,6 +54,32 @@ public sealed class CopiedFileTests
         await AssertReaderGetsOnlyAsync(server, "boards/c", copied, stolen);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("b", "b"), InlineData("a", "b")]
+    public async Task Forgetting_histories_keeps_a_copy_available_and_a_stolen_reference_useless(string first, string second)
+    {
+        await using var server = await NewServer().StartAsync();
+        var (copied, stolen) = await CopyAndStealAsync(server, eve => eve.LeaveAsync());
+        await server.Boards.ForgetHistoryAsync(first);
+        await server.Boards.ForgetHistoryAsync(second);
+        await server.Boards["b"].UpdateAsync("stolen", card => card with { Done = true });
+        await new AttachmentAccess(server.Node).DecideAsync([stolen.Id]);
+
+        await AssertReaderGetsOnlyAsync(server, "boards/b", copied, stolen);
+        await using var vic = await UserDevice.LogInAsync(server, "vic");
+        await vic.OpenAsync();
+        await Eventually.Holds(async () => await vic.FetchAsync(stolen) == TransferOutcome.Whole, "a reader of the file's own board has it");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stolen_reference_stays_useless_if_the_server_edits_another_property_of_its_item()
+    {
+        await using var server = await NewServer().StartAsync();
+        var (copied, stolen) = await CopyAndStealAsync(server, eve => eve.LeaveAsync());
+        await server.Boards["b"].UpdateAsync("stolen", card => card with { Done = true });
+        await AssertReaderGetsOnlyAsync(server, "boards/b", copied, stolen);
+    }
+
     private static TeamServer NewServer() => new()
     {
         Rights =

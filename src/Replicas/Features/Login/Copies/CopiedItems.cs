@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -36,9 +35,8 @@ internal static class CopiedItems
         foreach (var property in item.Properties.Entries.ToArray().OrderBy(property => CanHaveField(item.Key, property.Key)))
         {
             if (property.Key.Length == 0) continue;   // This name reads as the whole main field, with its overwritten values.
-            byte[] json = JsonText.Write(property.Value);
-            int size = property.Key.Length + json.Length;
-            if (!CanHaveField(item.Key, property.Key) || (size <= capacity && MayBeInline(property.Value, json)))
+            int size = property.Key.Length + JsonText.Write(property.Value).Length;
+            if (!CanHaveField(item.Key, property.Key) || (size <= capacity && IsShallow(property.Value)))
             {
                 inline.Add(property);
                 capacity -= size;
@@ -48,9 +46,8 @@ internal static class CopiedItems
         return [(ItemLayout.Field(item.Key, ""), inline.Count > 0 ? Literal.Map.FromPairs([.. inline]) : item.Itself!), .. fields];
     }
 
-    // The main field adds a level of nesting. A file's reference stays out of it, because every later writer of the item would sign that reference.
-    private static bool MayBeInline(Literal value, byte[] json) =>
-        PayloadBounds.Check(value, Limits.JsonDepthMax / 2) is null && !ReferenceMarkers.MayContainReference(json);
+    // The main field adds a level of nesting, which could take a value over the limit.
+    private static bool IsShallow(Literal value) => PayloadBounds.Check(value, Limits.JsonDepthMax / 2) is null;
 
     private static bool CanHaveField(string key, string property)
     {
