@@ -63,14 +63,6 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         return router.Binding;
     }
 
-    /// <summary>Returns the permissions of a name's current object, or null for any other object.</summary>
-    public static Model.Hashing.ContentHash? PermissionsOf(HhsNode node, Model.Hashing.ContentHash id, string name, ServedName served)
-    {
-        var state = new GenerationStore(node.Journal).Read(name);
-        var payloads = new NodeGenerationHost(node, [served], _ => { }).PayloadsOf(name, state.Origin, state.Number);
-        return GenerationSteps.IdOf(payloads[^1]) == id ? GenerationSteps.IdOf(payloads[0]) : null;
-    }
-
     public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
         host.JoinAsync(invitation, name, part, cancel);
 

@@ -27,7 +27,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
     /// <summary>Finishes a name's pending step, and returns its objects.</summary>
     public Task<ServedCollection> FindAsync(string name) => InOrderAsync(name, () => FinishAsync(name));
 
-    /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name begins again only if <paramref name="mayReuse"/> is set.</summary>
+    /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name begins again only with <c>mayReuse</c>.</summary>
     public Task<ServedCollection> OpenAsync(string name, bool mayReuse) => InOrderAsync(name, async () =>
     {
         while (true)
