@@ -17,6 +17,7 @@ Person? PersonOf(ClaimsPrincipal user) => people.GetValueOrDefault(user.Identity
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");   // boards/a, boards/b
+builder.Services.Configure<HhsLoginOptions>(options => options.WipeOnLostAccess = true);   // a removed user's browser erases the board
 builder.Services.AddAuthentication().AddCookie(cookie => cookie.Events.OnRedirectToLogin = login => Results.Unauthorized().ExecuteAsync(login.HttpContext));
 builder.Services.AddAuthorization();
 var app = builder.Build();

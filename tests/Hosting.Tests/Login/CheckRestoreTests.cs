@@ -50,6 +50,27 @@ public sealed class CheckRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Saved_writes_of_a_key_that_was_retired_after_the_backup_come_back()
+    {
+        await BackUpAsync(hasBoard: true);
+        await using (var lost = await StartAsync(_folder, refusal: null))
+        {
+            await using var writer = await UserDevice.LogInAsync(lost, "ann", _ofAnn);
+            await writer.SaveAsync("first key");
+            await lost.GiveAsync("ann", Access.Read);
+            await writer.WhenAsync(state => state.Access == Access.Read);
+            await lost.GiveAsync("ann", Access.Write);
+            await writer.WhenAsync(state => state.Access == Access.Write);
+            await writer.SaveAsync("second key");
+        }
+
+        await using var server = await StartAsync(_backup, "Frozen.");
+        await using var ann = await UserDevice.LogInAsync(server, "ann", _ofAnn);
+        await Eventually.Holds(async () => (await server.TitlesAsync()).Contains("second key"), "the newest write is back");
+        Assert.Equal(["first key", "second key"], await server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_list_that_the_backup_lacks_comes_back_in_its_order()
     {
         await BackUpAsync(hasBoard: false);

@@ -47,9 +47,11 @@ internal sealed class UserDevice : IAsyncDisposable
     public string Token { get; set; }
 
     public static async Task<UserDevice> LogInAsync(
-        TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null, string? cookie = null)
+        TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null, string? cookie = null,
+        Action<UserDevice>? configure = null)
     {
         var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity) { _cookie = cookie };
+        configure?.Invoke(device);
         await device.GreetAsync();
         return device;
     }
@@ -119,10 +121,12 @@ internal sealed class UserDevice : IAsyncDisposable
     {
         await Eventually.Holds(() => Peer.Peers is [{ IsConnected: true }], "connected");
         int before = Heard.Count;
-        await Peer.Loop.InvokeAsync(() => _ = _socket!.SendAsync(open.ToBytes()));
+        await SendAsync(open);
         await Eventually.Holds(() => Heard.Count > before, "an answer");
         return Heard.ElementAt(before);
     }
+
+    public Task SendAsync(LoginMessage message) => Peer.Loop.InvokeAsync(() => _ = _socket!.SendAsync(message.ToBytes()));
 
     /// <summary>Connects two devices directly, which the server never helps them to do.</summary>
     public void Meet(UserDevice other)

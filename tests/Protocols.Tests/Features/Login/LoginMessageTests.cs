@@ -29,6 +29,13 @@ public sealed class LoginMessageTests
             (new LoginMessage.Retired("boards/a", Writer.KeyId) { MayReplay = true }, $"""["retired","boards/a","{Writer.KeyId}","1"]"""),
             (new LoginMessage.Refused("boards/a", id, "k", "No.", More: true), $"""["refused","boards/a","{id}","k","No.","1"]"""),
             (new LoginMessage.Receipt("boards/a", $"{id}", Position.Of(id)), $"""["receipt","boards/a","{id}","{id}"]"""),
+            (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2, KeptFamilies = ["jobs"] }, $"""["welcome","u","{Device.KeyId}","2","jobs"]"""),
+            (new LoginMessage.Open("boards/a") { Copy = new(7, true, [Writer.KeyId]) }, $"""["open","boards/a","","","7","1","{Writer.KeyId}"]"""),
+            (new LoginMessage.Moved("boards/a", 7, id, Position.Of(id)) { From = 0 }, $"""["moved","boards/a","7","0","{id}","{id}"]"""),
+            (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),
+            (new LoginMessage.Gone("boards/a", "deleted"), """["gone","boards/a","deleted"]"""),
+            (new LoginMessage.Close("boards/a"), """["close","boards/a"]"""),
+            (LoginMessage.Keep.Split("jobs", []).Single(), """["keep","jobs","0"]"""),
             (new LoginMessage.Ended(), """["ended"]"""),
         ];
         foreach (var (message, json) in all)

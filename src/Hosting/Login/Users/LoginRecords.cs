@@ -92,6 +92,12 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetUserId(ContentHash objectId, KeyId writer, string userId) => Put($"author/{objectId}/{writer}", userId);
 
+    public void DeleteNameAndAuthor(DeviceRight right)
+    {
+        Put($"collection/{right.Object}", null);
+        if (right.Writer is { } writer) Put($"author/{right.Object}/{writer}", null);
+    }
+
     /// <summary>Returns the rights of all devices of a user in one collection, or in all collections if the name is null.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
         [.. ReadByCollection($"right/{user}/", name).Select(found => ReadRight(found.Key, found.Name, found.Text))];

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -75,7 +76,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         var (name, writer) = (request.Name, request.Writer!);
         // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
         if (_records.FindDevice(user, device.Key) is null) Register(device);
-        var old = _records.RightsOf(user, name).FirstOrDefault(right => right.Device == device.Key);
+        var old = _records.RightsOf(user, name).FirstOrDefault(held => held.Device == device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
         var permissions = await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false);
@@ -88,23 +89,18 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (permissions is null && type.IsChecked) throw HhsException.Invalid($"'{name}' was made without permissions, so its writes cannot be checked");
         RequireOwnKey(writer.KeyId);
         await type.PrepareAsync(node, id).ConfigureAwait(false);
-        // A space holds its own permissions.
-        var opened = new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]);
-        if (access == Access.Read)
+        var former = access == Access.Write ? await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false) : null;
+        var right = new DeviceRight(device.Key, name, id, access == Access.Write ? writer.KeyId : null) { FormerWriter = former };
+        await RecordAsync(right, device.UserId!, type.IsChecked).ConfigureAwait(false);
+        if (access == Access.Write && permissions is not null)
         {
-            _records.Put(user, new DeviceRight(device.Key, name, id, null));
-            return opened;
+            _records.SetOwner(writer.KeyId, user);
+            // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
+            bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
+            if (!hasGrant) await permissions.GrantAsync(writer).ConfigureAwait(false);
         }
-
-        var former = await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false);
-        _records.Put(user, new DeviceRight(device.Key, name, id, writer.KeyId) { FormerWriter = former });
-        _records.SetUserId(id, writer.KeyId, device.UserId!);
-        if (permissions is null) return opened;
-        _records.SetOwner(writer.KeyId, user);
-        // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
-        bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
-        if (!hasGrant) await permissions.GrantAsync(writer).ConfigureAwait(false);
-        return opened;
+        // A space holds its own permissions.
+        return new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]);
     }
 
     /// <summary>
@@ -130,6 +126,20 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         _records.Put(device);
         _records.SetOwner(device.Key, user);
         _records.DeleteRetired(device);
+    }
+
+    private async Task RecordAsync(DeviceRight right, string userId, bool isChecked)
+    {
+        _records.Put(user, right);
+        if (right.Writer is { } writer) _records.SetUserId(right.Object, writer, userId);
+        if (isChecked) _records.SetName(right.Object, right.Name);
+        if (!FrozenObjects.Contains(node.Journal, right.Object)) return;
+
+        // A deletion or a move has overtaken this request, and its cleanup may have missed these records.
+        // Wait for its end, and remove them. The caller's next try corrects the right.
+        await served.FindAsync(right.Name).ConfigureAwait(false);
+        _records.DeleteNameAndAuthor(right);
+        throw new HhsException(FrozenObjects.Refusal);
     }
 
     private async Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay)

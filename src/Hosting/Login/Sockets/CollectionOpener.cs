@@ -134,9 +134,8 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     private Position CopiedHeadsOf(LoginMessage.Open request)
     {
         if (request.Copy is not { } copy) return Position.Empty;
-        var lastEntries = _generations.LastEntriesOf(request.Name, copy.Generation);
         KeyId[] writers = [.. copy.FormerWriters, (request.Writer ?? Session.PublicKey).KeyId];
-        return Position.Of([.. writers.Distinct().SelectMany(writer => lastEntries.GetValueOrDefault(writer, Position.Empty))]);
+        return _generations.LastEntriesOf(request.Name, copy.Generation, writers);
     }
 
     // The object may run on another instance, which must know of the check and of the device's receipts before an entry arrives.
@@ -144,9 +143,7 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     {
         if (node.IsShared) CheckedObjects.Mark(node.Journal, id, isChecked);
         var shown = socket.ShownReceipts.Take(name);
-        if (!isChecked) return;
-        _records.SetName(id, name);
-        await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
+        if (isChecked) await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
     }
 
     private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";

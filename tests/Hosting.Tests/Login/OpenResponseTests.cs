@@ -1,0 +1,90 @@
+using Hhs.Actors.Collections;
+using static Hhs.Protocols.Login.LoginMessage;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>The server's messages about collections that are closed, moved, deleted or no longer accessible.</summary>
+public sealed class OpenResponseTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Closing_frees_a_place_and_the_closed_collections_key_can_still_be_revoked()
+    {
+        await using var server = await new TeamServer { Rights = { [("ann", "boards/b")] = Access.Write } }
+            .StartAsync(options => (options.NamesMax, options.CreatedMax) = (1, 2));
+        await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
+        await ann.OpenAsync<Opened>();
+        Assert.Contains("limit of 1", (await ann.OpenAsync<Trouble>("boards/b")).Why);
+        await ann.SendAsync(new Close("boards/a"));
+        Assert.Equal(Access.Write, (await ann.OpenAsync<Opened>("boards/b")).Access);
+
+        await server.GiveAsync("ann", Access.None);
+        await server.GiveAsync("ann", Access.Write);
+        await ann.SendAsync(new Close("boards/b"));
+        Assert.False((await ann.OpenAsync<Retired>()).MayReplay);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_connected_device_hears_of_a_move_a_deletion_and_a_reuse_and_erases_only_once()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
+        await ann.OpenAsync<Opened>();
+
+        await server.Boards.ForgetHistoryAsync("a");
+        var moved = await ann.NextAsync<Moved>();
+        Assert.Equal(0, moved.From);
+        Assert.Equal(moved.Id, (await ann.NextAsync<Opened>()).Objects[0]);
+
+        await server.Boards.DeleteAsync("a");
+        await ann.NextAsync<Gone>();
+        Assert.Equal(Access.None, (await ann.NextAsync<Opened>()).Access);
+        Assert.Empty(await server.Boards.NamesAsync());
+
+        await server.Boards["a"].AddAsync(new("again"));
+        Assert.Null((await ann.NextAsync<Moved>()).From);
+        Assert.Equal(Access.Write, (await ann.NextAsync<Opened>()).Access);
+        await server.Users.RefreshAsync("ann");
+        await ann.AssertSilentAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_move_stops_an_old_app_and_a_newer_copy_and_is_hidden_from_a_user_without_access()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var old = await ScriptedDevice.ConnectAsync(server, "ann", saysHello: false);
+        await old.OpenAsync<Opened>();
+        await server.Boards.ForgetHistoryAsync("a");
+        Assert.Contains("out of date", (await old.NextAsync<Trouble>()).Why);
+
+        await using var eve = await ScriptedDevice.ConnectAsync(server, "eve");
+        Assert.Contains("restored", (await eve.OpenAsync<Trouble>(copy: long.MaxValue)).Why);
+        await using var bob = await ScriptedDevice.ConnectAsync(server, "bob");
+        Assert.Equal(Access.None, (await bob.OpenAsync<Opened>(copy: 0)).Access);
+        Assert.Equal(Access.None, (await bob.OpenAsync<Opened>(copy: long.MaxValue)).Access);
+
+        await server.Boards.DeleteAsync("a");
+        await bob.OpenAsync<Gone>(copy: 0);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true), InlineData(false)]
+    public async Task Lost_access_and_a_revocation_wipe_only_with_the_option_and_a_failed_callback_never(bool wipes)
+    {
+        await using var server = await new TeamServer().StartAsync(options => options.WipeOnLostAccess = wipes);
+        await using var vic = await ScriptedDevice.ConnectAsync(server, "vic");
+        server.BeforeAnswer = (_, _) => throw new IOException("the database is down");
+        await vic.OpenAsync<Trouble>(copy: 0);
+        server.BeforeAnswer = (_, _) => Task.CompletedTask;
+        await vic.OpenAsync<Opened>("no longer registered", copy: 0);
+        await vic.SendAsync(new Close("no longer registered"));
+        await vic.OpenAsync<Opened>();
+
+        await server.GiveAsync("vic", Access.None);
+        if (wipes) Assert.Equal("boards/a", (await vic.NextAsync<Gone>()).Name);
+        Assert.Equal(Access.None, (await vic.NextAsync<Opened>()).Access);
+
+        await server.Users.RevokeAsync("vic");
+        if (wipes) Assert.Equal("", (await vic.NextAsync<Gone>()).Name);
+        await vic.NextAsync<Ended>();
+    }
+}

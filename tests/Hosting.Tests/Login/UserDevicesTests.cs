@@ -1,0 +1,74 @@
+using System.Text;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>Listing a user's devices, and deleting a user. It has the samples of docs/users.md.</summary>
+public sealed class UserDevicesTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_offline_device_is_behind_in_changed_and_newly_kept_collections_until_it_syncs()
+    {
+        string[] keys = ["changed", "same", "deleted"];
+        await using var server = await new TeamServer
+        {
+            Collections = hhs => hhs.AddMaps<Card>("boards").Keep(() => keys),
+            Callback = (string name) => name == "boards/secret" ? Access.None : Access.Write,
+        }.StartAsync();
+        var users = server.Users;
+        Assert.Empty(await users.DevicesAsync("tina"));
+        foreach (string key in keys) await server.Boards[key].AddAsync(new("first"));
+        await using var phone = await UserDevice.LogInAsync(server, "tina");
+        await phone.SaveAsync("by tina", name: "boards/same");
+        await IsCurrentAsync();
+        await phone.LeaveAsync();
+        await server.AllGoneAsync("tina");
+        var left = DateTimeOffset.UtcNow;
+
+        keys = ["changed", "same", "new", "secret"];
+        foreach (string key in keys.Except(["same"])) await server.Boards[key].AddAsync(new("second"));
+        await server.Boards.DeleteAsync("deleted");
+        IReadOnlyList<DeviceStatus> devices = await users.DevicesAsync("tina");
+        var status = Assert.Single(devices);
+        Assert.Equal(($"{phone.Peer.Identity.KeyId}", false, 1), (status.Id, status.IsConnected, status.ObsoleteCopies));
+        Assert.Equal(["boards/changed", "boards/new"], status.Behind);
+        Assert.InRange(status.LastSeen, left.AddHours(-1), left);
+
+        await phone.ComeBackAsync(server);
+        await IsCurrentAsync();
+        await server.Boards["same"].AddAsync(new("pushed"));
+        await IsCurrentAsync();
+
+        Task IsCurrentAsync() => Eventually.Holds(
+            async () => await users.DevicesAsync("tina") is [{ IsConnected: true, Behind: [], ObsoleteCopies: 0 }], "the phone has everything");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Deleting_a_user_leaves_her_writes_and_only_the_time_of_the_revocation()
+    {
+        await using var server = await new TeamServer().StartAsync((builder, _) =>
+        {
+            builder.Services.Configure<HhsLoginOptions>(options => options.WipeOnLostAccess = true);
+        });
+        await using var former = await UserDevice.LogInAsync(server, "eve");
+        await former.SaveAsync("by eve");
+        await former.Peer.Login.SignOutAsync(lose: true);
+        await using var eve = await UserDevice.LogInAsync(server, "eve");
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await Task.WhenAll(eve.OpenAsync(), ann.OpenAsync());
+
+        var users = server.Users;
+        await users.DeleteAsync("eve");
+        await UserDevice.AssertRevokedAsync(server, eve.Token);
+        await Task.WhenAll(former.LeaveAsync(), eve.LeaveAsync());
+        await server.AllGoneAsync("eve");
+        Assert.Empty(await users.DevicesAsync("eve"));
+        string hash = $"{HhsUsers.HashOf("eve")}";
+        var left = server.Node.Journal.Settings("").Where(setting => (setting.Key + Encoding.UTF8.GetString(setting.Value.Span)).Contains(hash));
+        Assert.Equal($"{StoreKeys.Login}revoked/{hash}", Assert.Single(left).Key);
+        await ann.SaveAsync("by ann");
+        Assert.Equal(["by ann", "by eve"], await server.TitlesAsync());
+    }
+}
