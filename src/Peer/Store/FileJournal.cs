@@ -29,7 +29,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     private RecordFraming _format = null!;
     private Tombstones _tombstones = new();
     private long _end, _garbageBytes;
-    private bool _isDisposed;
+    private bool _isDisposed, _hasSecondHeader;
 
     /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
@@ -126,6 +126,8 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         _memory.Validate(replacement);
+        if (!_hasSecondHeader) TranslateIoErrors(() => _file.Write(0, _format.SecondFileHeader));
+        _hasSecondHeader = true;
         var change = new StoredChange.Replaced(replacement);
         Write(change);
         Apply(change);
@@ -303,6 +305,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
             return;
         }
         _format = RecordFraming.FromFile(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is not a store of this program");
+        _hasSecondHeader = all.AsSpan().StartsWith(_format.SecondFileHeader);
         int offset = RecordFraming.FileHeaderBytes;
         for (int from = offset; _format.TryReadNext(all, ref offset, out var body, out bool isDamaged); from = offset)
         {

@@ -34,13 +34,18 @@ internal sealed class RecordFraming
         // Read the marker that starts every record. The file header holds two copies, in case one is damaged.
         // If they differ, the marker of the first record decides which copy is right.
         ReadOnlySpan<byte> first = file.Slice(MarkerBytes, MarkerBytes), second = file.Slice(2 * MarkerBytes, MarkerBytes);
+        if (file.StartsWith(SecondMagic) || first.SequenceEqual(Inverted(second))) second = Inverted(second);
         bool usesSecond = !first.SequenceEqual(second) && file[FileHeaderBytes..].StartsWith(second);
-        if (!file.StartsWith(Magic) && !first.SequenceEqual(second)) return null;
+        if (!file.StartsWith(Magic) && !file.StartsWith(SecondMagic) && !first.SequenceEqual(second)) return null;
         return new(usesSecond ? second.ToArray() : first.ToArray());
     }
 
     /// <summary>The file's header: the name of the format, and two copies of the random marker that starts every record.</summary>
     public byte[] FileHeader => [.. Magic, .. _marker, .. _marker];
+
+    /// <summary>The header of a file in which entries were replaced. Earlier releases would skip those records, so they must refuse the file.</summary>
+    /// <remarks>They take another name alone for damage. So the second copy of the marker is inverted too.</remarks>
+    public byte[] SecondFileHeader => [.. SecondMagic, .. _marker, .. Inverted(_marker)];
 
     /// <summary>Fills in the header at the start of a record. The body must already follow the header.</summary>
     public void WriteHeader(Span<byte> record)
@@ -105,4 +110,8 @@ internal sealed class RecordFraming
 
     private const int MarkerBytes = 8;
     private static ReadOnlySpan<byte> Magic => "HHSTORE1"u8;
+
+    private static ReadOnlySpan<byte> SecondMagic => "HHSTORE2"u8;
+
+    private static byte[] Inverted(ReadOnlySpan<byte> bytes) => Array.ConvertAll(bytes.ToArray(), each => (byte)~each);
 }

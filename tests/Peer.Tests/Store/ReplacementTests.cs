@@ -58,6 +58,38 @@ public sealed class ReplacementTests
         AssertContents(Open(beforeOverwrite), "new", Root, Replayed);
     }
 
+    [Fact]
+    public void The_header_fails_both_tests_of_earlier_releases_and_survives_any_damaged_byte()
+    {
+        using var journal = Fill(new FileJournal(_file));
+        journal.Replace(Replacement);
+        Assert.NotEqual("HHSTORE1"u8.ToArray(), _file.Bytes[..8]);
+        Assert.NotEqual(_file.Bytes[8..16], _file.Bytes[16..24]);
+
+        for (int i = 0; i < RecordFraming.FileHeaderBytes; i++)
+        {
+            byte[] damaged = [.. _file.Bytes];
+            damaged[i] ^= 3;
+            AssertContents(Open(damaged), "new", Root, Replayed);
+        }
+    }
+
+    [Fact]
+    public void Scrubbing_a_file_that_does_not_shrink_is_safe_at_each_step()
+    {
+        using var journal = new FileJournal(_file);
+        journal.Replace(new(Root.Entry, new HashSet<ContentHash>(), [Root], [.. Enumerable.Range(0, 50).Select(i => ($"{i}", (byte[]?)[1]))]));
+        long before = _file.Length;
+        _file.Crashes = () =>
+        {
+            Assert.Equal(50, Open([.. _file.Bytes]).Settings("").Count);
+            return false;
+        };
+        journal.Scrub();
+        Assert.True(_file.Length > before);
+        Assert.Equal(50, Open(_file.Bytes).Settings("").Count);
+    }
+
     private static FileJournal Open(byte[] bytes) => new(new MemoryFile { Bytes = bytes });
 
     private static IReplacingJournal Fill(IReplacingJournal journal)

@@ -35,6 +35,8 @@ internal sealed class CopyLifecycle
         {
             if (_login.Remove(collection) is null) _login.States.OnRemoved(collection);
         }
+        foreach (var collection in _login.Collections.Values.Where(collection => collection.IsGone || collection.Generation > 0))
+            collection.ScrubNumber = Scrubber.NextRun;
         Scrubber.Start();
     }
 

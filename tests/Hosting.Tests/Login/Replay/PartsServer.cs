@@ -16,11 +16,11 @@ internal static class PartsServer
 {
     public const string Map = "parts/a", List = "steps/a", Log = "events/a", Text = "notes/a";
 
-    public static async Task<TeamServer> StartAsync(bool isChecked = true, int devicesMax = 20)
+    public static async Task<TeamServer> StartAsync(bool isChecked = true, int devicesMax = 20, bool wipes = false)
     {
         var server = new TeamServer { Collections = Register };
         foreach (string name in new[] { Map, List, Log, Text }) server.Rights[("ann", name)] = server.Rights[("eve", name)] = Access.Write;
-        return await server.StartAsync(options => options.DevicesMax = devicesMax);
+        return await server.StartAsync(options => (options.DevicesMax, options.WipeOnLostAccess) = (devicesMax, wipes));
 
         void Register(HhsBuilder hhs)
         {
@@ -30,7 +30,9 @@ internal static class PartsServer
         }
     }
 
-    public static IReplicatedMap<Part> Parts(this TeamServer server) => server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
+    public static IReplicatedMap<Part> Parts(this TeamServer server) => server.PartMaps()["a"];
+
+    public static IReplicatedMaps<Part> PartMaps(this TeamServer server) => server.Services.GetRequiredService<IReplicatedMaps<Part>>();
 
     public static IReplicatedList<Part> Steps(this TeamServer server) => server.Services.GetRequiredService<IReplicatedLists<Part>>()["a"];
 

@@ -1,0 +1,106 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Peer;
+using Hhs.Tests;
+using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
+
+namespace Hhs.Hosting.Tests.Login.Replay;
+
+/// <summary>Data that the server erases leaves no trace in the folders of apps.</summary>
+public sealed class ErasedCopyTests
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("forget"), InlineData("delete"), InlineData("lose access")]
+    public async Task A_name_and_a_photo_vanish_from_a_connected_app_and_from_one_that_edited_them_offline(string way)
+    {
+        using DataFolder ofAnn = new(), ofEve = new();
+        await using var server = await StartAsync(wipes: true);
+        byte[] content = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(i % 251))];
+        Attachment photo, other;
+        await using (var first = StartApp(ofEve, TeamServer.TokenOf("eve")))
+        {
+            var parts = first.Map(Map, PartsJson.Default.Part);
+            photo = await first.Attachments.AddAsync(new MemoryStream(content), "house.jpg");
+            other = await first.Attachments.AddAsync(new MemoryStream([1, 2, 3]), "keeps the file of pieces long");
+            await parts.PutAsync("customer", new("Acme Ltd", Photo: photo));
+            await parts.UpdateAsync("customer", part => part with { Note = "bad" });
+            Assert.True(await first.SyncAsync(Hang.Wait));
+        }
+        await using (var offline = StartApp(ofEve, "expired"))
+            await offline.Map(Map, PartsJson.Default.Part).UpdateAsync("customer", part => part with { Note = "call back" });
+        var traces = new StoreTraces("Acme Ltd").WithFile(photo, content);
+        Assert.NotEmpty(traces.InFolder(ofEve.Path));
+
+        await using (var ann = StartApp(ofAnn, TeamServer.TokenOf("ann")))
+        {
+            var parts = ann.Map(Map, PartsJson.Default.Part);
+            await using (var stream = await ann.Attachments.OpenAsync((await parts.GetAsync("customer"))!.Photo!)) await stream.CopyToAsync(Stream.Null);
+            await EraseAsync(server, way);
+            await Eventually.Holds(async () => await parts.CountAsync() == 0, "the open map is empty");
+            Assert.True(await ann.SyncAsync(Hang.Wait));
+        }
+        await using (var eve = StartApp(ofEve, TeamServer.TokenOf("eve")))
+        {
+            Assert.True(await eve.SyncAsync(Hang.Wait));
+            Assert.Equal(["bad", "call back"], (await eve.RejectedAsync(Map, PartsJson.Default.Part)).Select(write => write.Item!.Note));
+            await using var kept = await eve.Attachments.OpenAsync(other);
+            await kept.CopyToAsync(Stream.Null);
+        }
+        Assert.Empty(traces.InFolder(ofAnn.Path));
+        Assert.Empty(traces.InFolder(ofEve.Path));
+
+        HhsPeer StartApp(DataFolder folder, string token) =>
+            new() { Folder = folder.Path, Server = server.Address, Token = _ => Task.FromResult<string?>(token) };
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Nothing_is_replayed_into_a_name_that_was_deleted_and_used_again()
+    {
+        await using var server = await StartAsync();
+        await server.Parts().PutAsync("old", new("old"));
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(Map);
+        await ann.LeaveAsync();
+        await parts.PutAsync("late", new("late"));
+        await server.PartMaps().DeleteAsync("a");
+        await server.Parts().PutAsync("new", new("new"));
+
+        Assert.Equal("late", Assert.Single((await ann.ReturnAsync(server)).Refused).Key);
+        await parts.PutAsync("next", new("next"));
+        await ann.SavedAsync(Map);
+        Assert.Equal(["new", "next"], (await server.Parts().ToDictionaryAsync()).Keys.Order());
+        Assert.Equal(2, await parts.CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_wiped_copy_fills_again_when_the_access_returns()
+    {
+        await using var server = await StartAsync(wipes: true);
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(Map);
+        await parts.PutAsync("pen", new("pen"));
+        await ann.SavedAsync(Map);
+        await server.GiveAsync("ann", Access.None, Map);
+        await ann.WhenAsync(state => state is { Access: Access.None, Status: SyncStatus.Online }, Map);
+        Assert.Equal(0, await parts.CountAsync());
+        await Assert.ThrowsAsync<HhsException>(() => parts.AddAsync(new("late")));
+
+        await server.GiveAsync("ann", Access.Write, Map);
+        await ann.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online }, Map);
+        await parts.AddStockAsync("pen", 1);
+        Assert.True(await ann.SavedAsync(Map) is { Rejected: [], Refused: [] });
+        Assert.Equal(1, (await server.Parts().GetAsync("pen"))!.Stock);
+    }
+
+    private static async Task EraseAsync(TeamServer server, string way)
+    {
+        if (way == "forget") await server.Parts().RemoveAsync("customer");
+        await (way switch
+        {
+            "forget" => server.PartMaps().ForgetHistoryAsync("a"),
+            "delete" => server.PartMaps().DeleteAsync("a"),
+            _ => Task.WhenAll(server.GiveAsync("ann", Access.None, Map), server.GiveAsync("eve", Access.None, Map)),
+        });
+    }
+}
