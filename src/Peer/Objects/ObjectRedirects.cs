@@ -9,6 +9,9 @@ internal sealed class ObjectRedirects(IJournal journal)
 {
     private Dictionary<ContentHash, ContentHash>? _targets;
 
+    /// <summary>Raised on the event loop when the redirects may have changed.</summary>
+    public event Action? Changed;
+
     /// <summary>Returns the id of the object that answers the calls to an id.</summary>
     public ContentHash Resolve(ContentHash id) => Targets.GetValueOrDefault(id, id);
 
@@ -20,7 +23,11 @@ internal sealed class ObjectRedirects(IJournal journal)
         return (successor is null ? sources : sources.Append(id)).Select(source => (Prefix + source, successor?.ToBytes()));
     }
 
-    public void Invalidate() => _targets = null;
+    public void Invalidate()
+    {
+        _targets = null;
+        Changed?.Invoke();
+    }
 
     private Dictionary<ContentHash, ContentHash> Targets => _targets ??= journal.Settings(Prefix)
         .ToDictionary(setting => ContentHash.Parse(setting.Key.AsSpan(Prefix.Length)), setting => ContentHash.FromDigest(setting.Value.Span));

@@ -58,9 +58,10 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         ];
         if (collection.IsNamed) settings.Add((StoreKeys.Name + collection.Name, null));
         if (collection.IsGone || ReferenceMarkers.Has(Journal, id)) settings.Add(scrubber.NoteFor(id, FilesOf(id), scrubs: collection.IsGone));
-        if (objects.FindOpen(id) is { IsStored: true } driver) OpenViews.Clear(driver.Machine);
+        var views = objects.FindOpen(id) is { IsStored: true } driver ? OpenViews.CaptureAll(driver.Machine) : null;
         if (Commit(LogReplacement.OfSettings(settings) with { Dropped = dropped }) is { } error) return error;
         collection.IsRemoved = true;
+        views?.ReportEmpty();
         Close(dropped);
         return null;
     }

@@ -3,6 +3,7 @@ using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
@@ -18,7 +19,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     public List<int> MissingFrom(DagVersion saved) => [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) switch
     {
         KeyRole.Foreign => false,
-        KeyRole.Former => !IsSettled(entry) && (_isIgnored(entry) || !(Log.Includes(saved, entry) || Log.Includes(Confirmed, entry))),
+        KeyRole.Former => !IsSettled(entry) && (_isIgnored(entry) || !Log.Includes(IsKeyReported(entry) ? saved : Confirmed, entry)),
         _ => !Log.Includes(saved, entry) || _isIgnored(entry),
     })];
 
@@ -47,6 +48,10 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
             return Log.TryVersion(collection.Saved, out var saved) ? Log.MinimalVersionOf([.. saved.Tips, .. receipted.Tips]) : receipted;
         }
     }
+
+    // The server's heads cover only the keys that the device has named in its request.
+    private bool IsKeyReported(int entry) =>
+        collection.Keys.Ids.TakeLast(LoginMessage.HeldCopy.FormerWritersMax + 1).Contains(collection.Rules.AuthorOf(source, entry));
 
     private bool IsSettled(int entry) => entry < collection.DismissedUpTo || collection.Refused.Repeated.Contains(Log.HashOf(entry));
 }

@@ -88,6 +88,8 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private void Run(FullCopyDriver driver)
     {
         var (source, log, keys) = (driver.Object!, driver.Local.Replica.Log, collection.Keys);
+        // A restored server may have lost a key's revocation. It then takes that key's entries, so a replay would count twice.
+        var stillValid = keys.Replaced.Where(key => ServerCollection.MayWrite(source, key)).Select(key => $"{key.KeyId}").ToList();
         // A refusal of the current key can overtake the message that retires the key. Only that message says whether to replay.
         var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
         var isIgnored = keys.ReplacedCount > 0 ? collection.Rules.FindIgnored(source) : null;
@@ -104,7 +106,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         }
         else RetryLater(driver.Id);
 
-        KeyRole RoleOf(int entry) => collection.RoleOf(source, entry);
+        KeyRole RoleOf(int entry) => stillValid.Contains(collection.Rules.AuthorOf(source, entry) ?? "") ? KeyRole.Current : collection.RoleOf(source, entry);
 
         bool IsOfCurrentKey(EntryRefusal refusal) => log.TryIndex(refusal.Entry, out int entry) && RoleOf(entry) == KeyRole.Current;
     }

@@ -23,6 +23,9 @@ internal sealed class WriterKeys(string name, SecretKey deviceKey)
     /// <summary>The key that signs new writes. Until the replay, that is the old key, so that the replay keeps all writes in order.</summary>
     public SecretKey Signing => _keys[^(ReplacedCount + 1)];
 
+    /// <summary>The keys whose writes still have to be replayed.</summary>
+    public IEnumerable<SecretKey> Replaced => _keys.SkipLast(1).TakeLast(ReplacedCount);
+
     /// <summary>Switches to the next key.</summary>
     /// <param name="mayReplay">Whether the user has kept the right to write. If not, all writes that wait for a replay are rejected.</param>
     public void Retire(bool mayReplay)
