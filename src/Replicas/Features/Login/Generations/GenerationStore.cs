@@ -29,19 +29,24 @@ internal sealed class GenerationStore(IJournal journal)
         return true;
     }
 
-    /// <summary>Returns for each writer's key the last entries of a forgotten generation that were copied. It is empty for an unknown generation.</summary>
-    public IReadOnlyDictionary<KeyId, Position> LastEntriesOf(string name, long generation)
-    {
-        journal.TryGetSetting($"{LastEntriesPrefix(name)}{generation}", out var value);
-        var writers = Encoding.UTF8.GetString(value.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ', 2));
-        return writers.ToDictionary(parts => KeyId.Parse(parts[0]), parts => Position.Of(ParseHashes(parts[1])));
-    }
-
-    /// <summary>Returns the last copied entries of one device, given all keys that it has written with.</summary>
+    /// <summary>Returns the last entries of a device's keys that were copied from a forgotten generation.</summary>
+    /// <remarks>
+    /// A device that was restored from its own backup may have repeated its writes in a later generation already.
+    /// The result then includes one entry of that generation. The device lacks that entry, so it does not repeat the writes again.
+    /// </remarks>
     public Position LastEntriesOf(string name, long generation, IEnumerable<KeyId> keys)
     {
-        var writers = LastEntriesOf(name, generation);
-        return Position.Of([.. keys.Distinct().SelectMany(key => writers.GetValueOrDefault(key, Position.Empty))]);
+        string prefix = LastEntriesPrefix(name);
+        var own = keys.Select(key => key.ToString()).ToHashSet(StringComparer.Ordinal);
+        var stored = journal.Settings(prefix).Select(setting => (Generation: ParseNumber(setting.Key[prefix.Length..]), Writers: setting.Value)).ToList();
+        var copied = stored.Where(each => each.Generation == generation).SelectMany(each => OwnEntriesIn(each.Writers));
+        var later = stored.Where(each => each.Generation > generation).SelectMany(each => OwnEntriesIn(each.Writers));
+        return Position.Of([.. copied, .. later.Take(1)]);
+
+        IEnumerable<ContentHash> OwnEntriesIn(ReadOnlyMemory<byte> writers) => Encoding.UTF8.GetString(writers.Span).Split('\n')
+            .Select(line => line.Split(' ', 2))
+            .Where(parts => own.Contains(parts[0]))
+            .SelectMany(parts => ParseHashes(parts[1]));
     }
 
     /// <summary>Stores the last entries. They stay until the collection is deleted, because a device can return to an old backup of its own.</summary>
