@@ -10,12 +10,13 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Hhs.Bench.Login;
 
 /// <summary>The server's cost for users with many collections: opening them, the regular check, and a refresh.</summary>
-/// <remarks>The devices only request the names, and download nothing. They run in this process, and the server's store is in memory.</remarks>
+/// <remarks>The devices only request the names, and download nothing. They run in this process, and the server's store is SQLite.</remarks>
 internal static class NamesScenario
 {
     public static async Task RunAsync(TextWriter output, int userCount, int nameCount)
     {
-        await using var app = await StartAsync(userCount, nameCount);
+        var folder = Directory.CreateTempSubdirectory("hhs-bench-");
+        await using var app = await StartAsync(folder.FullName, userCount, nameCount);
         var users = app.Services.GetRequiredService<HhsUsers>();
         string[] viewers = [.. Enumerable.Range(0, userCount).Select(number => $"viewer-{number}")];
         using var http = new HttpClient();
@@ -30,6 +31,7 @@ internal static class NamesScenario
         await MeasureAsync("RefreshAsync of one editor", ["editor"], user => users.RefreshAsync(user));
         await Task.WhenAll(devices.Select(device => device.DisposeAsync().AsTask()));
         await app.StopAsync();
+        folder.Delete(recursive: true);
 
         LoginSocket SocketOf(string user) => users.SocketsOf(HhsUsers.HashOf(user)).Single();
 
@@ -55,13 +57,14 @@ internal static class NamesScenario
         }
     }
 
-    private static async Task<WebApplication> StartAsync(int userCount, int nameCount)
+    private static async Task<WebApplication> StartAsync(string folder, int userCount, int nameCount)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting().AddScoped<Rights>();
         builder.Services.Configure<HhsLoginOptions>(options => (options.CheckEvery, options.NamesMax) = (TimeSpan.FromDays(1), 5 * nameCount));
-        builder.Services.AddHhs(options => options.Settings = new() { Mesh = new() { SessionsMax = userCount + 100 } }).AddMaps<Card>("boards");
+        builder.Services.AddHhs(options => options.Settings = new() { DataDirectory = folder, Mesh = new() { SessionsMax = userCount + 100 } })
+            .AddMaps<Card>("boards");
         var app = builder.Build();
         app.Use((http, next) =>
         {
