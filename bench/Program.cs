@@ -36,6 +36,7 @@ switch (scenario)
         break;
     case "doors-relay": await BlindRelayCosts.RelayAsync(); break;
     case "fetch": FetchScenario.Run(Console.Out); break;
+    case "forget": await ForgetScenario.RunAsync(Console.Out, Number(1, 100_000), Number(2, 1_000)); break;
     case "fuzz": return FuzzScenario.Run(Console.Out, args[1..]);
     case "fuzz-node": return FuzzNode.Run(Console.Out, args[1], args[2], double.Parse(args[3], CultureInfo.InvariantCulture));
     case "gossip": GossipScenario.Run(Console.Out); break;
@@ -47,6 +48,7 @@ switch (scenario)
     case "load": await LoadScenario.RunAsync(Console.Out, Number(1, 1000), args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
     case "load-node": await LoadNode.RunAsync(int.Parse(args[1]), int.Parse(args[2]), int.Parse(args[3])); break;
     case "login": await LoginScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 100), TimeSpan.FromSeconds(Number(3, 60))); break;
+    case "login-names": await NamesScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 200)); break;
     case "login-node": await LoginServer.RunAsync(args[1], Number(2, 0), Number(3, 0), TimeSpan.FromMilliseconds(Number(4, 0))); break;
     case "maps": await MapsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "maps-node": await MapsScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
@@ -96,10 +98,11 @@ switch (scenario)
         await NodesScenario.RunAsync(Console.Out, (1_000, 1), (1_000, 8));
         await MapsScenario.RunAsync(Console.Out, 1_000);
         await LoginScenario.RunAsync(Console.Out, users: 2, boards: 1, TimeSpan.FromMilliseconds(50));
+        await NamesScenario.RunAsync(Console.Out, 2, 3);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
         Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], checks [WRITES [ROUNDS]], "
-            + "cluster, coverage [SEEDS [MINUTES]], "
+            + "cluster, coverage [SEEDS [MINUTES]], forget [CHANGES [ITEMS]], login-names [USERS NAMES], "
             + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
             + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], login [USERS BOARDS [SECONDS]], maps [ITEMS], micro [FILTER], "
             + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "

@@ -92,10 +92,10 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     private static List<List<Entry>> InBatches(IReadOnlyList<Entry> entries, PayloadStore payloads)
     {
         var batches = new List<List<Entry>>();
-        int bytes = BatchBytes;
+        int bytes = BytesPerBatch;
         foreach (var entry in entries)
         {
-            if (bytes >= BatchBytes)
+            if (bytes >= BytesPerBatch)
             {
                 batches.Add([]);
                 bytes = 0;
@@ -133,6 +133,6 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
         }
     }
 
-    private const int BatchBytes = 512 << 10;
+    private const int BytesPerBatch = 512 << 10;
     private const int PayloadCacheBytes = 16 << 20;
 }
