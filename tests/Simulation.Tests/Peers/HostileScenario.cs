@@ -90,6 +90,7 @@ public static class HostileScenario
         int first = words.Intersect(AlbumDeeds.All).Any() ? Plan.FirstWithAlbum : 0;
         if (words.Intersect(CopyDeeds.All).Any()) first = Plan.FirstWithHub;
         if (words.Contains(ServerPlan.WithRules)) first = Plan.FirstWithServer;
+        if (words.Intersect([ServerSteps.Delete, ServerSteps.Forget, ServerSteps.MissedGenerations]).Any()) first = Plan.FirstWithGenerations;
         var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 

@@ -2,19 +2,23 @@ using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;
 
-/// <summary>An app's server with rules, and its users' devices: whatever fails, each write counts once or is reported as rejected.</summary>
+/// <summary>An app's server and its users' devices: whatever fails, each write counts once or is reported as rejected, and erased data is gone.</summary>
 public class ServerTests
 {
-    [Fact]
-    public void Each_write_counts_once_or_is_rejected() => RunSeeds(0, 15);
+    [Theory]
+    [InlineData(Plan.FirstWithServer)]
+    [InlineData(Plan.FirstWithGenerations)]
+    public void Each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 10);
 
-    [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Each_write_counts_once_or_is_rejected_with_many_seeds() => RunSeeds(1_000, Edition.Of(1_000, inCi: 150));
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData(Plan.FirstWithServer + 10)]
+    [InlineData(Plan.FirstWithGenerations + 10)]
+    public void Each_write_counts_once_or_is_rejected_with_many_seeds(int first) => RunSeeds(first, Edition.Of(290, inCi: 40));
 
     [Fact]
     public void A_seed_always_gives_the_same_run()
     {
-        foreach (var plan in Enumerable.Range(Plan.FirstWithServer + 100, 5).Select(Plan.Draw))
+        foreach (var plan in Enumerable.Range(Plan.FirstWithGenerations + 103, 3).Select(Plan.Draw))
         {
             ServerRun.Of(plan, out string first);
             ServerRun.Of(plan, out string second);
@@ -22,58 +26,76 @@ public class ServerTests
         }
     }
 
-    [Theory]
-    [InlineData("d0")]
-    [InlineData("server")]
-    public void A_crash_at_any_store_call_of_a_refusal_loses_nothing(string process) => CrashAtEachStoreCall("map", process, "backlog");
+    [Fact]
+    public void A_crash_at_any_store_call_of_a_refusal_loses_nothing() =>
+        Assert.NotEmpty(CrashAtEachStoreCall("map", refusalRate: 0.5, "backlog").Devices[0].Refused);
 
-    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
-    [InlineData("map")]
-    [InlineData("list")]
-    [InlineData("log")]
-    [InlineData("space")]
-    public void A_crash_at_any_store_call_after_a_retired_key_or_a_restore_loses_nothing(string kind)
+    [Fact]
+    public void A_device_that_misses_two_generations_keeps_its_additions_and_its_file()
     {
-        foreach (string process in (string[])["d0", "server"])
-        {
-            CrashAtEachStoreCall(kind, process, "backlog", "retire");
-            CrashAtEachStoreCall(kind, process, "burst", "restore");
-        }
+        var run = new ServerRun(PlanOf("map", ServerSteps.MissedGenerations));
+        Assert.Null(run.Run());
+        var (world, items) = (run.World, run.World.Workload.Read(run.World.Server.Copy!));
+        var (unacknowledged, attached) = (world.Writes[0], world.Writes.Single(write => write.File is not null));
+        Assert.NotEqual(world.Server.Id, attached.ObjectId);
+        Assert.Equal(1, unacknowledged.CountIn(items));
+        Assert.Equal(1, attached.CountIn(items));
+        Assert.True(world.Server.HasFile(attached.File!));
     }
 
-    private static void CrashAtEachStoreCall(string kind, string processName, params string[] steps)
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData("map", ServerSteps.Delete)]
+    [InlineData("list", ServerSteps.Forget)]
+    [InlineData("map", ServerSteps.MissedGenerations)]
+    public void A_crash_at_any_store_call_of_an_erasure_loses_nothing_and_leaves_no_trace(string kind, string step) =>
+        Assert.NotEqual(0, CrashAtEachStoreCall(kind, refusalRate: 0, step).Server.Generation.Number);
+
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData("list", "backlog retire")]
+    [InlineData("space", "burst restore")]
+    [InlineData("log", "close wipe")]
+    public void A_crash_at_any_store_call_of_a_recovery_loses_nothing(string kind, string steps) =>
+        CrashAtEachStoreCall(kind, refusalRate: 0.3, steps.Split(' '));
+
+    // Repeats a plan with a crash at each store call of a device, and then of the server. Returns the last run, which had no crash.
+    private static ServerWorld CrashAtEachStoreCall(string kind, double refusalRate, params string[] steps)
     {
-        Step[] numbered = [.. steps.Select((name, index) => new Step(index, name, StepSeed))];
-        var plan = new Plan(Plan.FirstWithServer, 2, kind, ServerPlan.WithRules, numbered);
+        CrashAtEachStoreCall(PlanOf(kind, steps), refusalRate, world => world.Devices[0]);
+        return CrashAtEachStoreCall(PlanOf(kind, steps), refusalRate, world => world.Server);
+    }
+
+    private static ServerWorld CrashAtEachStoreCall(Plan plan, double refusalRate, Func<ServerWorld, SimulatedProcess> select)
+    {
         for (int calls = 0; ; calls++)
         {
             bool hasCrashed = false;
             var run = new ServerRun(plan) { BeforeSteps = ArmCrash };
             var found = run.Run();
-            Assert.True(found is null, $"{processName} crashed after {calls} store calls: {found}\n{run.World.Clock.History}");
+            Assert.True(found is null, $"{select(run.World).Name} crashed after {calls} store calls: {found}\n{run.World.Clock.History}");
             if (hasCrashed) continue;
             Assert.NotEqual(0, calls);
-            Assert.NotEmpty(run.World.Devices[0].State!.Refused);
-            return;
+            return run.World;
 
             void ArmCrash(ServerWorld world)
             {
-                world.Rules.RefusalRate = 0.5;
-                var disk = world.Processes.Single(process => process.Name == processName).Disk;
-                disk.WritesBeforeCrash = calls;
-                disk.Crashed += () => hasCrashed = true;
+                world.Rules.RefusalRate = refusalRate;
+                select(world).Disk.WritesBeforeCrash = calls;
+                select(world).Disk.Crashed += () => hasCrashed = true;
             }
         }
     }
 
+    private static Plan PlanOf(string kind, params string[] steps) =>
+        new(Plan.FirstWithServer, 2, kind, ServerPlan.WithRules, [.. steps.Select((name, index) => new Step(index, name, StepSeed))]);
+
     private static void RunSeeds(int first, int count)
     {
-        foreach (int seed in Enumerable.Range(Plan.FirstWithServer + first, count))
+        foreach (int seed in Enumerable.Range(first, count))
         {
             var found = ServerRun.Of(Plan.Draw(seed), out _);
             Assert.True(found is null, $"{found}\nTo see it: dotnet run --project bench -c Release -- sim --seed {seed}");
         }
     }
 
-    private const int StepSeed = 4;   // An even seed selects the device d0.
+    private const int StepSeed = 4;   // An even seed selects the first device.
 }

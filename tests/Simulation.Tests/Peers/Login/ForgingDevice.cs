@@ -16,7 +16,7 @@ internal sealed class ForgingDevice(ServerWorld world) : SimulatedDevice(world, 
 
     public void Forge(Random random) => Post(() =>
     {
-        if (State is null || Copy?.Replica.Object is not { } target || Peer.Sessions is not [{ IsOpen: true } session]) return;
+        if (!IsOpen || Copy?.Replica.Object is not { } target || Peer.Sessions is not [{ IsOpen: true } session]) return;
         bool isRepeated = _sent.Count > 0 && random.Next(6) == 0;
         var entry = isRepeated ? _sent[random.Next(_sent.Count)] : NewEntry(target, random);
         _sent.Add(entry);

@@ -13,7 +13,8 @@ internal sealed class LogWorkload : Workload
 {
     public override IWritePreview Preview { get; } = new CollectionPreview(isList: false);
 
-    public override Literal.Map[] CreatePayloads(PublicKey server) => WithPermissions(LogPayloads.Create(Seed), server);
+    public override Literal.Map[] CreatePayloads(PublicKey server, string permissionsSeed, string seed) =>
+        WithPermissions(LogPayloads.Create(seed), server, permissionsSeed);
 
     public override WriteCall NextUserWrite(SimulatedDevice device, Random random)
     {

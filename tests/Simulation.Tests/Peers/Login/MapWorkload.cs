@@ -22,7 +22,8 @@ internal class MapWorkload : Workload
 
     public override IWritePreview Preview { get; } = new CollectionPreview(isList: false);
 
-    public override Literal.Map[] CreatePayloads(PublicKey server) => WithPermissions(RecordPayloads.Create(Seed), server);
+    public override Literal.Map[] CreatePayloads(PublicKey server, string permissionsSeed, string seed) =>
+        WithPermissions(RecordPayloads.Create(seed), server, permissionsSeed);
 
     public override IReadOnlyList<IObjectCommand> InitialWrites(ContentHash id) =>
         [new MapMessages.Put([.. InitialKeys.Select(key => Item(key, (Counter, 0d)))])];
@@ -31,7 +32,7 @@ internal class MapWorkload : Workload
     {
         0 or 1 => Edit(device, [Shared[random.Next(Shared.Length)]], random),
         2 => Edit(device, Shared, random),
-        3 or 4 or 5 when _additions < AdditionsMax => Add(device, random),
+        3 or 4 or 5 => Add(device, random),
         6 or 7 or 8 => WriteOwnItem(device, random),
         _ => WriteContested(NewToken(device, random), random),
     };
@@ -75,11 +76,25 @@ internal class MapWorkload : Workload
         TrackedWrite[] writes = [.. keys.Select(key => Track(key, NewToken(device, random)))];
         return new("edits", [new MapMessages.Put([.. writes.Select(write => Item(write.Key, (write.Token, true), (Last, write.Token)))])], writes);
 
-        TrackedWrite Track(string key, string token) => new(device, token, key, item => (item as Literal.Map)?.Has(token) == true ? 1 : 0);
+        TrackedWrite Track(string key, string token) => new(device, token, key, item => CountProperty(item, token));
     }
 
-    private WriteCall Add(SimulatedDevice device, Random random)
+    /// <summary>Attaches a file to a shared item.</summary>
+    public WriteCall Attach(SimulatedDevice device, Photo file, Random random)
     {
+        string key = Shared[0], token = NewToken(device, random);
+        var write = new TrackedWrite(device, token, key, item => CountProperty(item, token)) { File = file };
+        return new("attaches", [new MapMessages.Put([Item(key, (token, file.Reference.ToLiteral()), (Last, token))])], write);
+    }
+
+    /// <summary>Edits an item that the server is about to erase. Returns null if the device does not show the item.</summary>
+    public WriteCall? Annotate(SimulatedDevice device, string key, Random random) =>
+        Read(device.Copy!).ContainsKey(key) ? new($"annotates '{key}'", [new MapMessages.Put([Item(key, (Last, NewToken(device, random)))])]) : null;
+
+    /// <summary>Adds to the counter of a shared item.</summary>
+    public WriteCall Add(SimulatedDevice device, Random random)
+    {
+        if (_additions == AdditionsMax) return Edit(device, Shared, random);
         string key = Shared[_additions % Shared.Length], token = NewToken(device, random);
         long amount = (long)Math.Pow(3, _additions++ / Shared.Length);
         var write = new TrackedWrite(device, token, key,
@@ -108,6 +123,8 @@ internal class MapWorkload : Workload
         3 => new("removes a contested property", [new MapMessages.Put([Item(Contested, (Last, ItemJson.Absent))])]),
         _ => new($"sets the contested item to {token}", [new MapMessages.Put([Item(Contested, (Last, token))])]),
     };
+
+    private static int CountProperty(Literal? item, string name) => (item as Literal.Map)?.Has(name) == true ? 1 : 0;
 
     private static string? LastOf(Literal? item) => (item as Literal.Map)?.Text(Last);
 

@@ -1,5 +1,5 @@
-using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Replay;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
@@ -16,51 +16,65 @@ internal sealed class OutcomeCheck(ServerWorld world)
             if (!world.Workload.Read(device.Copy!).SequenceEqual(_items)) world.Fail("agreement", $"{device.Name} and the server have different items");
         }
         foreach (var write in world.Writes) Check(write);
-        if (world.IsChecked && IsOnDisk(world.Server, AppRules.ForbiddenMark + "]")) world.Fail("leak", "the server has stored a forbidden value");
+        if (world.IsChecked && world.Server.HasOnDisk(AppRules.ForbiddenMark + "]")) world.Fail("leak", "the server has stored a forbidden value");
     }
 
     private void Check(TrackedWrite write)
     {
         int count = write.CountIn(_items);
-        var rejected = write.Device.State!.Refused.FirstOrDefault(one => world.Workload.Reports(one, write));
-        // A documented limit: a teammate can bring back the accepted originals of writes that their device has rejected or replayed since.
-        if (count > 0 && write.Device.WasJudgedTwice) return;
-        if (count > 1) world.Fail("once", $"{write} counts {count} times");
+        var rejected = write.Device.Refused.FirstOrDefault(one => world.Workload.Reports(one, write));
+        if (count > 0 && world.Limits.WasJudgedTwice(write.Device)) return;
+        if (world.Erasure.IsDeleted(write)) CheckDeleted(write, rejected);
+        else if (count > 1) world.Fail("once", $"{write} counts {count} times");
+        else if (RestoreLimits.IsUncertain(write.Device, rejected)) return;
         else if (count == 1) CheckAccepted(write, rejected);
         else if (!write.IsAcknowledged || IsOverwritten(write)) return;
         else if (rejected is not null) CheckRejected(write, rejected);
         else if (!IsReportedAsIgnored(write)) world.Fail("lost", $"{write} does not count, and is not reported as rejected");
-        else if (!MayHaveLostRight(write.Device)) world.Fail("unjust", $"{write} is ignored, though its user could always write");
+        else if (!world.Limits.MayHaveLostRight(write)) world.Fail("unjust", $"{write} is ignored, though its user had the right to write");
+    }
+
+    private void CheckDeleted(TrackedWrite write, RejectedWrite? rejected)
+    {
+        if (!world.IsChecked || rejected is not null || write is not { IsAcknowledged: true, IsRemoval: false, OverwrittenBy: null }) return;
+        if (!world.Rules.Approved.Any(write.IsMadeBy)) world.Fail("lost", $"{write} was unsaved at the deletion, and is not reported as rejected");
     }
 
     private void CheckAccepted(TrackedWrite write, RejectedWrite? rejected)
     {
         if (write.IsRemoval) return;
+        if (rejected is not null && !MayCountAndBeRejected(write, rejected))
+            world.Fail("once", $"{write} counts, and is reported as rejected: {rejected.Reason}");
+        bool mayBeWiped = write.Device.WasDemoted && world.Server.WipesOnLostAccess;
+        if (write is { IsAcknowledged: true, File: { } file } && !mayBeWiped && !world.Server.HasFile(file))
+            world.Fail("lost", $"the server lacks the file of {write}");
+        if (write.ObjectId == world.Server.Id && !world.Server.HasOnDisk(write.Token))
+            world.Fail("leak", $"the search of the disks does not even find the accepted {write}");
+    }
+
+    private bool MayCountAndBeRejected(TrackedWrite write, RejectedWrite rejected)
+    {
         // A rejected move reports the unchanged item, which looks like the item's last write.
-        if (rejected is not null && world.Workload is not ListWorkload) world.Fail("once", $"{write} counts, and is reported as rejected: {rejected.Reason}");
-        if (!IsOnDisk(world.Server, write.Token)) world.Fail("leak", $"the search of the disks does not even find the accepted {write}");
+        if (world.Workload is ListWorkload) return true;
+        // A device's backup can propose a write again with another key or in another generation, where it is judged anew.
+        if (write.Device.WasRestored && (write.Device.WasRetired || write.ObjectId != world.Server.Id)) return true;
+        // A wipe reports all unconfirmed writes, because a device without access cannot ask which of them were saved.
+        return write.Device.WasDemoted && world.Server.WipesOnLostAccess && rejected.Reason is ServerSocket.ErasedReason or LogReplay.RightLost;
     }
 
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)
     {
-        if (MayHaveLostRight(write.Device)) return;
-        // A restored server can sell a part again. The transaction that loses was accepted before, so other disks have it.
-        if (world.Server.WasRestored && rejected.Reason.Contains("conflicting transaction", StringComparison.Ordinal)) return;
+        if (world.Limits.MayHaveLostRight(write) || world.Limits.IsRolledBack(rejected)) return;
         if (!HasAppRefused(write) && !world.Workload.IsFailedPrecondition(rejected.Reason))
             world.Fail("unjust", $"{write} is rejected, though the app has not refused it: {rejected.Reason}");
-        if (write.Device.WasJudgedTwice) return;
-        if (world.Processes.FirstOrDefault(other => other != write.Device && IsOnDisk(other, write.Token)) is { } holder)
+        if (world.Limits.WasJudgedTwice(write.Device)) return;
+        if (world.Processes.FirstOrDefault(other => other != write.Device && other.HasOnDisk(write.Token)) is { } holder)
             world.Fail("leak", $"{holder.Name} has stored the refused {write}");
     }
 
-    // A restored server has forgotten why it retired a key, so it must assume that the user had lost the right.
-    private bool MayHaveLostRight(SimulatedDevice device) => device.WasDemoted || (device.WasRetired && world.Server.WasRestored);
-
     // A good write must not be refused for the forbidden value of an earlier write.
     private bool HasAppRefused(TrackedWrite write) => world.Rules.Refused.Exists(refusal =>
-        (write.Key == "" || write.Key == refusal.Change.Key)
-        && write.CountIn(refusal.Change.After) > write.CountIn(refusal.Change.Before)
-        && (write.IsForbidden || refusal.Reason != AppRules.Forbidden));
+        write.IsMadeBy(refusal.Change) && (write.IsForbidden || refusal.Reason != AppRules.Forbidden));
 
     private bool IsOverwritten(TrackedWrite write) => write.OverwrittenBy is { } next && (next.CountIn(_items) > 0 || IsOverwritten(next));
 
@@ -74,6 +88,4 @@ internal sealed class OutcomeCheck(ServerWorld world)
             && scope.Log.TryVersion(range.Version, out var after)
             && scope.Log.EntriesBetween(before, after).Any(entry => $"{scope.PayloadOf(entry)}".Contains(text, StringComparison.Ordinal)));
     }
-
-    private static bool IsOnDisk(SimulatedProcess process, string text) => process.Disk.Contains(Encoding.UTF8.GetBytes(text));
 }

@@ -17,7 +17,20 @@ internal static class ServerPlan
         // If both sides forget that a write was replayed, nothing can keep it from counting twice.
         bool restoresServer = steps.Exists(step => step.What is "restore" or "busy-restore");
         if (!restoresServer) Add(ServerSteps.DeviceRestore, random.Next(2));
+        if (seed >= Plan.FirstWithGenerations) AddGenerations();
         return new(seed, random.Next(2, 4), kind, hasRules ? WithRules : "no-rules", [.. steps.OrderBy(step => step.At)]);
+
+        void AddGenerations()
+        {
+            bool canForget = kind != "space";
+            Add(ServerSteps.Forget, canForget ? random.Next(3) : 0);
+            Add(ServerSteps.MissedGenerations, canForget ? random.Next(2) : 0);
+            Add(ServerSteps.Delete, !canForget || random.Next(3) == 0 ? random.Next(1, 3) : 0);
+            Add("attach", random.Next(2));
+            // A restored server gets its lost writes back only from devices that still have their copy.
+            Add("close", restoresServer ? 0 : random.Next(3));
+            Add("wipe", restoresServer ? 0 : random.Next(2));
+        }
 
         void Add(string name, int times)
         {

@@ -12,13 +12,13 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class ServerRights(SimulatedServer server)
 {
     /// <summary>Grants or revokes a key according to its user's access. Returns the response if the key is retired, and otherwise null.</summary>
-    public LoginMessage.Retired? Apply(SimulatedDevice device, PublicKey writer)
+    public LoginMessage.Retired? Apply(SimulatedDevice device, PublicKey writer, bool hasGrant)
     {
         bool mayWrite = device.Access == Access.Write;
         if (!mayWrite) Revoke(device, mayReplay: false);
         if (server.Ask(server.PermissionsId, new WriterMessages.IsEnrolled(writer.KeyId)) && !HasPermission(writer.KeyId))
             return new(ServerWorld.CollectionName, writer.KeyId) { MayReplay = Journal.TryGetSetting(PermitsOf(device) + writer.KeyId, out _) };
-        if (mayWrite) Grant(device, writer);
+        if (mayWrite) Grant(device, writer, hasGrant);
         return null;
     }
 
@@ -33,12 +33,13 @@ internal sealed class ServerRights(SimulatedServer server)
 
     private IJournal Journal => server.Peer.Journal;
 
-    private void Grant(SimulatedDevice device, PublicKey writer)
+    private void Grant(SimulatedDevice device, PublicKey writer, bool hasGrant)
     {
         // After a restore, the former key stays valid until the devices have brought its writes back.
         var former = WritersOf(device).Where(key => key != writer.KeyId).ToList();
         foreach (var oldest in former.SkipLast(1)) Revoke(device, oldest, mayReplay: true);
         Journal.PutSetting(RightOf(device), Encoding.UTF8.GetBytes(string.Join(' ', former.TakeLast(1).Append(writer.KeyId))));
+        if (hasGrant) return;   // The device brings a lost grant back.
         IObjectCommand[] grant = [new CapabilityMessages.AddIdentity(writer), new CapabilityMessages.Grant(writer.KeyId, WriterMessages.Permission)];
         if (!HasPermission(writer.KeyId)) server.Write(server.PermissionsId, grant);
         Advance(writer.KeyId, mayWrite: true);
@@ -64,7 +65,10 @@ internal sealed class ServerRights(SimulatedServer server)
     private KeyId[] WritersOf(SimulatedDevice device) =>
         Journal.TryGetSetting(RightOf(device), out var stored) ? [.. Encoding.UTF8.GetString(stored.Span).Split(' ').Select(key => KeyId.Parse(key))] : [];
 
-    private static string RightOf(SimulatedDevice device) => $"model/right/{device.Name}";
+    private static string RightOf(SimulatedDevice device) => $"{Prefix}right/{device.Name}";
 
-    private static string PermitsOf(SimulatedDevice device) => $"model/permit/{device.Name}/";
+    private static string PermitsOf(SimulatedDevice device) => $"{Prefix}permit/{device.Name}/";
+
+    /// <summary>The prefix of this model's settings.</summary>
+    public const string Prefix = "model/";
 }

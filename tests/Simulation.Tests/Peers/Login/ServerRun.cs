@@ -24,15 +24,14 @@ internal sealed class ServerRun(Plan plan)
         if (Settle("at the start")) RunSteps();
         if (Settle("after the faults")) WriteOnEachDevice();
         if (Settle("after the last writes")) new OutcomeCheck(World).Run();
+        if (World.Violation is null) World.Erasure.Run();
         return World.Violation;
     });
 
     private void Start()
     {
         World.Server.Start();
-        World.Server.Post(World.Server.CreateCollection);
-        World.Pass(0);
-        World.Server.BackUp();
+        World.RunUntil(SettleSecondsMax, () => World.Server.IsServing);
         foreach (var process in World.Processes) process.Start();
     }
 
@@ -55,7 +54,7 @@ internal sealed class ServerRun(Plan plan)
     private bool Settle(string phase)
     {
         if (World.Violation is not null) return false;
-        if (World.RunUntil(SettleSecondsMax, () => World.Server.IsUp && World.Devices.All(IsSynced))) return true;
+        if (World.RunUntil(SettleSecondsMax, () => World.Server.IsServing && World.Devices.All(IsSynced))) return true;
         var stuck = World.Devices.Where(device => !IsSynced(device))
             .Select(device => $"{device.Name} has {device.Copy?.Count} entries, {device.State?.Unsaved} unsaved, and shows {device.State?.Access}");
         World.Fail("progress", $"{phase}, the server has {World.Server.Copy?.Count} entries, but {string.Join("; ", stuck)}");
@@ -63,7 +62,7 @@ internal sealed class ServerRun(Plan plan)
     }
 
     private bool IsSynced(SimulatedDevice device) =>
-        device.ShowsSaved && device.Copy?.Durable.Frontier.Equals(World.Server.Copy!.Durable.Frontier) == true;
+        device.ShowsSaved && device.Copy?.Durable.Frontier.Equals(World.Server.Copy?.Durable.Frontier) == true;
 
     private const double SettleSecondsMax = 150;
 }

@@ -2,19 +2,20 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Peer.Login;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>A model of the server's <c>LoginSocket</c>: it answers one device's login messages. Use it on the server's event loop.</summary>
+/// <summary>A model of the server's <c>LoginSocket</c> and <c>CollectionOpener</c>, for one device. Use it on the server's event loop.</summary>
 internal sealed class ServerSocket
 {
     private readonly ServerWorld _world;
     private readonly SimulatedDevice _device;
     private readonly LoginFrames _frames;
-    private readonly HashSet<ContentHash> _receiptHeads = [];
+    private readonly List<LoginMessage.Receipt> _receipts = [];
     private LoginMessage.Open? _request;
     private bool _isClosed;
 
@@ -22,11 +23,11 @@ internal sealed class ServerSocket
     {
         (_world, _device) = (world, device);
         var loop = Server.Peer.Loop;
-        _frames = new(wire, (_, message) => Task.FromResult(loop.Post(() => OnMessage(message))));
+        _frames = new(wire, (_, message) => Task.FromResult(loop.Post(() => Server.Enqueue(() => OnMessage(message)))));
     }
 
-    /// <summary>True if the device may sync the collection on this socket.</summary>
-    public bool HasOpened { get; private set; }
+    /// <summary>The objects that the device may sync on this socket. The collection comes first.</summary>
+    public ContentHash[] OpenedIds { get; private set; } = [];
 
     private SimulatedServer Server => _world.Server;
 
@@ -38,7 +39,11 @@ internal sealed class ServerSocket
         Server.Post(() => Server.Peer.Sessions[^1].BeforeSend = SendReceipts);
     }
 
-    public void Close(string reason) => _frames.Close(reason);
+    public void Close(string reason)
+    {
+        _isClosed = true;
+        _frames.Close(reason);
+    }
 
     /// <summary>Answers the device's last request again, because its rights may have changed.</summary>
     public void Recheck()
@@ -46,10 +51,10 @@ internal sealed class ServerSocket
         if (_request is { } request && !_isClosed) Open(request);
     }
 
-    public void SendRefusals(RefusalRound round) => Server.Post(() =>
+    public void SendRefusals(RefusalRound round) => Server.Enqueue(() =>
     {
         if (round.IsKeyRetired) Recheck();
-        _device.WasJudgedTwice |= _device.HadUnsavedAtRestore && Server.Admissions.WasAdmitted(round.Root);
+        _world.Limits.OnRefused(_device, round.Root);
         foreach (var (index, (entry, key, reason)) in round.Refusals.Index())
         {
             Server.Trace($"tells {_device.Name}: {entry.Short} '{key}' is refused: {reason}");
@@ -63,27 +68,72 @@ internal sealed class ServerSocket
         switch (message)
         {
             case null: _isClosed = true; break;
-            case LoginMessage.Receipt receipt when Server.Receipts.Verify(Server.Id, receipt): _receiptHeads.UnionWith(receipt.Heads); break;
+            case LoginMessage.Receipt receipt: _receipts.Add(receipt); break;
             case LoginMessage.Open open: Open(open); break;
+            case LoginMessage.Close: SetOpen(null, []); break;
         }
     }
 
     private void Open(LoginMessage.Open open)
     {
-        var retired = Server.Rights.Apply(_device, open.Writer ?? _device.Peer.Identity.PublicKey);
-        _request = retired is null ? open : null;
-        HasOpened = retired is null && _device.Access != Access.None;
-        if (HasOpened && !_receiptHeads.All(head => Server.Peer.Journal.Contains(Server.Id, head)))
-            Server.Apply(Server.Id, new ObjectProtocol.ShowReceipt(_device.Key, Position.Of([.. _receiptHeads])));
-        _receiptHeads.Clear();
+        long generation = Server.Generation.Number;
+        var writer = open.Writer ?? _device.Peer.Identity.PublicKey;
+        bool hasGrant = open.Copy is { HasGrant: true } && open.Copy.Generation == generation;
+        if (Server.IsServing && Server.Rights.Apply(_device, writer, hasGrant) is { } retired)
+        {
+            SetOpen(null, []);
+            Send(retired, $"retired, may replay: {retired.MayReplay}");
+            return;
+        }
+
+        var copy = MustErase(open.Copy) ? null : open.Copy;
+        if (copy != open.Copy) Send(new LoginMessage.Gone(open.Name, ErasedReason), "gone");
+        var access = Server.IsServing ? _device.Access : Access.None;
+        if (access != Access.None)
+        {
+            ShowReceipts();
+            if (generation != (copy?.Generation ?? 0))
+                Send(new LoginMessage.Moved(open.Name, generation, Server.Id, CopiedHeads(copy, writer.KeyId)) { From = copy?.Generation }, "moved");
+            copy ??= new(generation, HasGrant: false, []);
+        }
+        SetOpen(open with { Copy = copy }, access == Access.None ? [] : Server.ObjectIds);
+        Send(new LoginMessage.Opened(open.Name, access, _world.Kind, OpenedIds), $"{access}");
+    }
+
+    private bool MustErase(LoginMessage.HeldCopy? copy) =>
+        (_device.Access == Access.None && Server.WipesOnLostAccess) || Server.Generation.FateOf(copy?.Generation) == CopyFate.Gone;
+
+    private Position CopiedHeads(LoginMessage.HeldCopy? copy, KeyId writer)
+    {
+        if (copy is null) return Position.Empty;
+        return new GenerationStore(Server.Peer.Journal).LastEntriesOf(ServerWorld.CollectionName, copy.Generation, [.. copy.FormerWriters, writer]);
+    }
+
+    private void ShowReceipts()
+    {
+        ContentHash[] heads = [.. _receipts.Where(receipt => Server.Receipts.Verify(Server.Id, receipt)).SelectMany(receipt => receipt.Heads).Distinct()];
+        _receipts.Clear();
+        if (!heads.All(head => Server.Peer.Journal.Contains(Server.Id, head)))
+            Server.Apply(Server.Id, new ObjectProtocol.ShowReceipt(_device.Key, Position.Of(heads)));
+    }
+
+    private void SetOpen(LoginMessage.Open? request, ContentHash[] ids)
+    {
+        (_request, OpenedIds) = (request, ids);
         Server.UpdateAllowLists();
-        Server.Trace($"tells {_device.Name}: {(retired is null ? _device.Access : $"retired, may replay: {retired.MayReplay}")}");
-        _frames.Send((LoginMessage?)retired ?? new LoginMessage.Opened(open.Name, _device.Access, _world.Kind, HasOpened ? Server.ObjectIds : []));
+    }
+
+    private void Send(LoginMessage message, string summary)
+    {
+        Server.Trace($"tells {_device.Name}: {summary}");
+        _frames.Send(message);
     }
 
     private void SendReceipts(string topic, ReadOnlyMemory<byte> message)
     {
-        if (!_world.IsChecked || topic != $"{Server.Id}") return;
-        foreach (var receipt in Server.Receipts.IssueFor(ServerWorld.CollectionName, Server.Id, message)) _frames.Send(receipt);
+        if (!_world.IsChecked || OpenedIds is not [var id, ..] || topic != $"{id}") return;
+        foreach (var receipt in Server.Receipts.IssueFor(ServerWorld.CollectionName, id, message)) _frames.Send(receipt);
     }
+
+    public const string ErasedReason = "the copy must go";
 }

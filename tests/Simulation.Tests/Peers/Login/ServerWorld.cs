@@ -42,6 +42,10 @@ internal sealed class ServerWorld
 
     public IReadOnlyList<SimulatedProcess> Processes { get; }
 
+    public RestoreLimits Limits => field ??= new(this);
+
+    public ErasureCheck Erasure => field ??= new(this);
+
     public List<TrackedWrite> Writes { get; } = [];
 
     /// <summary>The first violated invariant. It stops the clock.</summary>

@@ -1,5 +1,7 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
@@ -10,6 +12,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 /// <summary>A user's device. It runs the real login client and the real replay.</summary>
 internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProcess(world, name)
 {
+    private readonly List<RejectedWrite> _dismissed = [];
     private OpenViewCheck? _view;
 
     public KeyId Key => Peer.Identity.KeyId;
@@ -23,10 +26,8 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
     /// <summary>True if the server has retired a key of the device at some time.</summary>
     public bool WasRetired { get; set; }
 
-    public bool HadUnsavedAtRestore { get; set; }
-
-    /// <summary>True if a restored server has refused a write that it had accepted before, because the receipt never reached the device.</summary>
-    public bool WasJudgedTwice { get; set; }
+    /// <summary>True if the device's own disk was restored from a backup.</summary>
+    public bool WasRestored { get; private set; }
 
     public bool IsOffline { get; set; }
 
@@ -36,29 +37,79 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
     public SyncState? State => Collection?.State;
 
     /// <summary>True if the app would show that it is online and that everything is saved.</summary>
-    public bool ShowsSaved => IsUp && Collection is { IsAnswered: true, IsStateCurrent: true, State.Unsaved: 0 } && State!.Access == Access;
+    public bool ShowsSaved =>
+        IsUp && Collection is { } open && Peer.Login.States.CurrentStateOf(open) is { Status: SyncStatus.Online, Unsaved: 0 } state && state.Access == Access;
+
+    /// <summary>The refused writes that the user was shown, including the dismissed ones.</summary>
+    public IEnumerable<RejectedWrite> Refused => _dismissed.Concat(State!.Refused);
 
     protected ServerCollection? Collection => Peer.Login.Collections.Values.FirstOrDefault();
 
-    public void Write(Random random) => Post(() =>
+    /// <summary>True if the app can show the collection with its items.</summary>
+    protected bool IsOpen => Collection is { State: not null, IsNamed: true, IsGone: false } && Copy?.Count > 1;
+
+    public void Write(Random random) => Write(() => World.Workload.NextUserWrite(this, random));
+
+    public void Write(Func<WriteCall?> draw) => Post(() =>
     {
-        if (State is not null && Copy is not null) _ = WriteAsync(World.Workload.NextUserWrite(this, random));
+        if (IsOpen && draw() is { } call) Observe(WriteAsync(call));
     });
+
+    /// <summary>Stores a small file, and then writes an item that refers to it.</summary>
+    public void Attach(MapWorkload workload, Random random)
+    {
+        if (IsUp) Observe(AttachAsync(workload, random));
+    }
+
+    /// <summary>Dismisses the refused writes, and closes the collection if the library allows that.</summary>
+    public void TryClose() => Post(() =>
+    {
+        if (!IsOpen || Peer.Login.States.ComputeState(Collection!) is not { Rejected: [] } state) return;
+        _dismissed.AddRange(state.Refused);
+        if (Disk.Room == long.MaxValue) Peer.Login.Dismiss(CollectionId!.Value);
+        string? refusal = Peer.Login.Closer.TryClose(Collection!);
+        Trace(refusal is null ? "has closed the collection" : $"cannot close: {refusal}");
+        if (refusal is null) _view = null;
+    });
+
+    public void Restore(byte[] backup)
+    {
+        _dismissed.AddRange(State?.Refused ?? []);   // The user has seen these, even though the backup lacks them.
+        Crash();
+        Disk.PutBack(backup);
+        WasRestored = true;
+    }
+
+    public void Open() => Post(() => Peer.Login.RequestOpen(Peer.Login.GetOrAdd(ServerWorld.CollectionName)));
 
     public override void CheckAfterStep()
     {
-        if (World.Workload is MapWorkload && State is not null) (_view ??= new(World, this)).Run();
+        if (World.Workload is MapWorkload && IsOpen) _view ??= new(World, this);
+        _view?.Run();
     }
 
-    protected override void OnStarted() => Post(() =>
+    protected override void OnStarted()
     {
         _view = null;
-        // The call cannot wait on a loop that is stepped by hand. Offline it ends at once, and the name is requested at each login.
-        Peer.SetOnline(false);
-        _ = Peer.Login.OpenAsync(ServerWorld.CollectionName, default).Exception;
-        Peer.SetOnline(true);
-        Peer.Login.Start(new("ws://server"), World.Server.WelcomeFor(this));
-    });
+        Open();
+        Post(() => Peer.Login.Start(new("ws://server"), World.Server.WelcomeFor(this)));
+    }
+
+    private async Task AttachAsync(MapWorkload workload, Random random)
+    {
+        var (peer, bytes) = (Peer, new byte[500]);
+        random.NextBytes(bytes);
+        using var content = new MemoryStream(bytes);
+        try
+        {
+            var reference = await peer.AttachmentWriter.AddAsync(content, "photo.jpg", null, null, null, default).ConfigureAwait(false);
+            if (peer == Peer) Write(() => workload.Attach(this, new(reference, bytes), random));
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
+        {
+            Trace("has no room for a file");
+        }
+    }
 
     private async Task WriteAsync(WriteCall call)
     {

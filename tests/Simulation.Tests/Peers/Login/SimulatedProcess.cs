@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
@@ -36,18 +37,19 @@ internal abstract class SimulatedProcess
 
     protected ServerWorld World { get; }
 
-    protected virtual FindCheck? Checks => null;
-
     public void Start()
     {
         if (IsUp) return;
         IsUp = true;
         Trace("starts");
-        var environment = PeerEnvironment.Default with { Time = new VirtualTime(World.Clock), Random = _random, IsStepped = true, Checks = Checks };
+        var environment = PeerEnvironment.Default with
+        {
+            Time = new VirtualTime(World.Clock), Random = _random, IsStepped = true, ResultDelay = TimeSpan.FromMilliseconds(1),
+        };
         try
         {
             _file = Disk.Open();
-            Peer = new(new FileJournal(_file), _ => World.ConnectAsync(this), environment: environment);
+            Peer = new(new FileJournal(_file), _ => World.ConnectAsync(this), environment: Configure(environment));
         }
         catch (Exception) when (!IsUp)
         {
@@ -88,6 +90,11 @@ internal abstract class SimulatedProcess
         return response.Task;
     }
 
+    /// <summary>Searches all bytes of the disk, including deleted records.</summary>
+    public bool HasOnDisk(string text) => Disk.Contains(Encoding.UTF8.GetBytes(text));
+
+    public bool HasFile(Photo file) => Peer.Journal.Contains(file.Id, file.Entries[^1].Hash);
+
     public void Trace(string text)
     {
         if (IsUp) World.Clock.Trace($"{Name} {text}");
@@ -95,7 +102,19 @@ internal abstract class SimulatedProcess
 
     protected ObjectDriver Driver(ContentHash id) => Peer.Replicas.GetOrOpen(id);
 
+    protected virtual PeerEnvironment Configure(PeerEnvironment environment) => environment;
+
     protected abstract void OnStarted();
+
+    /// <summary>Fails the run if a task fails, unless this process has crashed in the meantime.</summary>
+    protected void Observe(Task task)
+    {
+        var peer = Peer;
+        task.ConfigureAwait(false).GetAwaiter().OnCompleted(() =>
+        {
+            if (task.Exception is { } failure && IsUp && peer == Peer) World.Fail("exception", $"{Name}: {failure}");
+        });
+    }
 
     private void OnLogged(string message)
     {

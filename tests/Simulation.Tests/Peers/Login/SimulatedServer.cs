@@ -1,38 +1,51 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Peer;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>An app's server with one collection. The gate, the sync and the store are real. The sockets and the rights are models.</summary>
+/// <summary>An app's server with one collection.</summary>
+/// <remarks>
+/// The gate, the generations, the sync and the store are real. The sockets and the rights are models.
+/// As on a real server, requests for the collection wait while it is being created, deleted or copied. Its sync goes on meanwhile.
+/// </remarks>
 internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(world, "server")
 {
     private readonly Dictionary<KeyId, ServerSocket> _sockets = [];
-    private Entry[] _creates = [];
+    private readonly Queue<Action> _waiting = [];
+    private ServedCollection _collection = new(new(), null, null);
+    private bool _isChanging, _usesName = true;
     private byte[]? _backup;
 
-    public override ContentHash? CollectionId => Id;
+    public override ContentHash? CollectionId => _collection.Id;
 
-    public ContentHash Id => _creates[^1].Hash;
+    public NameGeneration Generation => _collection.Generation;
 
-    public ContentHash PermissionsId => _creates[0].Hash;
+    public ContentHash Id => _collection.Id!.Value;
 
-    /// <summary>The ids of the collection and its permissions. A space holds its own permissions.</summary>
-    public ContentHash[] ObjectIds => Id == PermissionsId ? [Id] : [Id, PermissionsId];
+    public ContentHash PermissionsId => _collection.Permissions!.Value;
+
+    /// <summary>The ids of the collection and its permissions, if they exist. A space holds its own permissions.</summary>
+    public ContentHash[] ObjectIds => [.. new[] { _collection.Id, _collection.Permissions }.OfType<ContentHash>().Distinct()];
+
+    /// <summary>True if the collection exists, and no step is pending.</summary>
+    public bool IsServing => IsUp && !_isChanging && CollectionId is not null;
+
+    /// <summary>True if devices must erase their copy when their user loses all access.</summary>
+    public bool WipesOnLostAccess { get; set; }
 
     public ServerRights Rights => field ??= new(this);
 
     public ReceiptIssuer Receipts => field ??= new(Peer.Identity);
 
     public AdmissionCheck Admissions => field ??= new(World);
-
-    public bool WasRestored { get; private set; }
-
-    protected override FindCheck Checks => (target, _, _) => World.IsChecked && target.Id == Id ? World.Rules : null;
 
     public LoginMessage.Welcome WelcomeFor(SimulatedDevice device) => new(device.Name, Peer.Identity.KeyId) { Version = LoginMessage.CurrentVersion };
 
@@ -44,20 +57,39 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         (_sockets[device.Key] = new(World, device, wire)).Start();
     });
 
-    /// <summary>Offers the collection to exactly those devices that have opened it on their current socket.</summary>
+    /// <summary>Offers each object to exactly those devices that have opened it on their current socket.</summary>
     public void UpdateAllowLists()
     {
-        KeyId[] allowed = [Peer.Identity.KeyId, .. _sockets.Where(socket => socket.Value.HasOpened).Select(socket => socket.Key)];
-        foreach (var id in ObjectIds) Peer.SetAllowListAsync(id, allowed).GetAwaiter().GetResult();
+        foreach (var id in ObjectIds)
+        {
+            var devices = _sockets.Where(socket => socket.Value.OpenedIds.Contains(id)).Select(socket => socket.Key);
+            Peer.SetAllowListAsync(id, [Peer.Identity.KeyId, .. devices]).GetAwaiter().GetResult();
+        }
     }
 
-    public void CreateCollection()
+    /// <summary>Queues work that runs on the event loop when no step is pending.</summary>
+    public void Enqueue(Action work) => Post(() =>
     {
-        foreach (var create in _creates) Apply(create.Hash, new ObjectProtocol.CreateWith(create));
-        foreach (var command in World.Workload.InitialWrites(Id)) Write(Id, command);
+        _waiting.Enqueue(work);
+        RunWaiting();
+    });
+
+    /// <summary>Queues a write of the app's own code. It is skipped while the collection is deleted.</summary>
+    public void EnqueueWrite(Func<IObjectCommand> command) => Enqueue(() =>
+    {
+        if (IsServing) _ = RequestAsync(Id, new ObjectProtocol.Apply(command()));
+    });
+
+    public void Forget() => Change(steps => steps.ForgetAsync(ServerWorld.CollectionName));
+
+    /// <summary>Deletes the collection, or begins a new one under its name.</summary>
+    public void SetDeleted(bool isDeleted)
+    {
+        _usesName = !isDeleted;
+        Change(steps => isDeleted ? steps.DeleteAsync(ServerWorld.CollectionName) : Task.CompletedTask);
     }
 
-    public void Write(ContentHash id, params IObjectCommand[] commands) => Apply(id, new ObjectProtocol.ApplyAll(commands));
+    public void Write(ContentHash id, params IReadOnlyList<IObjectCommand> commands) => Apply(id, new ObjectProtocol.ApplyAll(commands));
 
     /// <summary>Sends a request that must succeed, and commits it.</summary>
     public void Apply(ContentHash id, object request)
@@ -69,14 +101,16 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     public bool Ask(ContentHash id, IObjectQuery query) => (bool)query.Answer(Driver(id).Object!, Driver(id).Local!.VisibleVersion);
 
-    public void BackUp() => _backup = Disk.Copy();
+    public void BackUp()
+    {
+        if (!_isChanging) _backup = Disk.Copy();
+    }
 
     public void Restore()
     {
+        World.Limits.BeforeRestore();
         Crash();
         Disk.PutBack(_backup!);
-        WasRestored = true;
-        foreach (var device in World.Devices) device.HadUnsavedAtRestore |= device.State?.Unsaved != 0;
     }
 
     public override void CheckAfterStep()
@@ -84,9 +118,51 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         if (World.IsChecked) Admissions.CheckNewEntries();
     }
 
+    protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
+    {
+        Rank = CopyRank.Listening,
+        Checks = (target, _, _) => World.IsChecked && target is not (ReplicatedCapabilities or AttachmentObject) ? World.Rules : null,
+    };
+
     protected override void OnStarted()
     {
         _sockets.Clear();
-        _creates = [.. World.Workload.CreatePayloads(Peer.Identity.PublicKey).Select(payload => TypeRegistry.BuiltIn.CreateEntry(payload, null))];
+        _waiting.Clear();
+        _isChanging = true;
+        Post(() => Observe(ChangeAsync(_ => Task.CompletedTask)));
+    }
+
+    private void Change(Func<GenerationSteps, Task> change) => Enqueue(() => Observe(ChangeAsync(change)));
+
+    private async Task ChangeAsync(Func<GenerationSteps, Task> change)
+    {
+        _isChanging = true;
+        var host = new GenerationHost(World, Peer);
+        var steps = new GenerationSteps(host);
+        await change(steps).ConfigureAwait(false);
+        var collection = await steps.OpenAsync(ServerWorld.CollectionName, mayReuse: _usesName).ConfigureAwait(false);
+        await host.WithStoreAsync(() => Serve(collection)).ConfigureAwait(false);
+    }
+
+    private void Serve(ServedCollection collection)
+    {
+        bool isEmpty = collection.Id is { } id && Driver(id).Local!.Count == 1;
+        if (isEmpty) Write(collection.Id!.Value, World.Workload.InitialWrites(collection.Id.Value));
+        var previous = _collection;
+        (_collection, _isChanging) = (collection, false);
+        if (collection != previous)
+        {
+            Trace($"serves {collection.Id?.Short ?? "nothing"}");
+            World.Erasure.OnChanged(previous.Generation);
+            World.Limits.OnRightsChanged();
+            BackUp();   // An older backup would leave the devices ahead, where they wait for the operator.
+            foreach (var socket in _sockets.Values) socket.Recheck();
+        }
+        RunWaiting();
+    }
+
+    private void RunWaiting()
+    {
+        while (IsUp && !_isChanging && _waiting.TryDequeue(out var work)) work();
     }
 }

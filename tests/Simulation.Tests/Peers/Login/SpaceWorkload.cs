@@ -17,7 +17,7 @@ internal sealed class SpaceWorkload : Workload
 {
     public override IWritePreview Preview { get; } = new SpacePreview(asksApp: true);
 
-    public override Literal.Map[] CreatePayloads(PublicKey server) => [ServedSpace.Create(Seed, server)];
+    public override Literal.Map[] CreatePayloads(PublicKey server, string permissionsSeed, string seed) => [ServedSpace.Create(seed, server)];
 
     public override IReadOnlyList<IObjectCommand> InitialWrites(ContentHash id) =>
         [ServedSpace.AddMember(id, Stock, CounterPayloads.Create(Stock, 12)), ServedSpace.AddMember(id, Sales, LogPayloads.Create(Sales))];

@@ -1,3 +1,5 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
@@ -15,6 +17,12 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
 
     public string Key => key;
 
+    /// <summary>The generation's object to which the user wrote.</summary>
+    public ContentHash ObjectId { get; } = device.CollectionId!.Value;
+
+    /// <summary>The file that the write attaches, or null.</summary>
+    public Photo? File { get; init; }
+
     public bool IsRemoval => countIn(null) > 0;
 
     /// <summary>True if the app's rules always refuse the write.</summary>
@@ -29,6 +37,8 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
     public int CountIn(Literal? item) => countIn(item);
 
     public int CountIn(IReadOnlyDictionary<string, Literal> items) => key == "" ? items.Values.Sum(CountIn) : CountIn(items.GetValueOrDefault(key));
+
+    public bool IsMadeBy(ItemChange change) => (key == "" || key == change.Key) && CountIn(change.After) > CountIn(change.Before);
 
     public override string ToString() => $"{token} of '{key}'";
 }

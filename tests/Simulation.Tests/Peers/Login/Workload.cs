@@ -31,7 +31,7 @@ internal abstract class Workload
     };
 
     /// <summary>Returns the create payloads. The first object holds the permissions, and the last one holds the items.</summary>
-    public abstract Literal.Map[] CreatePayloads(PublicKey server);
+    public abstract Literal.Map[] CreatePayloads(PublicKey server, string permissionsSeed, string seed);
 
     /// <summary>Returns the server's first writes.</summary>
     public virtual IReadOnlyList<IObjectCommand> InitialWrites(ContentHash id) => [];
@@ -61,14 +61,12 @@ internal abstract class Workload
 
     protected static int Occurrences(Literal? item, string token) => $"{item}".AsSpan().Count(token);
 
-    protected static Literal.Map[] WithPermissions(Literal.Map create, PublicKey server)
+    protected static Literal.Map[] WithPermissions(Literal.Map create, PublicKey server, string seed)
     {
         const string write = WriterMessages.Permission;
-        var permissions = CapabilityPayloads.Create(CapabilityType.Ours, Seed, [server], new Dictionary<string, string[]> { [write] = [] });
+        var permissions = CapabilityPayloads.Create(CapabilityType.Ours, seed, [server], new Dictionary<string, string[]> { [write] = [] });
         var id = TypeRegistry.BuiltIn.CreateEntry(permissions, null).Hash;
         var rules = new AuthorityRules($"{id}", new Dictionary<string, string> { [AuthorityRules.All] = write }, [], RefAdvanceCreators: true);
         return [permissions, rules.WriteTo(create)];
     }
-
-    protected const string Seed = "served";
 }

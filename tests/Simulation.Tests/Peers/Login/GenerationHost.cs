@@ -1,0 +1,79 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Peer;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>Carries out the real <see cref="GenerationSteps"/> on the simulated server, from one start to the next crash.</summary>
+/// <remarks>Each use of the store takes some virtual time, so that the messages of devices arrive between the stages.</remarks>
+internal sealed class GenerationHost(ServerWorld world, LoopPeer peer) : IGenerationHost
+{
+    public IJournal Journal => peer.Journal;
+
+    public SecretKey Identity => peer.Identity;
+
+    public TimeProvider Time => peer.Time;
+
+    public IObjectHost Objects
+    {
+        get
+        {
+            // A node refuses each request for a frozen id. A LoopPeer does so only while it has a driver for that id.
+            var obsolete = new GenerationStore(Journal).Read(ServerWorld.CollectionName).Pending?.Obsolete ?? [];
+            foreach (var id in obsolete.Where(id => FrozenObjects.Contains(Journal, id))) peer.Replicas.GetOrOpen(id);
+            return peer;
+        }
+    }
+
+    /// <summary>Runs work on the event loop, where the caller then continues. After a crash, the task never completes.</summary>
+    public Task WithStoreAsync(Action work)
+    {
+        var done = new TaskCompletionSource();
+        peer.Loop.Schedule(world.Clock.Between(0, 20), () =>
+        {
+            peer.Replicas.Commit();
+            if (world.Server.IsUp) work();
+            if (world.Server.IsUp) done.SetResult();
+        });
+        return done.Task;
+    }
+
+    public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation) =>
+        world.Workload.CreatePayloads(Identity.PublicKey, $"{name} {origin}", $"{name} {generation}");
+
+    public Task CreateAsync(string name, IReadOnlyList<Literal.Map> payloads) => WithStoreAsync(() =>
+    {
+        foreach (var create in payloads.Select(payload => TypeRegistry.BuiltIn.CreateEntry(payload, null)))
+        {
+            if (Journal.Contains(create.Hash, create.Hash)) continue;
+            peer.Replicas.AllowLists.Set(create.Hash, [Identity.KeyId]);
+            world.Server.Apply(create.Hash, new ObjectProtocol.CreateWith(create));
+        }
+    });
+
+    // With one collection, there is no access to files to decide.
+    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => WithStoreAsync(() => { });
+
+    public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) =>
+        copy is null ? WithStoreAsync(() => DeleteSettings(ServerRights.Prefix)) : Task.CompletedTask;
+
+    public async Task DropAsync(ContentHash id)
+    {
+        await peer.DeleteAsync(id).ConfigureAwait(false);
+        await peer.Attachments.FreeOfAsync(id, []).ConfigureAwait(false);
+        await WithStoreAsync(() => DeleteSettings(CheckKeys.Of(id))).ConfigureAwait(false);
+    }
+
+    public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete) => world.Server.Trace($"has dropped {obsolete.Count} objects");
+
+    private void DeleteSettings(string prefix)
+    {
+        foreach (var (key, _) in Journal.Settings(prefix)) Journal.PutSetting(key, null);
+    }
+}
