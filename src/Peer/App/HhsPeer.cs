@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
@@ -54,8 +53,6 @@ namespace Hhs.Peer;
 public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 {
     private readonly Lock _lock = new();
-    // The collections that are hosted on the app's server. Maps each collection's name to its kind, such as "map" or "list".
-    private readonly ConcurrentDictionary<string, string> _serverKinds = new(StringComparer.Ordinal);
     private Task<LoopPeer>? _opening;
     // The running peer, once the store is open. The field is set before warnings about the store go to the app's Warn callback.
     // If that callback calls this HhsPeer, the call then does not wait for the opening to finish.
@@ -143,17 +140,26 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// Whether the collection is end-to-end encrypted, so that only its members can read it. Your other devices find it by name.
     /// </param>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedMap<T>(name, this, CreateSerializer(name, "map", type, isPrivate), isPrivate);
+        new ReplicatedMap<T>(name, FindServer(name, "map", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
+
+    /// <summary>Returns the maps of a family that the <see cref="Server"/> keeps on this device. Source: docs/many-collections.md.</summary>
+    /// <param name="family">The prefix of the maps' names, such as <c>jobs</c> for <c>jobs/42</c>.</param>
+    /// <param name="type">The source-generated JSON metadata of an item, such as <c>AppJson.Default.Work</c>.</param>
+    public KeptMaps<T> Maps<T>(string family, JsonTypeInfo<T> type) where T : notnull
+    {
+        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(family)) is { } error) throw new ArgumentException(error, nameof(family));
+        return new(this, NameNormalizer.Composed(family), ArgumentChecks.NotNull(type));
+    }
 
     /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedList<T>(name, this, CreateSerializer(name, "list", type, isPrivate), isPrivate);
+        new ReplicatedList<T>(name, FindServer(name, "list", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
 
     /// <summary>Returns the log with the given name. The log is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedLog<T>(name, this, CreateSerializer(name, "log", type, isPrivate), isPrivate);
+        new ReplicatedLog<T>(name, FindServer(name, "log", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
@@ -174,8 +180,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// If <see cref="Server"/> is set, the server hosts the text, unless <paramref name="isPrivate"/> makes it end-to-end encrypted.
     /// </summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        RegisterIfOfServer(name, "text", isPrivate)
-            ? TypedHandles.NamedAsync<TextHandle>(this, name, TextPayloads.Create, isPrivate, null, cancel)
+        FindServer(name, "text", isPrivate) is { } server
+            ? TypedHandles.NamedAsync<TextHandle>(server, name, TextPayloads.Create, isPrivate, null, cancel)
             : OpenNamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
 
     /// <summary>Opens or creates the sequence with the given name. A sequence is a list of JSON values.</summary>
@@ -269,9 +275,31 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public async IAsyncEnumerable<SyncState> SyncStatesAsync(string name, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
         await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
             yield return _guard?.Refusal is null ? state : state with { Refused = [] };   // The items are not for another user's eyes.
+    }
+
+    /// <summary>Returns the current state of the sync of all collections with the <see cref="Server"/>, and then each new state.</summary>
+    /// <exception cref="HhsException">The peer has no server.</exception>
+    public async IAsyncEnumerable<StoreSyncState> StoreSyncStatesAsync([EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        RequireServer();
+        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
+        await _server!.WaitForLoginAsync(peer, LoginTimeout, cancel).ConfigureAwait(false);
+        await foreach (var state in peer.Login.States.Store.StatesAsync(cancel).ConfigureAwait(false))
+            yield return _guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
+    }
+
+    /// <summary>Deletes this device's copy of a collection of the <see cref="Server"/>, and frees its place among the open collections.</summary>
+    /// <remarks>The next use of a map, list or log downloads it again. A name that is not open is ignored.</remarks>
+    /// <exception cref="HhsException">The server keeps the collection on this device, or it has unsaved or rejected writes.</exception>
+    public async Task CloseCollectionAsync(string name, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var peer = await OpenAtServerAsync(cancel).ConfigureAwait(false);
+        await peer.Login.Closer.CloseAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
+        ServerCollections.RemovePending(name);
     }
 
     /// <summary>Returns the writes to a collection that the <see cref="Server"/> did not accept, with the reasons. Source: docs/rejected-writes.md.</summary>
@@ -285,7 +313,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     {
         ArgumentNullException.ThrowIfNull(type);
         var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
         var writes = await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
         var serializer = new ItemSerializer<T>(ItemOptions.ForWeb(type));
         return [.. writes.Select(write => write.Read(serializer))];
@@ -295,7 +323,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
     {
         var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
     }
 
@@ -340,24 +368,29 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     internal LoopPeer Opened => EnsureOpenAsync(default).GetAwaiter().GetResult();
 
-    /// <summary>The names of the server's collections that the app has asked for.</summary>
-    internal IEnumerable<string> ServerCollections => _serverKinds.Keys;
+    internal AppCollections ServerCollections => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
+    /// <summary>Opens the store for a call that needs the server.</summary>
+    internal Task<LoopPeer> OpenAtServerAsync(CancellationToken cancel)
+    {
+        RequireServer();
+        return EnsureOpenForUserAsync(cancel);
+    }
 
     // Opens a collection of the server, and returns its id. A collection that is already stored opens without the network.
-    internal async Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, CancellationToken cancel)
+    internal async Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, string? expectedKind, CancellationToken cancel)
     {
-        if (_server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
+        RequireServer();
         bool isStored = new LocalNames(peer.Journal).TryFind(name, out _);
-        if (!isStored) await _server.CheckLoginAsync(peer, cancel).ConfigureAwait(false);
+        if (!isStored) await _server!.CheckLoginAsync(peer, cancel).ConfigureAwait(false);
         var (id, kind) = await peer.Login.OpenAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
-        if (_serverKinds.GetValueOrDefault(name, kind) == kind) return id;
-        throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {kind} at the server, and not a {_serverKinds[name]}"));
+        ServerCollections.OnOpened(name, kind, expectedKind);
+        return id;
     }
 
     async Task<NameBinding> INamedObjects.OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        if (!isPrivate && _serverKinds.ContainsKey(name)) await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
         return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
     }
 
@@ -367,25 +400,29 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     Task INamedObjects.JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
         Opened.Device.JoinWithItemsAsync(invitation, RequireLocalName(name)!, cancel);
 
-    private ItemSerializer<T> CreateSerializer<T>(string name, string kind, JsonTypeInfo<T> type, bool isPrivate) where T : notnull
+    private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T> type, bool isPrivate) where T : notnull
     {
         ArgumentNullException.ThrowIfNull(type);
-        return new(RegisterIfOfServer(name, kind, isPrivate) ? ItemOptions.ForWeb(type) : type);
+        return new(Server is not null && !isPrivate ? ItemOptions.ForWeb(type) : type);
     }
 
-    // Returns true if the app's server hosts the collection.
-    // In that case it also records the name, so that SyncAsync fetches the collection even before its first use.
-    internal bool RegisterIfOfServer(string name, string kind, bool isPrivate)
+    // Returns the resolver of a collection that the app's server hosts, or null for any other collection.
+    // It also records the name, so that SyncAsync fetches the collection even before its first use.
+    internal INamedObjects? FindServer(string name, string kind, bool isPrivate)
     {
         if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
-        bool isOfServer = Server is not null && !isPrivate;
-        if (isOfServer) _serverKinds[name] = kind;
-        return isOfServer;
+        if (Server is null || isPrivate) return null;
+        ServerCollections.AddPending(name, kind);
+        return ServerCollections.Of(kind);
     }
 
-    private string? RequireLocalName(string? name) => name is not null && _serverKinds.ContainsKey(name)
-        ? throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' belongs to the server, and takes no invitation: join with a private collection"))
-        : name;
+    private void RequireServer()
+    {
+        if (Server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
+    }
+
+    // A name that is already open needs no check here, because a private collection refuses to open an unencrypted object.
+    private string? RequireLocalName(string? name) => ServerCollections.Pending.Contains(name) ? throw AppCollections.TakesNoInvitation(name) : name;
 
     private async Task<Device> GetDeviceAsync(CancellationToken cancel) =>
         (await EnsureOpenForUserAsync(cancel).ConfigureAwait(false)).Device;

@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Peer.Login;
 
 namespace Hhs.Peer.App;
 
@@ -24,21 +25,29 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             peer.SetOnline(false);
             peer.SetOnline(true);
             hasOtherPeers = app.Via.Count > 0 || peer.Peers.Count > (server is not null && peer.Login.IsDialling ? 1 : 0);
-            if (server is not null) serverNames = [.. peer.Login.OpenedNames.Union(app.ServerCollections.Select(NameNormalizer.Composed))];
+            if (server is not null) serverNames = [.. peer.Login.OpenedNames.Union(app.ServerCollections.Pending)];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && server is null) return false;
         // If the server is not being dialled yet, ask for its key again. Dialling needs that key, and the earlier HTTP request for it may have failed.
         if (server is not null && !peer.Login.IsDialling) _ = server.CheckLoginAsync(peer, CancellationToken.None);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
-        var others = new LocalNames(peer.Journal).All.Where(named => !serverNames.Contains(named.Name)).Select(named => named.Id);
+        IEnumerable<ContentHash> others = await peer.Loop.GetAsync(OtherObjects).ConfigureAwait(false);
         if (peer.PrivateIndex.Home.Id is { } indexId) others = others.Append(indexId);
         if (!hasOtherPeers) others = [];
         await Task.WhenAll([.. serverNames.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
             .ConfigureAwait(false);
         // If there are no objects, the waits above succeed without a connection. So wait for a connection explicitly.
         while (app.Via.Count == 0 && !peer.Peers.Any(state => state.IsConnected)) await Task.Delay(RetryInterval / 10, cancel).ConfigureAwait(false);
+        if (server is not null) await WaitForKeptAsync(isOptional: hasOtherPeers && serverNames.Count == 0, cancel).ConfigureAwait(false);
         return true;
     }
+
+    private List<ContentHash> OtherObjects() =>
+        [.. new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id)];
+
+    // An app that has nothing from its server may be in sync with its relays while the server is away.
+    private Task<string> WaitForKeptAsync(bool isOptional, CancellationToken cancel) => peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () =>
+        peer.Login.Kept is { IsCurrent: true, LoadingCount: 0 } || (isOptional && peer.Login.WhyUnreachable is not null) ? "" : null, cancel);
 
     private async Task SyncWithServerAsync(string name, CancellationToken cancel)
     {
@@ -46,18 +55,30 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         {
             try
             {
-                var saved = app.SyncStatesAsync(name, cancel).Where(current => current is { Status: SyncStatus.Online, Unsaved: 0 });
-                var state = await saved.FirstAsync(cancel).ConfigureAwait(false);
-                var handle = await peer.FollowAsync(await app.OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false)).ConfigureAwait(false);
-                if (state.Access != Access.None) await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(handle, cancel).ConfigureAwait(false);
+                if (await NeedsOpeningAsync(name).ConfigureAwait(false))
+                    await app.OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
+                while (!await peer.Loop.GetAsync(() => IsSyncedOrClosed(name)).ConfigureAwait(false))
+                    await Task.Delay(RetryInterval / 20, cancel).ConfigureAwait(false);
                 return;
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
             {
                 // Give up if the user has no access to the collection. Any other refusal is retried, because it may be a temporary network failure.
-                if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;
+                if (refused.Message.EndsWith(LoginClient.NoAccess, StringComparison.Ordinal)) return;
             }
         }
+    }
+
+    // A name that the server has stopped keeping may be closed during the sync, and must not be opened again.
+    private Task<bool> NeedsOpeningAsync(string name) => peer.Loop.GetAsync(() =>
+        app.ServerCollections.Pending.Contains(name) || (peer.Login.Find(name) is { } open && !peer.Login.States.IsDownloaded(open)));
+
+    private bool IsSyncedOrClosed(string name)
+    {
+        if (peer.Login.Find(name) is not { } collection) return true;
+        var states = peer.Login.States;
+        if (states.IsRefreshing(collection) || states.CurrentStateOf(collection) is not { Status: SyncStatus.Online, Unsaved: 0 } state) return false;
+        return state.Access == Access.None || states.ProgressOf(collection) is { IsSynced: true };
     }
 
     private async Task SyncWithPeersAsync(ContentHash id, CancellationToken cancel)

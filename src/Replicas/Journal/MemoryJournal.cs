@@ -6,7 +6,8 @@ namespace Hhs.Actors.Journal;
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, StoredObject> _objects = [];
     private readonly List<StoredObject> _inOrder = [];
-    private readonly SortedDictionary<string, byte[]> _settings = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _settings = new(StringComparer.Ordinal);
+    private readonly List<string> _settingNames = [];   // Sorted, so that the names with a prefix are found without a scan.
 
     private long _lastNumber;
 
@@ -78,8 +79,7 @@ namespace Hhs.Actors.Journal;
             foreach (var dropped in replacement.Dropped) Drop(dropped);
             foreach (var (name, value) in replacement.Settings)
             {
-                if (value is null) _settings.Remove(name);
-                else _settings[name] = [.. value];
+                SetSetting(name, value?.ToArray());
             }
         }
     }
@@ -210,11 +210,7 @@ namespace Hhs.Actors.Journal;
     /// <inheritdoc/>
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
-        lock (_lock)
-        {
-            if (value is { } bytes) _settings[name] = bytes.ToArray();
-            else _settings.Remove(name);
-        }
+        lock (_lock) SetSetting(name, value?.ToArray());
     }
 
     /// <inheritdoc/>
@@ -222,9 +218,28 @@ namespace Hhs.Actors.Journal;
     {
         lock (_lock)
         {
-            return [.. _settings.Where(s => s.Key.StartsWith(prefix, StringComparison.Ordinal))
-                .Select(s => new KeyValuePair<string, ReadOnlyMemory<byte>>(s.Key, s.Value))];
+            var found = new List<KeyValuePair<string, ReadOnlyMemory<byte>>>();
+            for (int i = IndexOfSetting(prefix); i < _settingNames.Count && _settingNames[i].StartsWith(prefix, StringComparison.Ordinal); i++)
+                found.Add(new(_settingNames[i], _settings[_settingNames[i]]));
+            return found;
         }
+    }
+
+    private void SetSetting(string name, byte[]? value)
+    {
+        if (value is null)
+        {
+            if (_settings.Remove(name)) _settingNames.RemoveAt(IndexOfSetting(name));
+        }
+        else if (_settings.TryAdd(name, value)) _settingNames.Insert(IndexOfSetting(name), name);
+        else _settings[name] = value;
+    }
+
+    // Returns the index of a name, or else the index at which it belongs.
+    private int IndexOfSetting(string name)
+    {
+        int index = _settingNames.BinarySearch(name, StringComparer.Ordinal);
+        return index < 0 ? ~index : index;
     }
 
     /// <summary>Does nothing. The entries are freed when this instance is garbage-collected.</summary>

@@ -18,8 +18,8 @@ public static class HhsPeerSpaceExtensions
     /// <exception cref="HhsException">The peer has no server, the user has no access, or the name does not belong to a space.</exception>
     public static async Task<SpaceHandle> ServerSpaceAsync(this HhsPeer peer, string name, CancellationToken cancel = default)
     {
-        Register(peer, name);
-        return await TypedHandles.NamedAsync<SpaceHandle>(peer, name, seed => ServedSpace.Create(seed, peer.PublicKey), isPrivate: false, null, cancel)
+        var server = ServerOf(peer, name);
+        return await TypedHandles.NamedAsync<SpaceHandle>(server, name, seed => ServedSpace.Create(seed, peer.PublicKey), isPrivate: false, null, cancel)
             .ConfigureAwait(false);
     }
 
@@ -34,15 +34,11 @@ public static class HhsPeerSpaceExtensions
         this HhsPeer peer, string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
         var shape = new SpaceShape<T>(types, isServed: true);
-        Register(peer, name);
-        var space = new ReplicatedSpace<T>(name, peer, _ => Task.FromResult(peer.PublicKey), shape);
+        var space = new ReplicatedSpace<T>(name, ServerOf(peer, name), _ => Task.FromResult(peer.PublicKey), shape);
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
 
-    private static void Register(HhsPeer peer, string name)
-    {
-        if (!ArgumentChecks.NotNull(peer).RegisterIfOfServer(name, ServedSpace.Kind, isPrivate: false))
-            throw HhsException.Invalid("this peer has no Server: open a local space with SpaceAsync");
-    }
+    private static INamedObjects ServerOf(HhsPeer peer, string name) => ArgumentChecks.NotNull(peer).FindServer(name, ServedSpace.Kind, isPrivate: false)
+        ?? throw HhsException.Invalid("this peer has no Server: open a local space with SpaceAsync");
 }

@@ -4,9 +4,11 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Node;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Authority;
 using Hhs.Peer.Objects;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Login;
 
@@ -19,6 +21,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 {
     private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
     private readonly HashSet<ServerCollection> _countingFiles = [];
+    // The last state of each collection that had nothing to report, with the inputs on which such a state depends.
+    private readonly Dictionary<ServerCollection, ((DagVersion Heads, Position Saved, Access Access) Inputs, SyncState State)> _cleanStates = [];
 
     public StateSignals Signals { get; } = new(objects.Loop);
 
@@ -62,7 +66,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id)
     {
         var collection = GetCollection(id);
-        return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(objects.Redirects.Resolve(id)).Object!);
+        return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(collection.Id!.Value).Object!);
     }
 
     /// <summary>Records the collection's current version as a checkpoint. Does nothing if the permissions cannot be read yet.</summary>
@@ -99,8 +103,16 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
         UpdateSaved(collection, replica);
-        return ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
+        var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
+        bool hasOneKey = collection.Keys.Ids.Count == 1;
+        if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
+        var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
+        if (state is { Unsaved: 0, Rejected.Count: 0, Refused.Count: 0 }) _cleanStates[collection] = (inputs, state);
+        return state;
     }
+
+    /// <summary>Returns the progress of a collection's download, or null if it has not begun.</summary>
+    public SyncProgress? ProgressOf(ServerCollection collection) => (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now);
 
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
     public void ScheduleRefresh(ContentHash id)
@@ -147,13 +159,15 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void OnAnswered(ServerCollection collection)
     {
         if (collection.Id is { } id) ScheduleRefresh(id);
-        else Signal(collection);
+        bool isAwaitingEntries = collection is { Id: not null, Error: null, Access: not Access.None };
+        if (!isAwaitingEntries && !IsDownloaded(collection)) Signal(collection);
     }
 
     /// <summary>Wakes the callers that wait for a collection which is no longer open.</summary>
     public void OnRemoved(ServerCollection collection)
     {
         _countingFiles.Remove(collection);
+        _cleanStates.Remove(collection);
         Signal(collection);
     }
 
@@ -201,17 +215,21 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     private void Refresh(ServerCollection collection)
     {
-        var id = collection.Id!.Value;
-        bool isDownloaded = IsDownloaded(collection);
-        bool isSynced = !isDownloaded && (objects.Find(id) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
-        var state = isDownloaded || isSynced ? ComputeState(collection) : null;
-        if (!isDownloaded && state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
-        else if (!isDownloaded && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
-            // Poll until the first download is complete. The passing of time alone can make the object count as synced, so there is no event to wait for.
-            Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
-        if (state is not null) Publish(collection, state);
-        if (state is not null && LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
+        if (!IsDownloaded(collection) && !TryFinishDownload(collection)) return;
+        if (ComputeState(collection) is { } state) Publish(collection, state);
         Signal(collection);
+    }
+
+    // Stores the collection's name once its entries and the user's permission have arrived. Returns false while it has no state to report.
+    private bool TryFinishDownload(ServerCollection collection)
+    {
+        var (id, progress) = (collection.Id!.Value, ProgressOf(collection));
+        var state = progress is { IsSynced: true } ? ComputeState(collection) : null;
+        if (state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
+        // Each entry that arrives causes a refresh. But a large download also waits for a pause, and no event reports that.
+        else if (progress is not null && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
+            Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
+        return state is not null || collection.State is not null;
     }
 
     private static bool LacksGrant(ServerCollection collection, SyncState? state) =>
@@ -226,7 +244,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     private void Publish(ServerCollection collection, SyncState state)
     {
-        if (collection.Access == Access.Write && _savePending.Add(collection))
+        if (LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
+        if (collection.Access == Access.Write && !ReferenceEquals(state, collection.State) && _savePending.Add(collection))
             Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection) && IsOpen(collection)) collection.Save(); });
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
@@ -264,5 +283,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public static readonly TimeSpan RefreshDelay = TimeSpan.FromMilliseconds(20);
 
     private static readonly SyncState Closed = new(Access.None, SyncStatus.Offline, "the collection is closed", 0, []);
+    // The delay grows with the number of downloads, so that the cost of polling does not.
+    private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1), GrantTimeout = TimeSpan.FromSeconds(5);
 }
