@@ -77,10 +77,7 @@ namespace Hhs.Actors.Journal;
             if (_objects.TryGetValue(id, out var stored)) Remove(stored, removed);
             foreach (var entry in replacement.Added) Store(id, entry);
             foreach (var dropped in replacement.Dropped) Drop(dropped);
-            foreach (var (name, value) in replacement.Settings)
-            {
-                SetSetting(name, value?.ToArray());
-            }
+            foreach (var (name, value) in replacement.Settings) SetSetting(name, value?.ToArray());
         }
     }
 

@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Peer.Objects;
@@ -52,12 +53,19 @@ internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
         if (!states.IsDownloaded(collection)) return null;
         if (login.Failure?.Status == SyncStatus.OtherServer) return NotSaved;
         if (!collection.MayHaveWritten) return null;
-        // An earlier connection is no proof, because the server may have been restored from a backup since.
-        bool isAwaitingServer = login.IsConnected && collection.Error is null && !states.HasServerAnnounced(collection);
-        if (state is not { Unsaved: 0 } || isAwaitingServer) return NotSaved;
+        if (state is not { Unsaved: 0 } || IsAwaitingServer(collection)) return NotSaved;
         if (!states.HasFiles(collection)) return null;
         // Only the published state counts the files that the server lacks.
         return states.IsRefreshing(collection) || collection.State is not { Unsaved: 0 } ? NotSaved : null;
+    }
+
+    // An earlier connection is no proof, because the server may have been restored from a backup since.
+    // The server's own entries are needed too, because a revocation among them can turn a saved write into a rejected one.
+    private bool IsAwaitingServer(ServerCollection collection)
+    {
+        if (!login.IsConnected || collection.Error is not null) return false;
+        if (!login.States.HasServerAnnounced(collection)) return true;
+        return collection.Access != Access.None && login.States.ProgressOf(collection) is not { Peers: > 0, Behind: 0, Waiting: 0 };
     }
 
     private const string NotSaved = "the server has not saved all your changes and files yet";

@@ -56,7 +56,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         var (collection, log) = (GetCollection(id), objects.GetOrOpen(objects.Redirects.Resolve(id)).Local!.Replica.Log);
         if (login.Copies.Eraser.Dismiss(collection) is { } error) throw new HhsException(error);
-        collection.DismissedUpTo = log.Count;
+        // Later writes may still be unsaved, and must be reported if they are rejected too.
+        if (ComputeState(collection) is not null)
+            collection.DismissedUpTo = Math.Max(collection.DismissedUpTo, collection.Tally.EndOfRejected(objects.GetOrOpen(collection.Id!.Value).Object!));
         collection.Voided.Dismiss(log.Frontier);
         collection.Save();
         Refresh(collection);

@@ -67,6 +67,11 @@ internal sealed class WriteTally(ServerCollection collection)
         string ReasonOf(int entry) => collection.RoleOf(target, entry) == KeyRole.Foreign ? LostByRestore : LogReplay.RightLost;
     }
 
+    /// <summary>Returns the log index after this device's last entry that is reported as rejected, or 0 if there is none.</summary>
+    public int EndOfRejected(ReplicatedObject target) => _rejected.Where(entry => collection.RoleOf(target, entry) != KeyRole.Foreign)
+        .Concat(collection.Rules.FindRolledBack(target, collection.Keys.Ids).Select(each => each.Entry))
+        .DefaultIfEmpty(-1).Max() + 1;
+
     // The search reads the whole log, so it is repeated only when the keys or the permissions have changed.
     private void UpdateRejected(ReplicatedObject target, Func<int, bool> isRejected)
     {
