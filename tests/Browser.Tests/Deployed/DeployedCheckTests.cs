@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Peer;
 
@@ -9,7 +10,7 @@ namespace Hhs.Browser.Tests.Deployed;
 public sealed class DeployedCheckTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Refusals_and_failures_reach_the_devices_of_both_instances_and_the_check_outlives_one_of_them()
+    public async Task Refusals_moves_and_failures_reach_the_devices_of_both_instances_and_the_check_outlives_one_of_them()
     {
         using var app = new Deployment();
         await app.StartAsync();
@@ -22,6 +23,15 @@ public sealed class DeployedCheckTests
             await device.Board.PutAsync(user, new("first"));
             await device.Board.PutAsync(user, new("second"));
             await device.WhenAsync(state => state is { Unsaved: 0, Refused: [var only] } && only.Reason == $"{user} is too late.", Hang.Wait);
+        });
+
+        Assert.Contains("\"isConnected\":true", await app.Http.GetStringAsync(new Uri(app.Survivor, "devices/ann")), StringComparison.Ordinal);
+        Assert.True(new LocalNames(ann.Peer.Journal).TryFind("notes/all", out var first));
+        await app.Http.GetStringAsync(new Uri(app.Survivor, "forget"));
+        await ForBothAsync(async (device, _) =>
+        {
+            await Eventually.Holds(() => !device.Peer.Journal.Contains(first, first), "the device has dropped the first generation");
+            await device.WhenAsync(state => state.Status == SyncStatus.Online, Hang.Wait);
         });
 
         app.SetCheckBroken(true);

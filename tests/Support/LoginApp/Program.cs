@@ -52,6 +52,8 @@ app.MapGet("/login/{scheme}/{user}", (string scheme, string user) =>
     Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, user)], scheme)), authenticationScheme: scheme));
 app.MapGet("/refresh/{user}", (string user, HhsUsers users) => users.RefreshAsync(user));
 app.MapGet("/revoke/{user}", (string user, HhsUsers users) => users.RevokeAsync(user));
+app.MapGet("/devices/{user}", (string user, HhsUsers users) => users.DevicesAsync(user));
+app.MapGet("/forget", (IReplicatedMaps<Note> notes) => notes.ForgetHistoryAsync("all"));
 app.MapGet("/titles/{team}", async (string team, IReplicatedMaps<Card> boards) =>
     (await boards[team].ToDictionaryAsync()).Values.Select(card => card.Title).Order(StringComparer.Ordinal));
 
