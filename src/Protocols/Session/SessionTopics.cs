@@ -204,7 +204,7 @@ internal sealed class SessionTopics
             if (IsQuiet(topic)) _visits.Track(topic);
             if (IsOpen(topic)) return;
             // Remember the topic, so that the peer is asked to sync it again if it becomes available again. The peer already knows the id.
-            _declinedByUs.Add(topic);
+            if (!WantsAll) _declinedByUs.Add(topic);
             SendNoCapacity(topic, null);
             LeaveAndNotify(topic);
         }

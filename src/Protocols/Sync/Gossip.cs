@@ -31,8 +31,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         var delay = HasMissedAnnouncement(peer, announced) ? _settings.RetellEvery : RepeatDelay(peer, _settings.PushBackEvery);
         tree.OnFrontier(peer, announced, hasUnknown);
         // Record when the peer last announced a frontier. Its first frontier does not count, because every peer sends one on joining.
-        if (peer.Announced is not null) peer.LastAnnouncedAt = context.Now;
+        bool isFirst = peer.Announced is null;
+        if (!isFirst) peer.LastAnnouncedAt = context.Now;
         peer.Announced = announced;
+        if (isFirst && !hasUnknown) ConfirmEarlierEntries(peer);
         foreach (var tip in announced.Hashes) peer.ExchangedHeads.Add(tip);
         if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
         peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
@@ -45,6 +47,14 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         var target = FrontierFor(peer);
         if (!peer.MayHaveMissedFrontier && tree.AppliesTo(peer, target)) AnnounceViaTree(peer, target);
         else if (!target.Equals(peer.LastSent) || peer.MayHaveMissedFrontier || context.Now - peer.LastSentAt >= delay) AnnounceTo(peer, target);
+    }
+
+    // A peer that joins again may have sent entries that are still being checked or stored. They are not fetched again, but it waits for their receipt.
+    private void ConfirmEarlierEntries(SyncPeer peer)
+    {
+        if (peer is not { TakesEntries: true, LastSent: { } sent } || IsReceipt(peer, sent)) return;
+        peer.NeedsReceipt = true;
+        context.ScheduleTimer(ReceiptTimer, context.Now + ReceiptDelay);
     }
 
     public void OnEntriesAdded(IReadOnlyList<ContentHash> entries)

@@ -27,7 +27,8 @@ namespace Hhs.Actors.Journal;
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
-public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal
+public sealed class SqliteJournal
+    : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();

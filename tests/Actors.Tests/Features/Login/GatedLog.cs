@@ -29,7 +29,8 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public GatedLog()
     {
         const string Write = WriterMessages.Permission;
-        var permissions = CreateEntry(CapabilityPayloads.Create(CapabilityType.Ours, "", [Server.PublicKey], new Dictionary<string, string[]> { [Write] = [] }));
+        var rights = new Dictionary<string, string[]> { [Write] = [] };
+        var permissions = CreateEntry(CapabilityPayloads.Create(CapabilityType.Ours, "", [Server.PublicKey], rights));
         _permissions = Load(permissions.Hash);
         _permissions.Judge([permissions]);
         var rules = new AuthorityRules($"{permissions.Hash}", new Dictionary<string, string> { [AuthorityRules.All] = Write }, [], RefAdvanceCreators: true);
