@@ -23,6 +23,9 @@ internal sealed class CheckedSite(ChromiumFixture chromium) : IAsyncDisposable
     /// <summary>False starts the server as it was before its checks: see <see cref="DeployChecksAsync"/>.</summary>
     public bool HasChecks { get; init; } = true;
 
+    /// <summary>The keys that devices keep of the family "tours". Set it before the first login, or the server has no such family.</summary>
+    public string[]? Kept { get; set; }
+
     public Task DeployChecksAsync() => App.RedeployAsync(AddCollections);
 
     /// <summary>Opens a page in a new browser, and logs in. The first call starts the server.</summary>
@@ -58,8 +61,9 @@ internal sealed class CheckedSite(ChromiumFixture chromium) : IAsyncDisposable
         if (_app is not null) await _app.DisposeAsync();
     }
 
-    private static void AddCollections(HhsBuilder hhs)
+    private void AddCollections(HhsBuilder hhs)
     {
+        if (Kept is not null) hhs.AddMaps<Job>("tours").Check(CheckJob).Keep(() => Kept);
         hhs.AddMaps<Comment>("comments").Check((Change<Comment> change) =>
             change.Before is { } old && old.Author != change.UserId ? "Only the author can change this."
             : change.After is { } next && next.Author != change.UserId ? "Write in your own name." : null);

@@ -1,6 +1,9 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Peer;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;
 
@@ -169,6 +172,58 @@ public sealed class OpenViewTests : IAsyncLifetime
         Assert.Empty(source.Keys);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Live_lists_follow_a_forgetting_and_become_empty_after_a_deletion()
+    {
+        var (lists, logs) = (_server.Services.GetRequiredService<IReplicatedLists<Row>>(), _server.Services.GetRequiredService<IReplicatedLogs<Row>>());
+        var (list, log, writer) = (await _ann.ListAsync<Row>(Steps), await _ann.LogAsync<Row>(Log), new Writer());
+        using var inOrder = new View(list.Live());
+        using var found = new View(list.Items.OrderBy(row => row.Title).Take(1).Live());
+        using var records = new View(log.Live());
+        var keys = await writer.DoAsync(() => list.AddRangeAsync([new("a"), new("c")]));
+        await log.AppendAsync(new("first"));
+        await using var appended = log.ChangesAsync(withAll: true).GetAsyncEnumerator();
+        await appended.MoveNextAsync();
+        await _ann.SavedAsync(Log);
+        await LeaveAsync(Steps);
+        await list.AddAsync(new("b"));
+        await lists["a"].RemoveAsync(keys[0]);
+        await Task.WhenAll(lists.ForgetHistoryAsync("a"), logs.ForgetHistoryAsync("a"));
+        await logs["a"].AppendAsync(new("second"));
+
+        await ComeBackAsync(Steps);
+
+        await Task.WhenAll(inOrder.ShowsAsync("c", "b"), found.ShowsAsync("b"), records.ShowsAsync("first", "second"));
+        await appended.MoveNextAsync();
+        Assert.Equal("second", appended.Current.Item!.Title);
+        await AssertDeclinedAsync("history was erased", () => writer.UndoAsync());
+
+        await Task.WhenAll(lists.DeleteAsync("a"), logs.DeleteAsync("a"));
+        await Task.WhenAll(inOrder.ShowsAsync(), found.ShowsAsync(), records.ShowsAsync());
+
+        await lists["a"].Items.PutAsync("again", new("again"));
+        await inOrder.ShowsAsync("again");
+        await _ann.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online }, Steps);
+        await list.InsertAsync(0, new("new"));
+        await inOrder.ShowsAsync("new", "again");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Presence_from_before_a_forgetting_meets_a_device_that_comes_later()
+    {
+        var early = (await (await _ann.OpenAsync()).RecordAsync()).Object.Presence;
+        await early.SetAsync(Literal.Map.Of(("name", "ann")));
+        var seen = early.ChangesAsync().FirstAsync(people => people.Any(person => person.Value.Text("name") == "eve")).AsTask();
+        await _server.Services.GetRequiredService<IReplicatedMaps<Row>>().ForgetHistoryAsync("a");
+
+        await using var eve = await UserDevice.LogInAsync(_server, "eve");
+        var late = (await (await eve.OpenAsync()).RecordAsync()).Object.Presence;
+        await late.SetAsync(Literal.Map.Of(("name", "eve")));
+
+        await late.ChangesAsync().FirstAsync(people => people.Any(person => person.Value.Text("name") == "ann"));
+        await seen;
+    }
+
     private static string? Rule(Change<Row> change) => change.After?.Title == Bad ? "Choose another title." : null;
 
     private static async Task WriteAsync(UserDevice device, Random random)
@@ -216,6 +271,12 @@ public sealed class OpenViewTests : IAsyncLifetime
         public async Task EqualsAsync(Func<Task<IEnumerable<Row>>> read)
         {
             await Eventually.Holds(async () => (await read()).SequenceEqual(_rows), "the view equals its collection");
+            Assert.Null(_error);
+        }
+
+        public async Task ShowsAsync(params string[] titles)
+        {
+            await Eventually.Holds(() => _rows.Select(row => row.Title).SequenceEqual(titles), $"the view shows [{string.Join(',', titles)}]");
             Assert.Null(_error);
         }
 

@@ -14,8 +14,9 @@ internal sealed class LoopPresence(Connections connections)
     private readonly PresenceMachine _machine = new(connections.Objects.Random, connections.Loop.UtcNow - connections.Loop.Now);
     private IDisposable? _timer;
     private EffectPump<PresenceEffect>? _pump;
+    private PresenceRouter? _router;
 
-    public void OnRequest(PresenceRequest request) => Apply(() => _machine.HandleRequest(request, _loop.Now));
+    public void OnRequest(PresenceRequest request) => (_router ??= CreateRouter()).Route(request);
 
     public void OnFrame(SessionDriver session, PresenceFrame frame) => Apply(() => _machine.Receive(session, frame, _loop.Now));
 
@@ -25,6 +26,14 @@ internal sealed class LoopPresence(Connections connections)
     }
 
     public void OnLeft(SessionDriver session, ContentHash id) => Apply(() => _machine.Left(session, id, _loop.Now));
+
+    private PresenceRouter CreateRouter()
+    {
+        var redirects = connections.Objects.Redirects;
+        var router = new PresenceRouter(redirects.Resolve, request => Apply(() => _machine.HandleRequest(request, _loop.Now)));
+        redirects.Changed += router.FollowMoves;
+        return router;
+    }
 
     private void Apply(Action input) => (_pump ??= new(() => _machine.TryTake(out var effect) ? effect : null, Execute)).Apply(input);
 

@@ -45,15 +45,6 @@ internal sealed class OpenViews
     /// <summary>Works like <see cref="Capture"/>, for a log whose whole history will be gone.</summary>
     public static OpenViews CaptureAll(ObjectMachineBase old) => new(old, null);
 
-    /// <summary>Tells an object's subscribers that all contents are removed. Call it just before ending the object with <see cref="Closed"/>.</summary>
-    public static void Clear(ObjectMachineBase machine)
-    {
-        if (machine.Local?.Replica.Object is not { } target) return;
-        var empty = FirstVersionOf(target.Scope.Log);
-        foreach (var (subscriber, change) in CaptureAll(machine)._subscribers)
-            machine.Resume(subscriber, change.Delta, () => change.Complete(target, empty, empty));
-    }
-
     /// <summary>
     /// Tells the subscribers that all contents are removed, if no log follows.
     /// Call it after <see cref="CaptureAll"/>, and just before ending the object with <see cref="Closed"/>.
