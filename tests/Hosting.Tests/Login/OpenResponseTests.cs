@@ -66,6 +66,22 @@ public sealed class OpenResponseTests
         await bob.OpenAsync<Gone>(copy: 0);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_deleted_collection_is_erased_even_if_the_access_callback_throws_for_it()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await ann.SaveAsync("secret");
+        var board = await ann.OpenAsync();
+        await ann.LeaveAsync();
+        await server.Boards.DeleteAsync("a");
+        server.BeforeAnswer = (_, _) => throw new KeyNotFoundException("there is no such board");
+
+        await ann.ComeBackAsync(server);
+        await Eventually.Holds(() => ann.Heard.OfType<Trouble>().Any(), "the callback has failed");
+        Assert.Equal(0, await board.CountAsync());
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
     public async Task Lost_access_and_a_revocation_wipe_only_with_the_option_and_a_failed_callback_never(bool wipes)

@@ -33,8 +33,17 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     {
         var now = _generations.Read(open.Request.Name);
         // A response after a move would show a user without access that the collection exists.
-        if (open.Allowed == Access.None) return open.Request.Copy is { } copy && now.FateOf(copy.Generation) == CopyFate.Gone;
+        if (open.Allowed == Access.None) return IsCopyDeleted(open.Request, now);
         return now.Pending is not null || (now.Number, now.IsDeleted) != (open.Generation.Number, open.Generation.IsDeleted);
+    }
+
+    /// <summary>Tells the device to erase its copy if the collection was deleted. Returns the request that describes the device afterwards.</summary>
+    /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
+    public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request)
+    {
+        if (socket.Version <= LoginMessage.FirstVersion || !IsCopyDeleted(request, _generations.Read(request.Name))) return request;
+        await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
+        return request with { Copy = null };
     }
 
     public async Task AnswerAsync(LoginMessage.Open request, Access allowed)
@@ -126,10 +135,13 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     // A deletion is also reported without access, because an app usually deletes the rights together with the collection.
     private string? WhyErase(OpenCollection open)
     {
-        if (open.Request.Copy is not { } copy) return null;
+        if (open.Request.Copy is null) return null;
         if (open.Allowed == Access.None && options.WipeOnLostAccess) return "you no longer have access to it";
-        return open.Generation.FateOf(copy.Generation) == CopyFate.Gone ? "it was deleted" : null;
+        return IsCopyDeleted(open.Request, open.Generation) ? Deleted : null;
     }
+
+    private static bool IsCopyDeleted(LoginMessage.Open request, NameGeneration generation) =>
+        request.Copy is { } copy && generation.FateOf(copy.Generation) == CopyFate.Gone;
 
     private Position CopiedHeadsOf(LoginMessage.Open request)
     {
@@ -146,6 +158,7 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         if (isChecked) await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
     }
 
+    private const string Deleted = "it was deleted";
     private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
     private const string Ahead = "the server was restored from a backup that is older than this copy: tell its operator. Your data stays on this device";
 }

@@ -167,6 +167,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     private async Task OpenAsync(LoginMessage.Open request)
     {
+        request = await _opener.ReportDeletionAsync(request).ConfigureAwait(false);
         Validate(request);
         Access access;
         await using (var scope = users.CreateScope()) access = await GetAccessAsync(request.Name, scope).ConfigureAwait(false);

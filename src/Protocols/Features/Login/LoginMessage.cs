@@ -120,7 +120,7 @@ internal abstract record LoginMessage
     }
 
     /// <summary>The device must erase its copy of a collection, or of all collections if <paramref name="Name"/> is empty.</summary>
-    /// <remarks>Unless the login has ended, <see cref="Opened"/> follows with the access that the device has to the name from now on.</remarks>
+    /// <remarks>Unless the login has ended, the response for a device without a copy follows.</remarks>
     public sealed record Gone(string Name, string Why) : LoginMessage;
 
     /// <summary>The device has dropped its copy of a collection. Its key stays valid, and there is no response.</summary>
