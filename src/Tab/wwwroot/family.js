@@ -2,7 +2,7 @@
 
 import { HhsError } from './link.js';
 import { listen } from './listen.js';
-import { reused } from './live.js';
+import { live, reused } from './live.js';
 import { checked, plain } from './map.js';
 import { stepsOf } from './undo.js';
 
@@ -47,6 +47,9 @@ export class MapFamily {
     const { signal = options.signal, ...terms } = plain(query);
     yield* Object.keys(terms).length > 0 ? this.#watchQuery(terms, signal) : this.#watchAll(signal);
   }
+
+  /** @param {Query} [query] */
+  live(query) { return live(this, query); }
 
   /** @param {AbortSignal} [signal] */
   async *#watchAll(signal) {

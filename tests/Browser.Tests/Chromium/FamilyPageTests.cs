@@ -37,6 +37,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
             same([places(all), places(await family.find({ ...search, skip: 1, take: 1 }))], ['b2a2b1', 'a2']);
             same((await Promise.all(all.map(after => family.find({ ...search, after })))).map(places), ['a2b1', 'b1', '']);
             same([(await failureOf(h.maps('boards'))).split(':')[0], (await family.all()).size], ['Declined', 2]);
+            same(await new Promise(done => family.live(search).subscribe(found => found && done(found))), all);
 
             const [React, { createRoot }, hooks] = await Promise.all(['react', 'react-dom/client', '/sync/react.js'].map(name => import(name)));
             const Views = () => {
