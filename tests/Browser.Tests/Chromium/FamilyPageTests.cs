@@ -64,6 +64,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
         _site.Kept = ["b", "c"];
         await RunAsync(second, """
             await h.goOnline();
+            await saved(h);
             await (await h.map('tours/c')).put('1', { title: 'A pümp' });
             await shows('abc|c1b2a2|2 write|0|tours/a A job needs a title.');
             await h.dismissRejected('tours/a');
