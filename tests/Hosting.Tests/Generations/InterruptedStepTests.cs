@@ -2,6 +2,7 @@ using System.Reflection;
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests.Login;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Hhs.Hosting.Tests.Generations;
 
@@ -15,8 +16,9 @@ public sealed class InterruptedStepTests
         using var folder = new DataFolder();
         await using (var first = await StartAsync())
         {
+            await StopFinishingAsync(first);
             await first.Boards["a"].AddAsync(new("x"));
-            var (steps, host) = Stalling(first, atCall: 3);
+            var (steps, host) = Stalling(first, atCall: 2);
             _ = deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a");
             await host.Stalled.Task;
             Assert.Equal(["boards/a"], new GenerationStore(first.Node.Journal).PendingNames);
@@ -52,11 +54,11 @@ public sealed class InterruptedStepTests
             Assert.Equal(2, server.Node.Journal.Objects.Count(stored => stored.EntryCount > 0));
         });
 
-    // The first call stores the intent, so the stalls begin at the second.
     private static async Task AtEachCallAsync(Func<GenerationSteps, Task> start, Func<TeamServer, Task> meanwhile, Func<TeamServer, Task> check)
     {
         await using var server = await new TeamServer().StartAsync();
-        int call = 2;
+        await StopFinishingAsync(server);
+        int call = 1;
         for (; ; call++)
         {
             await server.Boards.DeleteAsync("a");
@@ -70,8 +72,12 @@ public sealed class InterruptedStepTests
             await running;
             await check(server);
         }
-        Assert.InRange(call, 8, 30);
+        Assert.InRange(call, 7, 30);
     }
+
+    // The server's background service would otherwise finish the stalled step at a moment of its own.
+    private static Task StopFinishingAsync(TeamServer server) =>
+        server.Services.GetServices<IHostedService>().OfType<PendingStepsService>().Single().StopAsync(CancellationToken.None);
 
     private static (GenerationSteps Steps, StallingHost Host) Stalling(TeamServer server, int atCall)
     {
@@ -82,7 +88,7 @@ public sealed class InterruptedStepTests
         return (new(proxy), host);
     }
 
-    /// <summary>Passes calls on to a real host, and waits before one of the asynchronous ones.</summary>
+    /// <summary>Passes calls on to a real host, and waits before one of the asynchronous ones that follow the stored intent.</summary>
     public class StallingHost : DispatchProxy
     {
         public object? Inner { get; set; }
@@ -94,7 +100,9 @@ public sealed class InterruptedStepTests
         public TaskCompletionSource Resume { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.ReturnType == typeof(Task) && --CallsLeft == 0 ? StallAsync(targetMethod, args) : targetMethod.Invoke(Inner, args);
+            targetMethod!.ReturnType == typeof(Task) && IsPending && --CallsLeft == 0 ? StallAsync(targetMethod, args) : targetMethod.Invoke(Inner, args);
+
+        private bool IsPending => new GenerationStore(((IGenerationHost)Inner!).Journal).PendingNames.Count > 0;
 
         private async Task StallAsync(MethodInfo method, object?[]? args)
         {

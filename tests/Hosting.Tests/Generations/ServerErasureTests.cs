@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
@@ -49,6 +50,33 @@ public sealed class ServerErasureTests
         await server.Node.Objects.DropAsync((await server.Boards["a"].RecordAsync()).Object.Id);
         await server.Boards["a"].AddAsync(Last);
         Assert.Equal(["last"], await server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_collection_with_unnoticed_damage_refuses_to_forget_until_a_device_has_repaired_it()
+    {
+        using var folder = new DataFolder();
+        using var ofAnn = new MemoryJournal();
+        await using (var first = await StartAsync())
+        {
+            await using var writer = await UserDevice.LogInAsync(first, "ann", ofAnn);
+            await (await writer.OpenAsync()).AddAsync(new("fragile"));
+            await writer.SavedAsync();
+        }
+        string file = Path.Combine(folder.Path, NodeActor.StoreName), stored = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(file));
+        Assert.Contains("fragile", stored, StringComparison.Ordinal);
+        await File.WriteAllBytesAsync(file, Encoding.Latin1.GetBytes(stored.Replace("fragile", "damaged", StringComparison.Ordinal)));
+
+        await using (var damaged = await StartAsync())
+            Assert.Contains("damaged entries", (await Assert.ThrowsAsync<HhsException>(() => damaged.Boards.ForgetHistoryAsync("a"))).Message);
+
+        await using var server = await StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann", ofAnn);
+        await ann.SaveAsync("later");
+        await server.Boards.ForgetHistoryAsync("a");
+        Assert.Equal(["fragile", "later"], await server.TitlesAsync());
+
+        Task<TeamServer> StartAsync() => new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:data-directory"] = folder.Path);
     }
 
     [Fact(Timeout = Hang.Test)]

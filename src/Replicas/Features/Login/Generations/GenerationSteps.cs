@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -120,8 +121,28 @@ internal sealed class GenerationSteps(IGenerationHost host)
     {
         if (permissions is null) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot forget: copy its items to a new name");
         if (permissions == id) throw HhsException.Invalid($"'{name}' is a space, which cannot forget its history: delete it instead");
-        if ((await HandleOf(id).StatusAsync().ConfigureAwait(false)).MissingEntries > 0)
-            throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: let a device sync it first"));
+        await host.WithStoreAsync(() => FindDamage(id)).ConfigureAwait(false);
+        RequireUndamaged(name, await HandleOf(id).StatusAsync().ConfigureAwait(false));
+    }
+
+    // The store notices damage only when it reads a record. That must happen before the freeze, while devices can still send the entries again.
+    private void FindDamage(ContentHash id)
+    {
+        try
+        {
+            foreach (var entry in host.Journal.ReadIndex(id).ToList()) host.Journal.TryReadPayload(id, entry.Header.Hash, out _);
+        }
+        catch (JournalException failure) when (failure.Fault == JournalFault.DamagedRecord)
+        {
+            // The record is in quarantine now, which the object's status shows.
+        }
+    }
+
+    // A damaged log shows an earlier state. Its copy would lose writes, and bring removed items back.
+    private static void RequireUndamaged(string name, ObjectProtocol.Status status)
+    {
+        if (status.MissingEntries == 0) return;
+        throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: restart, and let a device sync it"));
     }
 
     private async Task CopyAsync(NameGeneration state, PendingStep step)
@@ -129,6 +150,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
         var payloads = host.PayloadsOf(step.Name, state.Origin, step.CopyTo);
         var (former, next) = (HandleOf(step.Obsolete[0]), HandleOf(IdOf(payloads[^1])));
         var frozen = await former.SendAsync<ObjectProtocol.Status>(ObjectProtocol.Freeze.Instance).ConfigureAwait(false);
+        RequireUndamaged(step.Name, frozen);
         CollectionCopy copy = null!;
         await host.WithStoreAsync(() =>
         {
