@@ -68,12 +68,15 @@ internal sealed class CopyLifecycle
             _login.RequestOpen(collection);
             return null;
         }
+        bool hadNoCopy = collection.Id is null || collection.IsGone;
         var error = id == collection.Id ? null : OpenObjects.TryStore(() => RestrictToServer(opened));
         if (mustMove) error ??= Mover.Begin(collection, move!);
         else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
         if (error is not null) return error;
         collection.OpenedObjects = opened.Objects;
         foreach (var objectId in opened.Objects) _objects.Follow(objectId);
+        // A request without a copy names no former keys. The server needs them for the heads of a later move.
+        if (hadNoCopy && !mustMove && collection.Keys.Ids.Count > 1) _login.RequestOpen(collection);
         return null;
     }
 

@@ -15,7 +15,7 @@ namespace Hhs.Peer.Login;
 internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachments, Action onFinished)
 {
     private bool _isRunning, _isLazyScheduled, _isLazyDue;
-    private int _startedRuns, _endedRuns;
+    private int _startedRuns, _endedRuns, _quickRetries;
     private TimeSpan _retryDelay = RetryDelayMin;
 
     /// <summary>The number of the run that handles the notes which are stored now.</summary>
@@ -93,6 +93,13 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
 
     private void Finish(List<string> notes, List<string> freed)
     {
+        // A file cannot be freed while its object is being scanned. That ends soon, so the run does not count as ended yet.
+        if (freed.Count < notes.Count && _quickRetries < QuickRetriesMax)
+        {
+            objects.Loop.Schedule(BatchDelay * ++_quickRetries, () => _ = RunAsync());
+            return;
+        }
+        _quickRetries = 0;
         var error = OpenObjects.TryStore(() =>
         {
             if (_isLazyDue || notes.Exists(name => name.StartsWith(Prefix + ScrubMark, StringComparison.Ordinal)))
@@ -118,6 +125,7 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
         onFinished();
     }
 
+    private const int QuickRetriesMax = 5;
     private const string Prefix = StoreKeys.Login + "erase/", ScrubMark = "scrub/", LazyKey = StoreKeys.Login + "scrub-later";
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100), LazyDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromSeconds(5), RetryDelayMax = TimeSpan.FromHours(1);

@@ -91,6 +91,11 @@ public sealed class ErasedCopyTests
         await parts.AddStockAsync("pen", 1);
         Assert.True(await ann.SavedAsync(Map) is { Rejected: [], Refused: [] });
         Assert.Equal(1, (await server.Parts().GetAsync("pen"))!.Stock);
+
+        // The first write has a former key by now, and must count as saved in the next generation too.
+        await server.PartMaps().ForgetHistoryAsync("a");
+        await parts.AddStockAsync("pen", 1);
+        Assert.Empty((await ann.SavedAsync(Map)).Refused);
     }
 
     private static async Task EraseAsync(TeamServer server, string way)

@@ -33,7 +33,7 @@ public sealed class NewKeyReplayTests
 
         await ann.ComeBackAsync(server);
         foreach (string name in new[] { Map, List, Log, Text }) Assert.True(await ann.SavedAsync(name) is { Rejected: [], Refused: [] }, name);
-        Assert.Equal(4, ann.Heard.OfType<LoginMessage.Retired>().Count());
+        Assert.Equal(4, ann.Heard.OfType<LoginMessage.Retired>().Distinct().Count());
         Assert.Equal(17, (await server.Parts().GetAsync("pen"))!.Stock);
         Assert.True(server.Node.Journal.Contains(photo.Id, photo.Id));
         Assert.Equal(["a", "b"], await server.Steps().NamesAsync());
@@ -60,7 +60,7 @@ public sealed class NewKeyReplayTests
         {
             await using var tablet = await UserDevice.LogInAsync(server, "ann", new FileJournal(new MemoryFile { Bytes = backup.Bytes }));
             Assert.True(await tablet.SavedAsync(Map) is { Rejected: [], Refused: [] });
-            Assert.Equal(restore, tablet.Heard.OfType<LoginMessage.Retired>().Count());
+            Assert.Equal(restore, tablet.Heard.OfType<LoginMessage.Retired>().Distinct().Count());
             Assert.Equal(3, (await server.Parts().GetAsync("pen"))!.Stock);
             await tablet.Peer.Login.SignOutAsync(lose: true);
             await server.AllGoneAsync("ann");

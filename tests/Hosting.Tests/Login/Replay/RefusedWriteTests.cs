@@ -121,7 +121,7 @@ public sealed class RefusedWriteTests
         Assert.Equal(0, (await files.FreeForAppAsync(default)).Count);
         await ann.DismissAsync();
         await ann.Peer.Login.CheckSignOutAsync();
-        Assert.Equal(1, (await files.FreeForAppAsync(default)).Count);
+        await Eventually.Holds(async () => (await files.FreeForAppAsync(default)).Count == 1, "the photo is freed, once no scan is running");
         Assert.False(ann.Has(refused.Id));
     }
 
