@@ -46,4 +46,7 @@ public sealed class HhsLoginOptions
 
     /// <summary>The folder with <c>hhs.js</c> and its runtime, or null to use the files of the package.</summary>
     public string? WebFolder { get; set; }
+
+    /// <summary>The number of closed collections in which a device keeps its right.</summary>
+    internal int ClosedRightsMax { get; set; } = 200;
 }

@@ -30,7 +30,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     private readonly RequestQueue _queue = new(users.Options.NamesMax);
     private readonly CollectionOpener _opener = new(socket, node, users.Options, served);
     private readonly ConcurrentDictionary<string, bool> _replaced = new(StringComparer.Ordinal);   // The names whose reopening is queued.
-    private int _regularChecks;
+    private int _regularChecks, _closes;
     private PublicKey? _key;
     private bool _haveRightsChanged;   // True if the user's rights have changed, and the open collections have not been rechecked yet.
 
@@ -70,13 +70,19 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request));
 
-    /// <summary>Frees a collection's place. The right stays on record, because the key can still write, and may have to be revoked later.</summary>
+    /// <summary>Frees a collection's place. The right stays on record for now, because its key can still write.</summary>
     public void Close(string name) => _ = EnqueueAsync(name, () =>
     {
         Collections.Remove(name);
         socket.Progress.SetOpen(name, null);
         socket.Receipts.Close(name);
-        return Task.CompletedTask;
+        return WithUserLockAsync(rights =>
+        {
+            new LoginRecords(node.Journal).MarkClosed(Device, name, users.Time.GetUtcNow());
+            // Trimming reads all the user's rights, so it runs only each time a tenth of the limit has been closed.
+            bool isDue = _closes++ % (1 + (users.Options.ClosedRightsMax / 10)) == 0;
+            return isDue ? rights.TrimClosedAsync(Device) : Task.CompletedTask;
+        });
     });
 
     /// <summary>Tells the device that a collection was deleted or has a new generation, if it has that collection open. It does not block.</summary>

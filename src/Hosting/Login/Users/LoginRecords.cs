@@ -24,6 +24,9 @@ internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object
     /// <summary>The device's previous key, if the device has replaced it while this server still lets it write.</summary>
     public KeyId? FormerWriter { get; init; }
 
+    /// <summary>The time when the device closed the collection, or null if it has a copy.</summary>
+    public DateTimeOffset? ClosedAt { get; init; }
+
     public IEnumerable<KeyId> Writers => new[] { FormerWriter, Writer }.OfType<KeyId>();
 }
 
@@ -104,8 +107,7 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void Put(ContentHash user, DeviceRight right)
     {
-        var (key, text) = ($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
-        if (right.FormerWriter is { } former) text += $" {former}";
+        var (key, text) = (KeyOfRight(user, right.Name, right.Device), WriteRight(right));
         bool isChange = Get(key) is { } old ? old != text : RightsOf(user, right.Name).All(other => other.Object != right.Object);
         if (isChange) SnapshotRights(user, right);
         Put(key, text);
@@ -114,19 +116,20 @@ internal sealed class LoginRecords(IJournal journal)
     public void Delete(ContentHash user, DeviceRight right)
     {
         SnapshotRights(user, right);
-        Put($"right/{user}/{right.Name}\t{right.Device}", null);
+        Put(KeyOfRight(user, right.Name, right.Device), null);
+    }
+
+    public void MarkClosed(LoginDevice device, string name, DateTimeOffset now)
+    {
+        string key = KeyOfRight(device.User, name, device.Key);
+        if (Get(key) is { } text) ReplaceIfUnchanged(key, text, WriteRight(ReadRight(device.Key, name, text) with { ClosedAt = now }));
     }
 
     /// <summary>Points all users' rights in a collection to the object that has replaced its former one.</summary>
     public void MoveRights(string name, ContentHash oldId, ContentHash newId)
     {
         foreach (var (key, text) in ReadOfAllUsers("right/", name).Where(found => found.Text.StartsWith($"{oldId}", StringComparison.Ordinal)))
-        {
-            string moved = $"{newId}{text[ContentHash.TextLength..]}";
-            // The users' locks are not held, so a right that has just changed must not be overwritten.
-            if (journal is not IRecoveryPhraseStore atomic) Put(key, moved);
-            else atomic.TryReplaceSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(text), Encoding.UTF8.GetBytes(moved));
-        }
+            ReplaceIfUnchanged(key, text, $"{newId}{text[ContentHash.TextLength..]}");
     }
 
     /// <summary>Deletes all users' rights in the objects of a deleted collection, and their replay permits.</summary>
@@ -190,12 +193,25 @@ internal sealed class LoginRecords(IJournal journal)
         return new(user, KeyId.Parse(key), new(claims), ParseTime(parts[0]), ParseTime(parts[1])!.Value);
     }
 
+    private static string KeyOfRight(ContentHash user, string name, KeyId device) => $"right/{user}/{name}\t{device}";
+
+    private static string WriteRight(DeviceRight right) => $"{right.Object} {right.Writer}" + $" {right.FormerWriter} {right.ClosedAt?.UtcTicks}".TrimEnd();
+
+    // Moves and deletions change rights without the users' locks, so a right that has just changed must not be overwritten.
+    private void ReplaceIfUnchanged(string key, string expected, string text)
+    {
+        if (journal is IRecoveryPhraseStore atomic)
+            atomic.TryReplaceSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(text));
+        else if (Get(key) == expected) Put(key, text);
+    }
+
     private static DeviceRight ReadRight(KeyId device, string name, string text)
     {
         string[] ids = text.Split(' ');
         return new(device, name, ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null)
         {
-            FormerWriter = ids is [_, _, var former] ? KeyId.Parse(former) : null,
+            FormerWriter = ids is [_, _, { Length: > 0 } former, ..] ? KeyId.Parse(former) : null,
+            ClosedAt = ParseTime(ids.ElementAtOrDefault(3)),
         };
     }
 

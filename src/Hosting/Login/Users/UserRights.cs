@@ -51,6 +51,17 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         _records.Delete(device);
     }
 
+    /// <summary>Revokes a device's rights in the collections that it has closed, except in the most recent ones.</summary>
+    /// <remarks>
+    /// Otherwise a refresh or a sign-out would visit every collection that the device has ever opened.
+    /// The recent ones keep their keys, so that closing and reopening a collection adds nothing to its permissions.
+    /// </remarks>
+    public Task TrimClosedAsync(LoginDevice device)
+    {
+        var closed = _records.RightsOf(user).Where(right => right.Device == device.Key && right.ClosedAt is not null);
+        return RemoveAsync(closed.OrderByDescending(right => right.ClosedAt).Skip(options.ClosedRightsMax), mayReplay: false);
+    }
+
     /// <summary>Revokes the rights of all the user's devices.</summary>
     public Task RevokeAllAsync()
     {
@@ -80,8 +91,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
         var permissions = await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false);
-        if (permissions is not null && await permissions.IsRetiredAsync(writer.KeyId).ConfigureAwait(false))
-            return new LoginMessage.Retired(name, writer.KeyId) { MayReplay = access == Access.Write && Permits.Has(name, writer.KeyId) };
+        if (permissions is not null && await FindRetiredAsync(permissions, request, access).ConfigureAwait(false) is { } retired) return retired;
         if (access == Access.None) return new LoginMessage.Opened(name, Access.None, "", []);
 
         var (type, id) = (served.Find(name)!, collection.Id!.Value);
@@ -118,6 +128,21 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
         await Permits.ReviewAsync(served.Callback!).ConfigureAwait(false);
+    }
+
+    // A device can lose its connection before it has used a permit, and the user can lose the right meanwhile.
+    // So the keys that still wait for their replay are checked again too.
+    private async Task<LoginMessage.Retired?> FindRetiredAsync(WritePermissions permissions, LoginMessage.Open request, Access access)
+    {
+        var (name, writer) = (request.Name, request.Writer!.KeyId);
+        if (await permissions.IsRetiredAsync(writer).ConfigureAwait(false))
+            return new(name, writer) { MayReplay = access == Access.Write && Permits.Has(name, writer) };
+        if (access != Access.Write || request.Copy is not { } copy) return null;
+        foreach (var former in copy.FormerWriters.TakeLast(copy.ReplacedCount))
+        {
+            if (!Permits.Has(name, former) && await permissions.IsRetiredAsync(former).ConfigureAwait(false)) return new(name, former);
+        }
+        return null;
     }
 
     private void Register(LoginDevice device)

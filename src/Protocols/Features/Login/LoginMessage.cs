@@ -54,6 +54,9 @@ internal abstract record LoginMessage
     /// <param name="FormerWriters">The device's earlier keys for the collection, oldest first. Only the last <see cref="FormerWritersMax"/> are sent.</param>
     public sealed record HeldCopy(long Generation, bool HasGrant, IReadOnlyList<KeyId> FormerWriters)
     {
+        /// <summary>The number of the last former keys whose writes the device still means to repeat. The server confirms their permits again.</summary>
+        public int ReplacedCount { get; init; }
+
         public const int FormerWritersMax = 32;
     }
 
@@ -123,7 +126,7 @@ internal abstract record LoginMessage
     /// <remarks>Unless the login has ended, the response for a device without a copy follows.</remarks>
     public sealed record Gone(string Name, string Why) : LoginMessage;
 
-    /// <summary>The device has dropped its copy of a collection. Its key stays valid, and there is no response.</summary>
+    /// <summary>The device has dropped its copy of a collection. There is no response.</summary>
     public sealed record Close(string Name) : LoginMessage;
 
     /// <summary>The whole names of a family's collections that the device should hold. If <paramref name="More"/> is true, the list continues.</summary>

@@ -60,13 +60,17 @@ internal static class LoginMessageCodec
 
     private static HeldCopy? ReadCopy(string[] parts)
     {
-        if (parts is not [var number, ("0" or "1") and var hasGrant, .. { Length: <= HeldCopy.FormerWritersMax } keys]) return null;
+        if (parts is not [var number, ("0" or "1") and var hasGrant, var replaced, .. { Length: <= HeldCopy.FormerWritersMax } keys]) return null;
         if (ReadGeneration(number) is not { } generation || ReadHashes(keys) is not { } hashes) return null;
-        return new(generation, hasGrant == "1", Array.ConvertAll(hashes, hash => new KeyId(hash)));
+        if (!int.TryParse(replaced, NumberStyles.None, CultureInfo.InvariantCulture, out int replacedCount)) return null;
+        return new(generation, hasGrant == "1", Array.ConvertAll(hashes, hash => new KeyId(hash))) { ReplacedCount = replacedCount };
     }
 
     private static string[] PartsOf(HeldCopy copy) =>
-        [$"{copy.Generation}", copy.HasGrant ? "1" : "0", .. copy.FormerWriters.TakeLast(HeldCopy.FormerWritersMax).Select(key => $"{key}")];
+    [
+        $"{copy.Generation}", copy.HasGrant ? "1" : "0", $"{copy.ReplacedCount}",
+        .. copy.FormerWriters.TakeLast(HeldCopy.FormerWritersMax).Select(key => $"{key}"),
+    ];
 
     private static ContentHash[]? ReadHashes(string[] texts) =>
         texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
