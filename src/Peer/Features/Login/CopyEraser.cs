@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
@@ -33,7 +34,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         [
             .. ContentSettingsOf(id), collection.Receipts.Removal, .. state.ToSettings(collection.Name), NoteFor(id),
             // If the access returns, so do the ignored entries that the server has stored. They must not be reported again.
-            .. RefusedWrites.SettingsFor(id, 0, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
+            .. RefusedWrites.SettingsFor(id, storedCount: null, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
         ]));
         if (error is not null) return error;
 
@@ -67,11 +68,12 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     }
 
     /// <summary>Deletes a collection's refused writes. They are scrubbed if they may be the last trace of erased data.</summary>
+    /// <remarks>Otherwise their attachments stay for now, because the user may still be correcting an item.</remarks>
     public Reject? Dismiss(ServerCollection collection)
     {
         if (collection.Refused.All.Count == 0) return null;
         List<(string, byte[]?)> settings = [.. collection.Refused.Dismissal];
-        if (collection.IsGone || collection.Generation > 0) settings.Add(scrubber.NoteFor(collection.Id!.Value, collection.Refused.Files, scrubs: true));
+        if (collection.Refused.PredateErasure) settings.Add(scrubber.NoteFor(collection.Id!.Value, collection.Refused.Files, scrubs: true));
         if (Commit(LogReplacement.OfSettings(settings)) is { } error) return error;
         collection.Refused.OnDismissed();
         collection.ScrubNumber = scrubber.NextRun;
@@ -124,7 +126,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     // The whole history is read, because scans see only the present items.
     private IEnumerable<ContentHash> FilesOf(ContentHash id)
     {
-        var files = new RefusedWrites(id, Journal).Files.ToList();
+        var files = new RefusedWrites(id, Journal).Files.Concat(RefusedReferences.MarkedBy(Journal, id)).ToList();
         foreach (var entry in ReferenceMarkers.Has(Journal, id) ? Journal.ReadIndex(id) : [])
         {
             if (Journal.TryReadPayload(id, entry.Header.Hash, out var json) && ReferenceMarkers.MayContainReference(json.Span))

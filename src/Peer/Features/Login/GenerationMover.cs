@@ -102,7 +102,7 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         [
             .. dropped.SelectMany(eraser.SettingsOf), eraser.NoteFor(oldId), .. objects.Redirects.SettingsFor(oldId, next.Id),
             .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log),
-            .. RefusedWrites.SettingsFor(next.Id, 0, rejected.ConvertAll(write => write.WithOwnValues()), []),
+            .. RefusedWrites.SettingsFor(next.Id, storedCount: null, rejected.ConvertAll(write => write.WithOwnValues()), []),
             (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
         ];
         if (ReferenceMarkers.Has(objects.Journal, oldId)) settings.Add((StoreKeys.AttachmentsIn + next.Id, []));

@@ -26,6 +26,9 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
             .Select(hash => ContentHash.Parse(hash)),
     ];
 
+    /// <summary>Whether some of the writes were made before the server erased data.</summary>
+    public bool PredateErasure => journal.TryGetSetting(WritesPrefixOf(id) + ErasureName, out _);
+
     /// <summary>The attachments that the refused writes refer to.</summary>
     public IEnumerable<ContentHash> Files => FilesIn(All);
 
@@ -36,13 +39,15 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
     public IEnumerable<(string Name, byte[]? Value)> Removal => Dismissal.Concat(RemovalOf(RepeatedPrefixOf(id)));
 
     /// <summary>Returns the settings that record one replay, after <paramref name="storedCount"/> earlier refused writes.</summary>
+    /// <remarks>Pass null as the count for the writes that remain after an erasure. They are the first of the new list.</remarks>
     public static IEnumerable<(string Name, byte[]? Value)> SettingsFor(
-        ContentHash id, int storedCount, IReadOnlyList<RejectedWrite> writes, IReadOnlyList<ContentHash> repeated)
+        ContentHash id, int? storedCount, IReadOnlyList<RejectedWrite> writes, IReadOnlyList<ContentHash> repeated)
     {
         if (repeated.Count > 0) yield return ($"{RepeatedPrefixOf(id)}{repeated[0]}", Encoding.UTF8.GetBytes(string.Join(' ', repeated)));
         if (writes.Count == 0) yield break;
-        yield return ($"{WritesPrefixOf(id)}{storedCount:D10}", Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(ToLiteral))));
-        foreach (var file in FilesIn(writes)) yield return (RefusedReferences.MarkerOf(file), []);
+        string name = WritesPrefixOf(id) + (storedCount is null ? ErasureName : $"{storedCount:D10}");
+        yield return (name, Encoding.UTF8.GetBytes(string.Join('\n', writes.Select(ToLiteral))));
+        foreach (var file in FilesIn(writes)) yield return (RefusedReferences.MarkerOf(file), id.ToBytes());
     }
 
     public void OnStored(IReadOnlyList<RejectedWrite> writes)
@@ -79,4 +84,6 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
         }
         return writes;
     }
+
+    private const string ErasureName = "0";   // It sorts before the other names, which have ten digits.
 }

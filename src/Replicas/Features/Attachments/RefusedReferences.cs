@@ -9,10 +9,17 @@ internal static class RefusedReferences
     public const string WritesPrefix = StoreKeys.Login + "refused/";
 
     /// <summary>
-    /// Returns the name of the setting which says that a refused write has referred to an attachment.
+    /// Returns the name of the setting which says that a refused write has referred to an attachment. Its value is the object's id.
     /// Without it, the attachment of a dismissed write would look like a new one that the app is about to use.
     /// </summary>
-    public static string MarkerOf(ContentHash attachment) => $"{StoreKeys.Login}refused-file/{attachment}";
+    public static string MarkerOf(ContentHash attachment) => MarkerPrefix + attachment;
 
     public static bool IsMarked(IJournal journal, ContentHash attachment) => journal.TryGetSetting(MarkerOf(attachment), out _);
+
+    /// <summary>Returns the attachments of an object's refused writes, including the dismissed ones.</summary>
+    public static IEnumerable<ContentHash> MarkedBy(IJournal journal, ContentHash objectId) => journal.Settings(MarkerPrefix)
+        .Where(marker => marker.Value.Span.SequenceEqual(objectId.ToBytes()))
+        .Select(marker => ContentHash.Parse(marker.Key.AsSpan(MarkerPrefix.Length)));
+
+    private const string MarkerPrefix = StoreKeys.Login + "refused-file/";
 }

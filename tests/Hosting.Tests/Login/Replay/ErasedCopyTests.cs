@@ -98,6 +98,25 @@ public sealed class ErasedCopyTests
         Assert.Empty((await ann.SavedAsync(Map)).Refused);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_photo_of_a_dismissed_write_stays_for_a_correction_until_the_collection_is_deleted()
+    {
+        await using var server = await StartAsync();
+        await server.Parts().PutAsync("pen", new("pen"));
+        await server.PartMaps().ForgetHistoryAsync("a");
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var photo = await ann.AttachAsync();
+        await (await ann.MapAsync<Part>(Map)).AddAsync(new("bad", Photo: photo));
+        Assert.Single((await ann.SavedAsync(Map)).Refused);
+        await ann.DismissAsync();
+        await ann.SavedAsync(Map);
+        Assert.True(ann.Has(photo.Id));
+
+        await server.PartMaps().DeleteAsync("a");
+        await ann.WhenAsync(state => state is { Access: Access.None, Status: SyncStatus.Online }, Map);
+        Assert.False(ann.Has(photo.Id));
+    }
+
     private static async Task EraseAsync(TeamServer server, string way)
     {
         if (way == "forget") await server.Parts().RemoveAsync("customer");
