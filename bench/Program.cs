@@ -28,6 +28,7 @@ switch (scenario)
     case "attachments-node": await AttachmentsScenario.ServeAsync(args[1]); break;
     case "checks": await ChecksScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 15)); break;
     case "cluster": await ClusterScenario.RunAsync(Console.Out); break;
+    case "collections": return await CollectionsScenario.RunAsync(Console.Out, Number(1, 200), Number(2, 3), args.Skip(3));
     case "coverage": return CoverageScenario.Run(Console.Out, Number(1, 300), Number(2, 10));
     case "dag": DagScenario.Run(Console.Out); break;
     case "doors":
@@ -102,7 +103,7 @@ switch (scenario)
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
         Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], checks [WRITES [ROUNDS]], "
-            + "cluster, coverage [SEEDS [MINUTES]], forget [CHANGES [ITEMS]], login-names [USERS NAMES], "
+            + "cluster, collections [COUNT [ROUNDS [RUNTIME...]]], coverage [SEEDS [MINUTES]], forget [CHANGES [ITEMS]], login-names [USERS NAMES], "
             + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
             + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], login [USERS BOARDS [SECONDS]], maps [ITEMS], micro [FILTER], "
             + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "

@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -24,17 +25,38 @@ public sealed class HhsStorage
         var node = await _host.NodeAsync(cancel).ConfigureAwait(false);
         try
         {
-            // A file that was open or still arriving has outlived its collection.
-            var files = await node.Kept.FreeWhereAsync(file => file.Referrers.Any(id => FrozenObjects.Contains(node.Journal, id)), cancel)
-                .ConfigureAwait(false);
-            string? remaining = await Task.Run(() => Scrub(node.Journal), cancel).WaitAsync(cancel).ConfigureAwait(false);
-            if (files.InDoubt == 0) return new(remaining);
-            return new($"{files.InDoubt} attachments stay, because they are in use or a damaged object may refer to them. {remaining}".TrimEnd());
+            List<string?> remaining = [];
+            foreach (string name in new GenerationStore(node.Journal).PendingNames) remaining.Add(await FinishAsync(name, cancel).ConfigureAwait(false));
+            remaining.Add(await FreeFilesAsync(node, cancel).ConfigureAwait(false));
+            remaining.Add(await Task.Run(() => Scrub(node.Journal), cancel).WaitAsync(cancel).ConfigureAwait(false));
+            remaining.RemoveAll(sentence => sentence is null);
+            return new(remaining.Count == 0 ? null : string.Join(' ', remaining));
         }
         catch (JournalException failure)
         {
             throw new HhsException(new(RejectCode.NotStored, $"the store was not scrubbed: {failure.Message}"));
         }
+    }
+
+    // Finishes an interrupted deletion or forgetting. Its failure must not keep the other collections from being scrubbed.
+    private async Task<string?> FinishAsync(string name, CancellationToken cancel)
+    {
+        try
+        {
+            await _host.Served.FindAsync(name).WaitAsync(cancel).ConfigureAwait(false);
+            return null;
+        }
+        catch (HhsException failure)
+        {
+            return $"The erasure of '{name}' is unfinished: {failure.Message}.";
+        }
+    }
+
+    // A file outlives its collection if it was open or still arriving.
+    private static async Task<string?> FreeFilesAsync(HhsNode node, CancellationToken cancel)
+    {
+        var files = await node.Kept.FreeWhereAsync(file => file.Referrers.Any(id => FrozenObjects.Contains(node.Journal, id)), cancel).ConfigureAwait(false);
+        return files.InDoubt == 0 ? null : $"Attachments that stay, because they are in use or a damaged object may refer to them: {files.InDoubt}.";
     }
 
     private static string? Scrub(IJournal journal) => journal switch

@@ -122,13 +122,6 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
     public void OnHeaders(SyncEffect.HeadersFetched fetched) => _gate?.OnHeaders(fetched);
 
-    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
-    {
-        var judged = local.Judge(offered, admit);
-        if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
-        StoreNext(ObjectEffect.Store.AtOnce);
-    }
-
     /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
     {
@@ -264,6 +257,13 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private DurablePrefix Durable => local.Durable;
 
     private bool TakesEntries => ReadOnlyReason is null && !_isClosed && !IsFrozen;
+
+    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
+    {
+        var judged = local.Judge(offered, admit);
+        if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
+        StoreNext(ObjectEffect.Store.AtOnce);
+    }
 
     // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
     private bool TryFindCheck()

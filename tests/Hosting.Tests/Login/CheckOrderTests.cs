@@ -61,7 +61,8 @@ public sealed class CheckOrderTests : IDisposable
         }
         await using var server = await StartAsync(string? (Change<Card> _) => null);
         await using var ann = await UserDevice.LogInAsync(server, "ann", store);
-        Assert.Equal("Not this one.", Assert.Single((await ann.SavedAsync()).Refused).Reason);
+        var saved = await ann.WhenAsync(state => state is { Unsaved: 0, Refused.Count: > 0 });
+        Assert.Equal("Not this one.", Assert.Single(saved.Refused).Reason);
         Assert.Equal(["card 1"], await server.TitlesAsync());
     }
 

@@ -53,6 +53,20 @@ public sealed class ScrubTests : IDisposable
         Assert.False(server.Node.Journal.Contains(photo.Id, photo.Id));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_interrupted_deletion_is_finished_first_and_one_that_cannot_be_finished_is_reported()
+    {
+        await using var server = await StartAsync();
+        await server.Boards["a"].PutAsync("job", new(Customer));
+        var id = (await server.Node.Objects.IdOfAsync("boards/a"))!.Value;
+        var store = new GenerationStore(server.Node.Journal);
+        Assert.True(store.TryReplace("boards/a", new(), new() { Number = 1, Origin = 1, IsDeleted = true, Pending = new("boards/a", CopyTo: 0, [id]) }));
+        Assert.True(store.TryReplace("unregistered/a", new(), new() { Pending = new("unregistered/a", CopyTo: 1, [id]) }));
+
+        Assert.StartsWith("The erasure of 'unregistered/a' is unfinished", (await ScrubAsync(server)).Remaining);
+        Assert.Empty(new StoreTraces(Customer).InFolder(_folder.Path));
+    }
+
     private static byte[] Content => new byte[100_000];
 
     private static Task<Attachment> AttachAsync(TeamServer server) => server.Node.Attachments.AddAsync(new MemoryStream(Content), "photo.jpg");

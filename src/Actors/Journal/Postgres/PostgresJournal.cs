@@ -283,7 +283,10 @@ namespace Hhs.Actors.Journal.Postgres;
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => Read(connection =>
     {
         var settings = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
-        using var command = connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND starts_with(name, $1)", prefix);
+        // A prepared statement cannot derive an upper bound from starts_with, and would read the index to its end.
+        using var command = prefix is [.. var start, < '~' and var last]
+            ? connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND name < $2", prefix, start + (char)(last + 1))
+            : connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND starts_with(name, $1)", prefix);
         using var rows = command.ExecuteReader();
         while (rows.Read()) settings[rows.GetString(0)] = rows.GetFieldValue<byte[]>(1);
         return settings.ToArray();
@@ -297,19 +300,19 @@ namespace Hhs.Actors.Journal.Postgres;
 
     // Rewrites the settings table to erase old copies of the recovery phrase.
     // The server's write-ahead log still contains them until the server reuses its log files.
-    void IRecoveryPhraseStore.EraseOldValues() => Rewrite("setting");
+    void IRecoveryPhraseStore.EraseOldValues() => Rewrite(["setting"], attemptsMax: 4);
 
     string? IScrubbingJournal.Scrub()
     {
-        foreach (string table in (string[])["setting", "quarantine", "entry", "payload"]) Rewrite(table);
+        Rewrite(["quarantine", "setting", "entry", "payload"], attemptsMax: 8);
         // The query planner's statistics contain samples of each column's values.
         Read(connection => connection.Execute("ANALYZE setting, quarantine, entry, payload"));
         return null;
     }
 
-    private void Rewrite(string table)
+    private void Rewrite(string[] tables, int attemptsMax)
     {
-        if (Read(connection => TableRewrite.Run(connection, table)) is { } why)
+        if (Read(connection => TableRewrite.Run(connection, tables, attemptsMax)) is { } why)
             throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
     }
 

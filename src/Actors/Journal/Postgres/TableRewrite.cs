@@ -6,20 +6,29 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static class TableRewrite
 {
     /// <summary>
-    /// Rewrites a table with VACUUM FULL, to erase old row versions. Returns null on success, or the reason why old rows may remain.
+    /// Rewrites tables with VACUUM FULL, to erase old row versions. Returns null on success, or the reason why old rows may remain.
     /// </summary>
     /// <remarks>
     /// The result is verified, because VACUUM FULL can leave old rows without failing.
     /// It only warns if it lacks permission, and it keeps old rows that an open transaction can still see.
     /// </remarks>
-    internal static string? Run(NpgsqlConnection connection, string table)
+    /// <param name="connection">The connection.</param>
+    /// <param name="tables">The tables. Put a small one first, because it is rewritten again until earlier transactions have ended.</param>
+    /// <param name="attemptsMax">The number of rewrites of one table, with growing pauses between them.</param>
+    internal static string? Run(NpgsqlConnection connection, string[] tables, int attemptsMax)
+    {
+        object now = connection.Scalar("SELECT (txid_current() % 4294967296)::text")!;
+        return tables.Select(table => Rewrite(connection, table, now, attemptsMax)).FirstOrDefault(why => why is not null);
+    }
+
+    private static string? Rewrite(NpgsqlConnection connection, string table, object now, int attemptsMax)
     {
         string fileOfTable = $"SELECT pg_relation_filenode('{table}')::text";
         string isPast = $"SELECT age(relfrozenxid) <= age($1::text::xid) FROM pg_class WHERE oid = '{table}'::regclass";
         try
         {
-            object now = connection.Scalar("SELECT (txid_current() % 4294967296)::text")!, file = connection.Scalar(fileOfTable)!;
-            for (int attempt = 0; attempt < RewritesMax; attempt++)
+            object file = connection.Scalar(fileOfTable)!;
+            for (int attempt = 0; attempt < attemptsMax; attempt++)
             {
                 Thread.Sleep(attempt * RewritePause);
                 using var vacuum = connection.Command($"VACUUM FULL {table}");
@@ -37,6 +46,5 @@ internal static class TableRewrite
         }
     }
 
-    private const int RewritesMax = 4;
     private static readonly TimeSpan RewritePause = TimeSpan.FromMilliseconds(200);
 }
