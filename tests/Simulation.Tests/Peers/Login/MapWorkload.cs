@@ -98,7 +98,7 @@ internal class MapWorkload : Workload
         string key = Shared[_additions % Shared.Length], token = NewToken(device, random);
         long amount = (long)Math.Pow(3, _additions++ / Shared.Length);
         var write = new TrackedWrite(device, token, key,
-            item => (item as Literal.Map)?[Counter] is Literal.Number sum ? (int)((long)sum.Value / amount % 3) : 0);
+            item => (item as Literal.Map)?[Counter] is Literal.Number sum ? (int)((long)sum.Value / amount % 3) : 0) { IsAddition = true };
         return new($"adds {amount}", [new MapMessages.Put([Item(key, (Last, token)).Adding(Counter, amount)])], write);
     }
 

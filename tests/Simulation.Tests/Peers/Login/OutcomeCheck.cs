@@ -23,10 +23,10 @@ internal sealed class OutcomeCheck(ServerWorld world)
     {
         int count = write.CountIn(_items);
         var rejected = write.Device.Refused.FirstOrDefault(one => world.Workload.Reports(one, write));
-        if (count > 0 && world.Limits.WasJudgedTwice(write.Device)) return;
+        if (count > 0 && (world.Limits.WasJudgedTwice(write.Device) || world.Limits.MayStayInTotal(write))) return;
         if (world.Erasure.IsDeleted(write)) CheckDeleted(write, rejected);
         else if (count > 1) world.Fail("once", $"{write} counts {count} times");
-        else if (RestoreLimits.IsUncertain(write.Device, rejected)) return;
+        else if (world.Limits.IsUncertain(write.Device, rejected)) return;
         else if (count == 1) CheckAccepted(write, rejected);
         else if (!write.IsAcknowledged || IsOverwritten(write)) return;
         else if (rejected is not null) CheckRejected(write, rejected);

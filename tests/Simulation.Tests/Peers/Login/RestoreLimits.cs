@@ -41,10 +41,13 @@ internal sealed class RestoreLimits(ServerWorld world)
         return write.Device.WasDemoted || (write.Device.WasRetired && _wasRestored);
     }
 
+    /// <summary>Returns true if the restored server may have voided an addition whose amount stays in a later total. Source: docs/counters.md.</summary>
+    public bool MayStayInTotal(TrackedWrite write) => write.IsAddition && _haveRightsChanged && MayHaveLostRight(write);
+
     /// <summary>Returns true for a saved transaction that has lost against one which the restored server has accepted.</summary>
     public bool IsRolledBack(RejectedWrite rejected) => _wasRestored && rejected.Reason.Contains("conflicting transaction", StringComparison.Ordinal);
 
-    /// <summary>Returns true if a restored device reports that it cannot know the outcome of a write, because the history is gone.</summary>
-    public static bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>
-        device.WasRestored && rejected?.Reason.Contains("unknown whether", StringComparison.Ordinal) == true;
+    /// <summary>Returns true if a device cannot know a write's outcome, because the forgotten history had entries of its key that it lacks.</summary>
+    public bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>
+        (device.WasRestored || WasJudgedTwice(device)) && rejected?.Reason.Contains("unknown whether", StringComparison.Ordinal) == true;
 }

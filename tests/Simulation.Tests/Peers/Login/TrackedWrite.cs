@@ -23,6 +23,9 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
     /// <summary>The file that the write attaches, or null.</summary>
     public Photo? File { get; init; }
 
+    /// <summary>True if the write adds to a counter.</summary>
+    public bool IsAddition { get; init; }
+
     public bool IsRemoval => countIn(null) > 0;
 
     /// <summary>True if the app's rules always refuse the write.</summary>
