@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
@@ -10,12 +11,16 @@ namespace Hhs.Peer.Login;
 /// <remarks>The check for unsaved work and the deletion are one work item of the event loop, so no write can come between them.</remarks>
 internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
 {
+    // The calls that wait to close a collection share one token. Opening the collection removes the token, which ends those calls.
+    private readonly ConditionalWeakTable<ServerCollection, object> _waiting = [];
+
     /// <summary>Closes a collection. While connected, it first waits briefly for the server to save. A name that is not open is ignored.</summary>
-    /// <exception cref="HhsException">The collection is kept, or has writes or files that exist only on this device.</exception>
+    /// <exception cref="HhsException">The collection is kept, is opened again meanwhile, or has writes or files that exist only on this device.</exception>
     public async Task CloseAsync(string name, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
         bool isTimeUp = false;
+        object? token = null;
         using var timeout = objects.Loop.Schedule(SaveTimeout, () =>
         {
             isTimeUp = true;
@@ -28,10 +33,20 @@ internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
         string? Attempt()
         {
             if (login.Kept.IsListed(name)) return "the server keeps it on your devices";
-            if (login.Find(name) is not { } collection || TryClose(collection) is not { } reason) return "";
+            if (login.Find(name) is not { } collection) return "";
+            object current = _waiting.GetValue(collection, _ => new());
+            token ??= current;
+            if (token != current) return "it was opened again";
+            if (TryClose(collection) is not { } reason) return "";
             bool mayPass = reason == NotSaved && (login.IsConnected || login.States.IsRefreshing(collection));
             return mayPass && !isTimeUp ? null : reason;
         }
+    }
+
+    /// <summary>Ends the calls that wait to close a collection, because the app uses it again.</summary>
+    public void OnOpening(ServerCollection collection)
+    {
+        if (_waiting.Remove(collection)) login.States.Signals.Signal(collection.Name);
     }
 
     /// <summary>Closes a collection now. Returns null on success, and otherwise the reason. Call it from a work item of its own.</summary>

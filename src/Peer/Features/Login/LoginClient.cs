@@ -199,6 +199,7 @@ internal sealed class LoginClient
         await Loop.InvokeAsync(() =>
         {
             collection = GetOrAdd(name);
+            Closer.OnOpening(collection);
             if (!_states.IsDownloaded(collection)) RequestOpen(collection);
         }).ConfigureAwait(false);
         string refusal = await _states.Signals.WaitUntilAsync(name, () => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
@@ -314,6 +315,7 @@ internal sealed class LoginClient
                 return;
             case LoginMessage.Retired(var name, var writer) retired when _byName.TryGetValue(name, out var collection):
                 if (writer == collection.Keys.Current.KeyId) collection.Keys.Retire(retired.MayReplay && collection.Access == Access.Write);
+                else if (!retired.MayReplay && collection.Keys.Replaced.Any(key => key.KeyId == writer)) collection.Keys.ReplacedCount = 0;
                 collection.Save();
                 RequestOpen(collection);
                 _states.OnAnswered(collection);

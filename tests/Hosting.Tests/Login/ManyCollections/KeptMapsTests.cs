@@ -2,6 +2,8 @@ using System.Security.Claims;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
 using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -141,6 +143,28 @@ public sealed partial class KeptMapsTests : IDisposable
         await Eventually.Holds(() => !tina.Has(id), "the job is closed");
         var (bytesHere, _) = await server.Node.Attachments.StatusAsync(photo);
         Assert.Equal(2_000_000, bytesHere);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Opening_a_job_ends_a_close_that_waits_for_the_server()
+    {
+        await using var server = await StartAsync();
+        await using var tina = await UserDevice.LogInAsync(server, "tina");
+        var job = await tina.MapAsync<Work>("jobs/3");
+        var login = tina.Peer.Login;
+
+        // In one work item, so that the server cannot save the write before the job is opened again.
+        var (closing, opening) = await tina.Peer.Loop.GetAsync(() =>
+        {
+            var put = new ObjectProtocol.Apply(new MapMessages.Put([new("note", true, Literal.Map.Of(("title", "note")))]));
+            tina.Peer.Replicas.GetOrOpen(tina.IdOf("jobs/3")).Handle(put, new TaskCompletionSource<object>());
+            return (login.Closer.CloseAsync("jobs/3"), login.OpenAsync("jobs/3", default));
+        });
+
+        await opening;
+        await FailsAsync("opened again", closing);
+        await tina.SavedAsync("jobs/3");
+        Assert.Equal(2, await job.CountAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
