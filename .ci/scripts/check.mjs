@@ -9,7 +9,7 @@ import ts from 'typescript';
 import typescriptEslint from 'typescript-eslint';
 
 const generatedFolders = new Set(['.git', 'artifacts', 'bin', 'dist', 'node_modules', 'obj', 'TestResults']);
-const generatedFiles = new Set(['samples/Team/wwwroot/app.js']);
+const bundles = new Set(['samples/FieldService/wwwroot', 'samples/Team/wwwroot/app.js']);
 
 /**
  * @param {string} folder A path from the repository's root that ends with a slash, or the empty string.
@@ -18,8 +18,9 @@ const generatedFiles = new Set(['samples/Team/wwwroot/app.js']);
 function findScripts(folder) {
   return readdirSync(folder || '.', { withFileTypes: true }).flatMap(entry => {
     const path = folder + entry.name;
+    if (bundles.has(path)) return [];
     if (entry.isDirectory()) return generatedFolders.has(entry.name) ? [] : findScripts(`${path}/`);
-    return /\.(m?js|jsx|tsx?)$/.test(path) && !generatedFiles.has(path) ? [path] : [];
+    return /\.(m?js|jsx|tsx?)$/.test(path) ? [path] : [];
   });
 }
 
