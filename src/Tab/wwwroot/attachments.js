@@ -4,9 +4,11 @@ import { HhsError } from './link.js';
 /** The attachments of one open store. */
 export class Attachments {
   #link;
+  #mayBeErased;             // by the app's server
   #addresses = new Map();   // by attachment, the one that was asked for last at the end
 
-  constructor(link) {
+  constructor(link, mayBeErased) {
+    this.#mayBeErased = mayBeErased;
     this.#link = link;
     link.ending.addEventListener('abort', () => this.#revokeBeyond(0, 0));
   }
@@ -31,6 +33,8 @@ export class Attachments {
   async url(attachment, { preview, onProgress, signal } = {}) {
     signal?.throwIfAborted();
     const wanted = chosen(attachment, preview), key = JSON.stringify([wanted?.attachment, wanted?.key, wanted?.size, wanted?.type]);
+    if (this.#mayBeErased && this.#addresses.get(key)?.size > 0) await this.#revokeIfErased(key, wanted);
+    signal?.throwIfAborted();
     const its = this.#addresses.get(key) ?? this.#begin(key, wanted), caller = { onProgress };
     this.#addresses.delete(key);
     this.#addresses.set(key, its);
@@ -53,6 +57,13 @@ export class Attachments {
   status(attachment) { return this.#link.call('attachment.status', { attachment }); }
 
   free() { return this.#link.call('attachment.free', {}); }
+
+  async #revokeIfErased(key, attachment) {
+    const its = this.#addresses.get(key), { here } = await this.status(attachment);
+    if (here > 0 || this.#addresses.get(key) !== its) return;
+    URL.revokeObjectURL(its.url);
+    this.#addresses.delete(key);
+  }
 
   #begin(key, attachment) {
     const its = { callers: new Set(), stop: new AbortController(), size: 0 };

@@ -101,7 +101,7 @@ class Hhs {
 
   constructor(link, { keyId, publicKey }, notKept, login, openStored) {
     [this.#link, this.#login, this.#openStored] = [link, login, openStored];
-    this.#attachments = new Attachments(link);
+    this.#attachments = new Attachments(link, login !== null);
     this.keyId = keyId;
     this.publicKey = publicKey;
     this.notKept = notKept || null;
@@ -230,8 +230,9 @@ class Hhs {
 
   async #ofServer(name, type, kind, more) {
     const wanted = kind === ReplicatedMap ? 'map' : type;
+    if (wanted === 'text') await this.#link.editsBeforeClose;
     const find = async () => {
-      const told = await this.#link.call('login.open', { name });
+      const told = await stepsOf(this.#link).call('login.open', { name });
       if (told.kind === wanted) return { ...told, type: wanted === 'list' ? 'record' : type };
       throw new HhsError('InvalidOperation', `'${name}' is a ${told.kind} at the server: open it by hhs.${told.kind}()`);
     };

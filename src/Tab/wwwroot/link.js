@@ -36,6 +36,9 @@ export class Link {
   /** A function for each editor, which writes its last letters before the store is closed. */
   editors = new Set();
 
+  /** The writing of those letters before a text is closed. A later opening waits for it, so that it does not overtake the closing. */
+  editsBeforeClose;
+
   /** Aborted when the page has closed its store. */
   get ending() { return this.#ending.signal; }
 

@@ -96,7 +96,7 @@ export class ReplicatedObject {
 
   async close() {
     if (!this.isOfServer) throw new HhsError('InvalidOperation', 'only a collection of your server can be closed: use drop() for other objects');
-    await Promise.all([...this.#link.editors].map(finish => finish()));
+    if (this.type === 'text') await (this.#link.editsBeforeClose = Promise.all([...this.#link.editors].map(finish => finish())));
     await this.ask('login.close', { name: this.name });
   }
 

@@ -115,10 +115,23 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
             same((await failureOf(steps.all())).split(':')[0], 'Dropped');
             await use('list', 'steps');
             await until(async () => titles(await steps.all()) === 'y,x');
+            await saved(steps);
+            await Promise.all([steps.close(), use('list', 'steps')]);
+            same(titles(await steps.all()), 'y,x');
+
+            window.file = await h.attach(new File(['plans'], 'plans.txt'));
+            await boards.update('b', { file });
+            same(window.url = await h.url(file), await h.url(file));
+            await saved(boards);
             """);
 
         await app.Boards.DeleteAsync("a");
-        await RunAsync(ann, "await shows('|||one two');");
+        await RunAsync(ann, """
+            await shows('|||one two');
+            await until(async () => (await h.attachment(file)).here === 0);
+            h.url(file).catch(() => {});
+            await until(() => fetch(url).then(() => false, () => true));
+            """);
         app.Rights[("ann", "a")] = Access.None;
         await app.Users.RefreshAsync("ann");
         await RunAsync(ann, "await shows('|||');");
