@@ -27,6 +27,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         var driver = objects.Find(id) as FullCopyDriver;
         var old = driver is not null && ServerCollection.ReadableObjectOf(driver) is { } source ? new OldCopy(collection, source) : null;
         var rejected = collection.Refused.All.Concat(old?.Reject(old.MissingFrom(old.Confirmed), reason) ?? []);
+        if (old is not null && ReferenceMarkers.Has(Journal, id)) rejected = rejected.Concat(old.RejectUnsentFiles(IsUnsent));
         var removed = Journal.ReadIndex(id).Select(entry => entry.Header.Hash).Where(entry => entry != id).ToHashSet();
         var state = collection.Stored with { Access = Access.None, Saved = Position.Empty, DismissedUpTo = 0, ReplacedKeys = 0, IsGone = true };
         var views = driver is { IsStored: true } ? OpenViews.Capture(driver.Machine, removed) : null;
@@ -122,6 +123,9 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
 
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
         [.. new RefusedWrites(id, Journal).Removal, (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null)];
+
+    // A negative answer does not count, because the server also gives one for a file that it has just erased.
+    private bool IsUnsent(ContentHash file) => new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };
 
     // The whole history is read, because scans see only the present items.
     private IEnumerable<ContentHash> FilesOf(ContentHash id)

@@ -1,7 +1,10 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Protocols.Login;
 
@@ -37,6 +40,25 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         let write = intent.ToRejected(RoleOf(entry) == KeyRole.Former ? LogReplay.RightLost : reason)
         where write is not null
         select write;
+
+    /// <summary>Describes the attachments of saved writes that have not reached the server. Each write keeps only the properties with such a file.</summary>
+    public IEnumerable<RejectedWrite> RejectUnsentFiles(Func<ContentHash, bool> isUnsent)
+    {
+        var present = (NamingMessages.Naming)new NamingMessages.GetNamed(null, [], InFull: false).Answer(source, Log.FrontierVersion);
+        var unsent = present.Ids.Where(isUnsent).ToHashSet();
+        if (unsent.Count == 0) return [];
+        var saved = Log.EntriesIn(Confirmed).Where(entry => RoleOf(entry) != KeyRole.Foreign && !_isIgnored(entry));
+        return from write in Reject(saved.Where(entry => HasUnsent(source.Scope.PayloadOf(entry))), "")
+               let own = write.WithOwnValues().Item
+               where own is not null && HasUnsent(own)
+               select new RejectedWrite(write.Key, OnlyUnsent(own), "the item was saved, but its file did not reach the server");
+
+        bool HasUnsent(Literal value) => unsent.Overlaps(RefusedWrites.FilesIn(value));
+
+        Literal OnlyUnsent(Literal item) => item is Literal.Map map && !Attachment.TryRead(map, out _)
+            ? Literal.Map.FromPairs([.. map.Entries.ToArray().Where(property => HasUnsent(property.Value))])
+            : item;
+    }
 
     private DagLog Log => source.Scope.Log;
 

@@ -117,6 +117,28 @@ public sealed class ErasedCopyTests
         Assert.False(ann.Has(photo.Id));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_wipe_lists_the_unsent_photo_of_a_saved_item_without_the_other_values()
+    {
+        await using var server = await StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(Map);
+        await ann.LeaveAsync();
+        var photo = await ann.AttachAsync();
+        await parts.PutAsync("job", new("Acme Ltd", Photo: photo));
+
+        // The server's confirmation and its order to wipe are given directly, because a real connection would upload the photo in between.
+        var write = Assert.Single(await ann.Peer.Loop.GetAsync(() =>
+        {
+            var (login, log) = (ann.Peer.Login, ann.Peer.Replicas.GetOrOpen(ann.IdOf(Map)).Local!.Replica.Log);
+            login.Find(Map)!.UpdateSaved(log.Frontier, log);
+            login.Copies.OnGone(new(Map, "no access"));
+            return login.ListRejected(ann.IdOf(Map));
+        }));
+        Assert.Equal(photo, Assert.Single(Attachment.FindIn(write.Item!)));
+        Assert.DoesNotContain("Acme", $"{write.Item}");
+    }
+
     private static async Task EraseAsync(TeamServer server, string way)
     {
         if (way == "forget") await server.Parts().RemoveAsync("customer");

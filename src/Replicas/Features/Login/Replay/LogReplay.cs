@@ -1,5 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Replay;
 
@@ -55,6 +56,11 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
 
     private DagLog NewLog => writer.Target.Scope.Log;
 
+    // An original that stays in the log must be void where its replay is written. After a restore, that can take several changes of permissions.
+    private int[] VoidingEntries => field ??= plan.Originals.Count > plan.Removed.Count && writer.Target is GuardedObject { Authority: { } authority }
+        ? [.. authority.Advances(NewLog.FrontierVersion)]
+        : [];
+
     private void Replay(int entry)
     {
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
@@ -97,6 +103,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
             else tips.AddRange(ReplaysBelow(previous).Append(NewIndexOf(OldLog.HashOf(previous))));
         }
         if (Grant is { } grant) tips.Add(NewIndexOf(OldLog.HashOf(grant)));
+        tips.AddRange(VoidingEntries);
         return NewLog.MinimalVersionOf(tips);
     }
 
