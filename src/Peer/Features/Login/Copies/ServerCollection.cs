@@ -172,8 +172,9 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     }
 
     /// <summary>Describes the copy for the server. Returns null if there is none.</summary>
-    public LoginMessage.HeldCopy? DescribeCopy() =>
-        Id is null || IsGone ? null : new(Generation, HasGrant(), [.. Keys.Ids.SkipLast(1).Select(id => KeyId.Parse(id))]);
+    public LoginMessage.HeldCopy? DescribeCopy() => Id is null || IsGone
+        ? null
+        : new(Generation, HasGrant(), [.. Keys.Ids.SkipLast(1).Select(id => KeyId.Parse(id))]) { ReplacedCount = Keys.ReplacedCount };
 
     /// <summary>Persists <see cref="Stored"/> if it has changed. Returns the store's error, or null.</summary>
     /// <remarks>Most callers ignore a full store, so that the sync continues. The server repeats this information on the next connection.</remarks>
