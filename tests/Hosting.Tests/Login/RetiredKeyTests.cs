@@ -42,6 +42,51 @@ public sealed class RetiredKeyTests
         Assert.Equal(["hired again", "saved"], await server.TitlesAsync());
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_also_ends_a_permit_that_the_device_has_received_but_not_used()
+    {
+        await using var server = await StartAsync(Cause.TeamSwitch, isChecked: false);
+        await using var laptop = await WriteOfflineAsync(server);
+        await RetireAsync(server, laptop, Cause.TeamSwitch);
+        var hasNewKey = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        laptop.Outgoing = message =>
+        {
+            if (message is not LoginMessage.Open { Writer: not null }) return message;
+            hasNewKey.TrySetResult();
+            return null;
+        };
+        await laptop.ComeBackAsync(server);
+        await hasNewKey.Task.WaitAsync(Hang.Wait);
+        await laptop.LeaveAsync();
+        await server.GiveAsync("eve", Access.None);
+        await server.GiveAsync("eve", Access.Write);
+
+        laptop.Outgoing = message => message;
+        await laptop.ComeBackAsync(server);
+        await laptop.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online, Unsaved: 0 });
+        await laptop.SaveAsync("hired again");
+        Assert.Equal(["hired again", "saved"], await server.TitlesAsync());
+        await laptop.WhenAsync(state => state.Rejected.Count + state.Refused.Count == 1);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Only_recently_closed_collections_keep_their_right_and_an_older_one_opens_with_a_new_key()
+    {
+        await using var server = await new TeamServer { Callback = () => Access.Write }.StartAsync(options => options.ClosedRightsMax = 1);
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        foreach (string name in new[] { "boards/a", "boards/b", "boards/c" })
+        {
+            await ann.SaveAsync("first", name: name);
+            await ann.Peer.Login.Closer.CloseAsync(name);
+        }
+
+        await ann.SaveAsync("second");
+        Assert.Equal(["first", "second"], await server.TitlesAsync());
+        Assert.Empty((await ann.SavedAsync()).Rejected);
+        Assert.Contains(ann.Heard, message => message is LoginMessage.Retired { Name: "boards/a" });
+        Assert.Equal(["boards/a", "boards/c"], new LoginRecords(server.Node.Journal).RightsOf(HhsUsers.HashOf("ann")).Select(right => right.Name).Order());
+    }
+
     // The sign-out deletes the record of the device, which RefreshAsync and the check both need.
     [Fact(Timeout = Hang.Test)]
     public async Task A_device_that_is_connected_while_its_copy_signs_out_writes_on_and_can_still_lose_its_right()
