@@ -47,7 +47,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
             TakesPresence = setup.TakesPresence, TakesAttachments = true, Rank = setup.Rank,
-        }, setup.Settings);
+        }, SettingsOf(setup));
         _presence = new(setup, _session, Self);
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
@@ -104,6 +104,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         SyncMetrics.SessionClosed(_openSince is not null, _closeReason?.Code.ToString() ?? "Remote");
         _setup.Mesh.Tell(new MeshProtocol.SessionEnded(new(_closeReason, Now - _openSince, _hasJoinedTopic, _isFault, _peerTopics?.FirstRequested)));
     }
+
+    // A logged-in device requests all its objects before they are allowed. The session must remember them, to start each one when it is allowed.
+    private static MeshSettings SettingsOf(SessionSetup setup) => setup.Connection is ILoginConnection login
+        ? setup.Settings with { DeclinedTopicsMax = int.CreateSaturating(setup.Settings.DeclinedTopicsMax + login.TopicsMax) }
+        : setup.Settings;
 
     private void ReceiveFrames()
     {

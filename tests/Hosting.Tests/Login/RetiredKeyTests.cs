@@ -87,6 +87,20 @@ public sealed class RetiredKeyTests
         Assert.Equal(["boards/a", "boards/c"], new LoginRecords(server.Node.Journal).RightsOf(HhsUsers.HashOf("ann")).Select(right => right.Name).Order());
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_refresh_that_fails_for_one_collection_still_revokes_the_others()
+    {
+        await using var server = await new TeamServer { Rights = { [("ann", "boards/b")] = Access.Write } }.StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await Task.WhenAll(ann.OpenAsync("boards/a"), ann.OpenAsync("boards/b"));
+        await ann.LeaveAsync();
+        await server.AllGoneAsync("ann");
+
+        server.BeforeAnswer = (_, name) => name == "boards/a" ? throw new IOException("this board is broken") : Task.CompletedTask;
+        await Assert.ThrowsAsync<IOException>(() => server.GiveAsync("ann", Access.None, "boards/b"));
+        Assert.Equal("boards/a", Assert.Single(new LoginRecords(server.Node.Journal).RightsOf(HhsUsers.HashOf("ann"))).Name);
+    }
+
     // The sign-out deletes the record of the device, which RefreshAsync and the check both need.
     [Fact(Timeout = Hang.Test)]
     public async Task A_device_that_is_connected_while_its_copy_signs_out_writes_on_and_can_still_lose_its_right()

@@ -13,6 +13,9 @@ namespace Hhs.Actors.Mesh;
 /// </summary>
 internal interface ILoginConnection : IFrameConnection
 {
+    /// <summary>The maximum number of objects on the allow list.</summary>
+    long TopicsMax { get; }
+
     /// <summary>Called when the peer has authenticated its key. From now on, the session accepts <see cref="AllowList"/> messages.</summary>
     void Identified(PublicKey key, IActorRef session);
 

@@ -63,6 +63,9 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
 
+    // A collection has one object for its data, and one for its permissions.
+    public long TopicsMax => 2L * _users.Options.NamesMax;
+
     public bool IsClosed => _isClosed;
 
     /// <summary>Runs the session until the socket closes or the token is cancelled.</summary>

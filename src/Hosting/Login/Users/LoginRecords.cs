@@ -138,7 +138,7 @@ internal sealed class LoginRecords(IJournal journal)
         foreach (var (key, _) in ReadOfAllUsers("replay/", name)) Put(key, null);
         foreach (var (key, text) in ReadOfAllUsers("right/", name))
         {
-            var id = ContentHash.Parse(text[..ContentHash.TextLength]);
+            var id = ContentHash.Parse(text.AsSpan(0, ContentHash.TextLength));
             if (ids.Contains(id) || !journal.Contains(id, id)) Put(key, null);
         }
     }

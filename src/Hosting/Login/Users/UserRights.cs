@@ -1,7 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
@@ -120,13 +120,13 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     public async Task RefreshAsync(CallbackScope scope)
     {
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
-        foreach (var right in _records.RightsOf(user))
+        await ForEachAsync(_records.RightsOf(user), async right =>
         {
             // Skip a right whose device is no longer stored. That happens while another cluster node is removing the device.
-            if (!devices.TryGetValue(right.Device, out var device)) continue;
+            if (!devices.TryGetValue(right.Device, out var device)) return;
             var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name, scope).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
-        }
+        }).ConfigureAwait(false);
         await Permits.ReviewAsync(served.Callback!).ConfigureAwait(false);
     }
 
@@ -167,13 +167,29 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         throw new HhsException(FrozenObjects.Refusal);
     }
 
-    private async Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay)
+    private Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay) => ForEachAsync(rights, async right =>
     {
+        await RevokeWritersAsync(right, mayReplay).ConfigureAwait(false);
+        _records.Delete(user, right);
+    });
+
+    // Throws the first failure only at the end, so that one broken collection cannot keep the user's keys valid in the others.
+    // A callback that hangs ends the loop at once, because each further call could hold the user's lock just as long.
+    private static async Task ForEachAsync(IEnumerable<DeviceRight> rights, Func<DeviceRight, Task> change)
+    {
+        ExceptionDispatchInfo? first = null;
         foreach (var right in rights)
         {
-            await RevokeWritersAsync(right, mayReplay).ConfigureAwait(false);
-            _records.Delete(user, right);
+            try
+            {
+                await change(right).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (failure is not TimeoutException)
+            {
+                first ??= ExceptionDispatchInfo.Capture(failure);
+            }
         }
+        first?.Throw();
     }
 
     // Lowers a device's access to read-only or none.
