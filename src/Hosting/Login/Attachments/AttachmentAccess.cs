@@ -5,7 +5,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting;
 
@@ -56,10 +55,6 @@ internal sealed class AttachmentAccess(HhsNode node)
         return DecidePendingAsync();
     }
 
-    /// <summary>Returns the files and previews that a payload refers to.</summary>
-    public static IEnumerable<ContentHash> FilesIn(Literal payload) =>
-        Attachment.FindIn(payload).SelectMany(one => new[] { one, one.Preview }).OfType<Attachment>().Select(file => file.Id);
-
     private IEnumerable<ContentHash> SourcesOf(AttachmentRecord record) =>
         record.Referrers.Where((id, position) => position == 0 || _records.IsCopied(record.Id, id));
 
@@ -83,13 +78,13 @@ internal sealed class AttachmentAccess(HhsNode node)
     private async Task<List<Copy>> CopiesInAsync(ContentHash id)
     {
         var found = new List<(AttachmentRecord File, KeyId Author, long Index)>();
-        var earlier = new HashSet<(string Item, ContentHash File)>();
+        var references = new NewReferences();
         long index = -1;
         await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
         {
             index++;
             if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
-            var files = NewFilesIn(payload, earlier);
+            var files = references.In(payload);
             // When the server forgets a history, it signs its users' references without vouching for them. See CollectionFiles.
             if (author == node.KeyId && CollectionCopy.IsCopied(payload)) continue;
             foreach (var file in files)
@@ -109,16 +104,6 @@ internal sealed class AttachmentAccess(HhsNode node)
                 new Copy(one.File, id, one.Author, history.Find(past => one.Index < past.Entries)?.Readable ?? currentlyReadable)));
         }
         return copies;
-    }
-
-    // An edit of an item writes its references again. Only the writer who first put a reference into the item vouches for it.
-    private static List<ContentHash> NewFilesIn(Literal.Map payload, HashSet<(string Item, ContentHash File)> earlier)
-    {
-        if (payload["fields"] is not Literal.Map fields) return [.. FilesIn(payload)];
-        var files = new List<ContentHash>();
-        foreach (var (field, value) in fields.Entries)
-            files.AddRange(FilesIn(value).Where(file => earlier.Add((ItemLayout.ParseField(field).Key ?? field, file))));
-        return files;
     }
 
     private bool TryAllow(Copy copy)

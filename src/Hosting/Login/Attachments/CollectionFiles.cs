@@ -2,6 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
 
@@ -35,8 +36,9 @@ internal sealed class CollectionFiles(HhsNode node)
     private async Task<HashSet<ContentHash>> FilesInHistoryAsync(ContentHash id)
     {
         var files = new HashSet<ContentHash>();
+        var references = new NewReferences();
         await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
-            files.UnionWith(AttachmentAccess.FilesIn(entry.Payload));
+            files.UnionWith(references.In((Literal.Map)entry.Payload));
         return files;
     }
 }
