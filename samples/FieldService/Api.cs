@@ -35,14 +35,14 @@ internal static class Api
         foreach (string userId in await db.Users.OrderBy(user => user.UserName).Select(user => user.Id).ToListAsync())
         {
             foreach (var device in await users.DevicesAsync(userId))
-                yield return new { userId, device.IsConnected, device.LastSeen, device.Behind };
+                yield return new { userId, device.IsConnected, device.LastSeen, device.Behind, device.ObsoleteCopies };
         }
     }
 
-    private static async Task<IResult> EraseAsync(string id, ClaimsPrincipal user, SyncedData data, Office office, CancellationToken cancel)
+    private static async Task<IResult> EraseAsync(string id, ClaimsPrincipal user, SyncedData data, Office office, IHostApplicationLifetime host)
     {
         if (await data.Customers.GetAsync(id) is null) return Results.NotFound();
-        await office.EraseAsync(id, user.Id(), cancel);
+        await office.EraseAsync(id, user.Id(), host.ApplicationStopping);   // It goes on if the admin closes the page.
         return Results.NoContent();
     }
 

@@ -22,8 +22,11 @@ internal sealed partial class Office(
         await data.Customers.PutAsync(customerId, new("Erased customer", "", IsErased: true), cancel);   // The rules refuse further jobs.
         // Erased changes never reach a feed, so let their invoices and audit rows be written first.
         foreach (string key in (await JobsOfAsync(customerId)).Keys) await WaitForFeedAsync(data.Sheets, "sheets", key, cancel);
-        await WaitForFeedAsync(board, "board", "all", cancel);
         await InTurnAsync(db => EraseJobsAsync(db, customerId, userId));
+        await WaitForFeedAsync(board, "board", "all", cancel);
+        await board.ForgetHistoryAsync("all", cancel);
+        await customers.ForgetHistoryAsync("all", cancel);
+        if (await storage.ScrubAsync(cancel) is { Remaining: { } remains }) throw new InvalidOperationException(remains);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
@@ -71,16 +74,11 @@ internal sealed partial class Office(
 
     private async Task EraseJobsAsync(Db db, string customerId, string userId)
     {
-        var jobs = await JobsOfAsync(customerId);
-        foreach (string key in jobs.Keys)
+        foreach (string key in (await JobsOfAsync(customerId)).Keys)
         {
             await data.Sheets.DeleteAsync(key);
             await data.Board.RemoveAsync(key);
         }
-        await board.ForgetHistoryAsync("all");
-        await customers.ForgetHistoryAsync("all");
-        await RefreshAsync(jobs.Values);
-        if (await storage.ScrubAsync() is { Remaining: { } remains }) throw new InvalidOperationException(remains);
         Audit(db, userId, $"erased customer {customerId}", null);
     }
 

@@ -46,8 +46,7 @@ public sealed class FieldServiceTests(ChromiumFixture chromium) : IClassFixture<
         await adam.SeesAsync("Tina Okafor Online Up to date");
         await WorkOfflineAsync(tina);
         await DispatchAsync(dora);
-        await adam.SeesAsync("Tina Okafor Offline Behind in");
-        await adam.SeesAsync("sheets/1003");
+        await adam.SeesAsync("Tina Okafor Offline Behind in sheets/1003 1 ");   // She also has one copy to erase.
         await adam.SeesAsync("Dora Klein Online Up to date");
         await WriteLateNoteAsync(dora);
         await ReturnAsync(tina);

@@ -2,7 +2,7 @@ import { Component, useEffect, useState, type ReactNode } from 'react';
 import { useSync } from 'hhs-actors/react';
 import { jobKeyOf, type Job, type Work } from './model';
 import { useSession } from './session';
-import { WorkText } from './Sheet';
+import { WorkContent } from './Sheet';
 
 /** Lists the writes that the server has refused, so that the user can pass the work on. */
 export function RejectedWrites() {
@@ -14,7 +14,7 @@ export function RejectedWrites() {
     {rejected.map(({ name, key, item, reason }, i) => <div key={i}>
       {name === 'board/all'
         ? <>Job {key}: {(item as Partial<Job> | null)?.title ?? 'An edit'}</>
-        : <>Job {jobKeyOf(name)}: {item ? <WorkText work={item as Work} /> : 'A removal'}</>}
+        : <>Job {jobKeyOf(name)}: {item ? <WorkContent work={item as Work} /> : 'A removal'}</>}
       <small>{reason}</small>
     </div>)}
   </section>;

@@ -7,7 +7,7 @@ import { formatCents, formatTime, Table, UserName } from './widgets';
 
 type Invoice = { id: number; jobKey: string; customerId: string; cents: number; time: string };
 type AuditRow = { userId: string; action: string; jobKey: string | null; time: string };
-type Device = { userId: string; isConnected: boolean; lastSeen: string; behind: string[] };
+type Device = { userId: string; isConnected: boolean; lastSeen: string; behind: string[]; obsoleteCopies: number };
 
 export function Invoices() {
   const customers = useAll(useMap<Customer>(useSession().hhs, 'customers/all'));
@@ -34,6 +34,7 @@ export function Devices() {
     User: device => <UserName id={device.userId} />,
     Connection: device => device.isConnected ? <span className="badge good">Online</span> : <span className="badge">Offline</span>,
     Data: device => device.behind.length === 0 ? 'Up to date' : <span className="warning">Behind in {device.behind.join(', ')}</span>,
+    'Copies to erase': device => device.obsoleteCopies > 0 ? <span className="warning">{device.obsoleteCopies}</span> : 'None',
     'Last seen': device => formatTime(device.lastSeen),
   }} />;
 }

@@ -26,7 +26,7 @@ export function Sheet({ jobKey }: { jobKey: string }) {
     {work.sort((one, other) => one.time.localeCompare(other.time)).map(entry => <div key={entry.key} className="entry row">
       <div>
         <small><UserName id={entry.authorId} /> · {formatTime(entry.time)}</small>
-        {entry.kind === 'photo' ? <Photo file={entry.file} /> : <WorkText work={entry} />}
+        <WorkContent work={entry} />
       </div>
       {entry.authorId === me.id && !job.isClosed && <button onClick={() => sheet.remove(entry.key)}>Remove</button>}
     </div>)}
@@ -63,11 +63,11 @@ function WorkForms({ add, close }: { add: (details: WorkDetails) => Promise<void
   </div>;
 }
 
-export function WorkText({ work }: { work: Work }) {
+export function WorkContent({ work }: { work: Work }) {
   const parts = useAll(useSession().parts);
   switch (work.kind) {
     case 'note': return work.text;
-    case 'photo': return `Photo ${work.file.name}`;
+    case 'photo': return <Photo file={work.file} />;
     case 'part': return `${work.count} × ${parts?.get(work.partId)?.name ?? work.partId}`;
     case 'completion': return 'Closed the job';
   }
@@ -77,5 +77,5 @@ function Photo({ file }: { file: Attachment }) {
   const { hhs } = useSession();
   const [url, setUrl] = useState<string>();
   useEffect(() => { hhs.url(file, { preview: true }).then(setUrl, () => setUrl(undefined)); }, [hhs, file]);
-  return url ? <img src={url} alt={file.name} /> : `Photo ${file.name} has not arrived yet.`;
+  return url ? <img src={url} alt={file.name} /> : `Photo ${file.name} is not on this device.`;
 }

@@ -49,6 +49,7 @@ public sealed class CheckedItemTests
             var entry = await record.ApplyAsync(new ObjectMessages.Operation(operation));
             await Eventually.Holds(() => RefusalsOf(eve).Any(refusal => refusal.Entry == entry), $"{operation} is refused");
             Assert.Contains(reason, RefusalsOf(eve).First(refusal => refusal.Entry == entry).Reason);
+            await Eventually.Holds(() => !eve.Peer.Journal.Contains(eve.IdOf(Name), entry), "the device has removed the entry");
             await eve.SavedAsync();
             Assert.False(server.Node.Journal.Contains(record.Id, entry));
         }
@@ -105,6 +106,7 @@ public sealed class CheckedItemTests
         {
             var entry = await (await ((ReplicatedMap<Part>)parts.Items).Stored.OpenAsync(default)).ApplyAsync(move);
             await Eventually.Holds(() => RefusalsOf(eve).Any(refusal => refusal.Entry == entry && refusal.Reason == "Locked."), $"{move} is refused");
+            await Eventually.Holds(() => !eve.Peer.Journal.Contains(eve.IdOf(Name), entry), "the device has removed the entry");
             await eve.SavedAsync();
         }
         await parts.MoveAsync(keys[2], 0);
@@ -126,7 +128,7 @@ public sealed class CheckedItemTests
         await parts.PutAsync("d", new("ink"));
         await eve.ComeBackAsync(server);
 
-        Assert.Equal(["b", "d"], (await eve.SavedAsync()).Refused.Select(write => write.Key));
+        Assert.Equal(["b", "d"], (await eve.WhenAsync(state => state is { Unsaved: 0, Refused.Count: > 0 })).Refused.Select(write => write.Key));
         Assert.Equal(["a", "c"], (await server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"].ToDictionaryAsync()).Keys.Order());
     }
 
