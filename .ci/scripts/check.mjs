@@ -9,7 +9,7 @@ import ts from 'typescript';
 import typescriptEslint from 'typescript-eslint';
 
 const generatedFolders = new Set(['.git', 'artifacts', 'bin', 'dist', 'node_modules', 'obj', 'TestResults']);
-const bundles = new Set(['samples/FieldService/wwwroot', 'samples/Team/wwwroot/app.js']);
+const bundles = new Set(['samples/Team/wwwroot/app.js']);
 
 /**
  * @param {string} folder A path from the repository's root that ends with a slash, or the empty string.
