@@ -168,6 +168,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     // Looks up the space by its name on each call, because joining another node's space moves the name to that space.
     private async Task<SpaceHandle> HandleAsync(CancellationToken cancel)
     {
+        cancel.ThrowIfCancellationRequested();
         var target = await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);
         return _space is { } known && known.Object == target ? known : _space = new(target, null);
     }
