@@ -242,7 +242,20 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         Assert.True(promised.Length > 60, "the types were not read");
         var missing = promised.Where(method => !Calls.Any(calls => calls.Type.Split(',')[0] == method.Type && calls.Script.Contains($".{method.Name}(", StringComparison.Ordinal))
             && !(method.Type == "Hhs" && Calls.Any(calls => Regex.IsMatch(calls.Script, $@"\b[hab]\.{method.Name}\(")))).ToArray();
+        missing = [.. missing.Where(method => !IsCalledWithServer(method.Type, method.Name))];
         Assert.True(missing.Length == 0, $"not called: {string.Join(", ", missing)}");
+
+        // The scripts of this class have no server. The tests that have one call each type through a variable of this name.
+        static bool IsCalledWithServer(string type, string method) => type switch
+        {
+            "Hhs" => HasCall(nameof(FamilyPageTests), "h", method),
+            "MapFamily" => HasCall(nameof(FamilyPageTests), "family", method),
+            "Space" => HasCall(nameof(CheckedPageTests), "shops", method),
+            _ => false,
+        };
+
+        static bool HasCall(string tests, string variable, string method) =>
+            Regex.IsMatch(File.ReadAllText(Checkout.At($"tests/Browser.Tests/Chromium/{tests}.cs")), $@"\b{variable}\.{method}\(");
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -38,6 +38,8 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
             same((await Promise.all(all.map(after => family.find({ ...search, after })))).map(places), ['a2b1', 'b1', '']);
             same([(await failureOf(h.maps('boards'))).split(':')[0], (await family.all()).size], ['Declined', 2]);
             same(await new Promise(done => family.live(search).subscribe(found => found && done(found))), all);
+            same((await family.watch(search).next()).value, all);
+            same(await new Promise(done => h.onSync(state => state.status === 'online' && done(state))), { status: 'online', trouble: null, unsaved: 0, loading: 0, rejected: [] });
 
             const [React, { createRoot }, hooks] = await Promise.all(['react', 'react-dom/client', '/sync/react.js'].map(name => import(name)));
             const Views = () => {
@@ -116,7 +118,8 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
             await use('list', 'steps');
             await until(async () => titles(await steps.all()) === 'y,x');
             await saved(steps);
-            await Promise.all([steps.close(), use('list', 'steps')]);
+            const [closing] = await Promise.all([failureOf(steps.close()), use('list', 'steps')]);
+            same(/^done$|opened again/.test(closing), true);
             same(titles(await steps.all()), 'y,x');
 
             window.file = await h.attach(new File(['plans'], 'plans.txt'));

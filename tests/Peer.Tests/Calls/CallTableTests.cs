@@ -10,7 +10,7 @@ public sealed partial class CallTableTests
     [Fact]
     public void The_page_script_and_the_table_have_the_same_calls()
     {
-        string[] modules = ["attachments", "hhs", "login", "map", "objects", "presence", "undo"];
+        string[] modules = ["attachments", "family", "hhs", "login", "map", "objects", "presence", "undo"];
         string script = string.Concat(modules.Select(name => File.ReadAllText(Checkout.At($"src/Tab/wwwroot/{name}.js"))));
         string[] called = [.. CallName().Matches(script).Select(match => match.Groups[1].Value).Where(name => !name.EndsWith(".js", StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal)];
         string[] answeredByWorkerScript = ["login.token"];
