@@ -51,7 +51,7 @@ internal static partial class Parsers
             TrackerResponse.TryDecode(bytes, out var response, out var why) ? Reading.Taken(() => Bytes(response.Write), response.GetType().Name) : Reading.Refused(why)) { BytesPerByte = 300 },
         new("door", ["BlindRelayMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
             BlindRelayMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
-        new("login", ["LoginMessage.TryRead"], () => LoginMessages().Select(message => message.ToBytes()), ReadLogin) { BytesPerByte = 300, Pace = 10_000 },
+        new("login", ["LoginMessage.TryRead", "LoginMessageCodec.TryRead"], () => LoginMessages().Select(message => message.ToBytes()), ReadLogin) { BytesPerByte = 300, Pace = 10_000 },
         new("neighbour", ["Announcement.TryRead"], () => [Announcement.Create(Alice.KeyId, "a nonce!"u8, 24843, isQuery: true).Bytes.ToArray()], bytes =>
             Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.IsQuery}") : Reading.Refused(why)),
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
@@ -79,6 +79,11 @@ internal static partial class Parsers
         new LoginMessage.Welcome("user", Alice.KeyId), new LoginMessage.Open("boards/ü"), LoginMessage.Open.By("boards/a", Bob, Alice.KeyId),
         new LoginMessage.Opened("boards/a", Access.None, "", []), new LoginMessage.Opened("boards/a", Access.Write, "map", [Alice.KeyId.Hash, Bob.KeyId.Hash]),
         new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
+        new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
+        new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),
+        new ReceiptIssuer(Alice).Issue("boards/a", Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])),
+        new LoginMessage.Moved("boards/a", 7, Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])), new LoginMessage.Gone("boards/a", "why"),
+        new LoginMessage.Close("boards/a"), new LoginMessage.Keep("boards", ["boards/a", "boards/ü"], More: false),
     ];
 
     // The server checks the proof of whatever it has read.
