@@ -62,6 +62,8 @@ internal sealed class FullCopyDriver : ObjectDriver
     /// <summary>Reports that the journal has stored the entries from <see cref="LocalObject.TakeUnstored"/>.</summary>
     public void OnStored(IReadOnlyList<JournalEntry> entries)
     {
+        // Report the entries before they are sent, so that the server's answer cannot overtake the refresh of the sync state.
+        Objects.OnSyncActivity?.Invoke(Id);
         _isInCommit = true;
         Machine.Stored(entries);
         _isInCommit = false;

@@ -125,6 +125,27 @@ public sealed class RefusedWriteTests
         Assert.False(ann.Has(refused.Id));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_refusal_that_overtakes_the_refresh_of_the_state_is_not_shown_as_saved()
+    {
+        await using var server = await StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(Map);
+        var beforeWrite = await ann.SavedAsync(Map);
+        await ann.LeaveAsync();
+        await parts.AddAsync(new("bad", Photo: await ann.AttachAsync()));
+
+        await ann.Peer.Loop.InvokeAsync(() =>
+        {
+            var collection = ann.Peer.Login.Find(Map)!;
+            collection.State = beforeWrite;
+            collection.Replayer.Add(new(Map, ann.Peer.Replicas.GetOrOpen(ann.IdOf(Map)).Local!.Replica.Log.Frontier[0], "", "No.", More: false));
+            ann.Peer.Login.States.ReplayAndRefresh(collection);
+            Assert.False(collection.State is { Unsaved: 0, Refused: [] });
+        });
+        await ann.WhenAsync(state => state is { Unsaved: 0, Refused.Count: 1 }, Map);
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData(Access.Read, false), InlineData(Access.None, false), InlineData(Access.None, true)]
     public async Task Writes_after_a_lost_right_are_reported_once_and_do_not_block_those_after_a_new_grant(Access lowered, bool dismisses)

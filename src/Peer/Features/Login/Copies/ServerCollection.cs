@@ -159,6 +159,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
         (DismissedUpTo, Keys.ReplacedCount, IsReplayed, _tally) = (dismissedUpTo, 0, IsStateCurrent, null);
         Saved = Position.Of([.. Saved.Where(tip => Journal.Contains(Id!.Value, tip))]);
         Refused.OnStored(refused);
+        // The published state may be older than the refused write. It must not say "all saved" while the next state counts its files.
+        if (State is { Unsaved: 0 }) State = State with { Unsaved = 1 };
     }
 
     /// <summary>Takes over a state that is in the store, and discards all that was derived from the earlier log.</summary>
