@@ -1,5 +1,6 @@
 // The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/login.md.
 import { HhsError } from './link.js';
+import { deleteStoredData, hasStoredData } from './stored-data.js';
 
 export class Login {
   #url;
@@ -79,11 +80,7 @@ export class Login {
    * Whether the browser has files of this user's store.
    * @returns {Promise<boolean>}
    */
-  async hasStoredData() {
-    const folder = await navigator.storage?.getDirectory?.().catch(() => null), start = encodeURIComponent(`${this.#key} ${this.user}`);
-    for await (const file of folder?.keys() ?? []) if (file.startsWith(`${start}.`)) return true;
-    return false;
-  }
+  hasStoredData() { return hasStoredData(`${this.#key} ${this.user}`); }
 
   /**
    * Waits a few seconds at most, until each peer is connected or has failed.
@@ -164,13 +161,9 @@ function renewalMs(expiresIn) {
 
 // Under the store's lock, so that no tab has its files open. A suspended tab keeps them, and the next open() tries again.
 async function erase(store) {
-  const folder = await navigator.storage?.getDirectory?.().catch(() => null), start = encodeURIComponent(store);
-  const removeAll = async () => {
-    const files = [];
-    for await (const file of folder.keys()) if (file.startsWith(`${start}.`)) files.push(file);
-    for (const file of files) await folder.removeEntry(file);
-  };
-  for (let left = folder ? 50 : 0; left > 0; left--) {
+  const start = encodeURIComponent(store), removeAll = () => deleteStoredData(store);
+  const mayHaveData = await navigator.locks?.query().then(() => true, ({ name }) => name !== 'SecurityError');
+  for (let left = mayHaveData ? 50 : 0; left > 0; left--) {
     const trouble = await navigator.locks.request(`hhs ${store}`, { signal: AbortSignal.timeout(EraseMs) }, removeAll).then(() => null, failure => failure);
     if (!trouble) break;
     if (left === 1 || trouble.name === 'TimeoutError') throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
