@@ -1,6 +1,7 @@
 // All tabs of a site have one store. One of them has it open, and the connections, and answers for all.
 import { keepEdits, writeKeptEdits } from './last-edits.js';
 import { HhsError, Link, PeerWorker } from './link.js';
+import { hasDatabase } from './stored-data.js';
 
 /**
  * The store of a page that names none. The first app of a site has 'hhs'. Another one in a top folder of its own, with its own copy of the runtime,
@@ -13,15 +14,15 @@ export async function defaultStore(runtime) {
     const folder = await navigator.storage.getDirectory(), files = [];
     for await (const file of folder.keys()) files.push(file);
     const has = store => files.some(file => file.startsWith(`${encodeURIComponent(store)}.hhs`)), isApart = topFolder(location) === app;
-    if (isApart && has(own)) return own;
+    if (isApart && (has(own) || await hasDatabase(own).catch(() => false))) return own;
     const mark = files.find(file => file.endsWith(FirstApp)), first = mark && new URL(decodeURIComponent(mark.slice(0, -FirstApp.length)), runtime);
-    if (mark ? !isApart || topFolder(first) === app : has(Shared)) return Shared;
+    if (mark ? !isApart || topFolder(first) === app : has(Shared) || await hasDatabase(Shared)) return Shared;
     if (mark && !await hasMoved(first)) return own;
     await folder.getFileHandle(encodeURIComponent(runtime.pathname) + FirstApp, { create: true });
     if (mark) await folder.removeEntry(mark);
     return Shared;
   };
-  return navigator.locks.request('hhs default store', choose).catch(() => Shared);   // without files nothing is kept under any name
+  return navigator.locks.request('hhs default store', choose).catch(() => Shared);   // without OPFS, apps are not told apart
 }
 
 const topFolder = ({ pathname }) => /^\/[^/]+\//.exec(pathname)?.[0];
@@ -45,6 +46,7 @@ export class SharedLink extends Link {
   #unanswered = 0;   // how often that one was asked in vain whether it is there
   #isHidden = true;  // that one: browsers suspend such tabs
   #takeOver;
+  #hasCommitFailed = false;   // in IndexedDB: the next worker then measures the free space
   #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
   constructor(runtime, store, onLoading) {
@@ -156,7 +158,7 @@ export class SharedLink extends Link {
     this.#announce();
     let identity;
     try {
-      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '');
+      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '', this.#hasCommitFailed);
     } catch (failure) {
       if (this.#turn !== turn) return;
       throw failure;
@@ -248,7 +250,8 @@ export class SharedLink extends Link {
     else this.#channel.postMessage({ to: tab, message });
   }
 
-  #pass({ lost, tab, ...message }) {
+  #pass({ lost, hasCommitFailed, tab, ...message }) {
+    if (hasCommitFailed) this.#hasCommitFailed = true;
     if (lost) this.#lose();
     else if (message.dials) this.take(message);
     else if (message.n === 0) {
@@ -275,8 +278,8 @@ class Turn {
 
   constructor(peer, manager, locks, tell) { [this.#peer, this.#manager, this.#locks, this.#tell] = [peer, manager, locks, tell]; }
 
-  async open(store, isKept) {
-    const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, locks: this.#locks });
+  async open(store, isKept, hasCommitFailed) {
+    const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, hasCommitFailed, locks: this.#locks });
     this.isOpen = this.hasOpened = true;
     return [notKept, idempotent, identity];
   }
