@@ -11,8 +11,9 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void There_are_nine_libraries_the_templates_the_tool_and_nothing_else() => Assert.Equal(
-        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "Hhs.Templates", "hhs"],
+    public void There_are_ten_libraries_the_templates_the_tool_and_nothing_else() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas",
+            "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
@@ -29,6 +30,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model")]
     [InlineData("Hhs.Protocols")]
     [InlineData("Hhs.Replicas")]
+    [InlineData("Hhs.Sqlite")]
     [InlineData("Hhs.Peer")]
     [InlineData("Hhs.Actors")]
     [InlineData("Hhs.Cluster")]
@@ -69,8 +71,10 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model", "BouncyCastle.Cryptography", "libsodium")]
     [InlineData("Hhs.Protocols", "Hhs.Model")]
     [InlineData("Hhs.Replicas", "ADRaffy.ENSNormalize", "Hhs.Model", "Hhs.Protocols")]
-    [InlineData("Hhs.Peer", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
-    [InlineData("Hhs.Actors", "Akka", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
+    [InlineData("Hhs.Peer", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite")]
+    [InlineData("Hhs.Sqlite", "Hhs.Model", "Hhs.Replicas", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
+    [InlineData("Hhs.Actors", "Akka", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
+        "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Cluster", "Akka.Cluster.Sharding", "Akka.Persistence.Sql", "Hhs.Actors", "Hyperion", "LightningDB", "System.Linq.Async")]
     [InlineData("Hhs.Hosting", "Akka.Hosting", "Hhs.Actors")]
     [InlineData("Hhs.Files", "CsvHelper", "ExcelDataReader", "Hhs.Actors")]

@@ -47,5 +47,6 @@ internal static class FuzzScenario
             File.Copy(file, Path.Join(to, Path.GetRelativePath(from, file)));
     }
 
-    private static readonly string[] Instrumented = ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Peer", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];
+    private static readonly string[] Instrumented =
+        ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite", "Hhs.Peer", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];
 }

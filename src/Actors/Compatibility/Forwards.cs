@@ -7,6 +7,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
+using Hhs.Actors.Telemetry;
 
 // These types have moved to other assemblies. The forwards keep programs working that were compiled against earlier releases.
 [assembly: TypeForwardedTo(typeof(AttachmentStore))]
@@ -87,3 +88,5 @@ using Hhs.Actors.Spaces;
 [assembly: TypeForwardedTo(typeof(TransactionFate))]
 [assembly: TypeForwardedTo(typeof(TransactionOutcome))]
 [assembly: TypeForwardedTo(typeof(TransactionRefusedException))]
+[assembly: TypeForwardedTo(typeof(HhsMeter))]
+[assembly: TypeForwardedTo(typeof(SqliteJournal))]

@@ -1,5 +1,4 @@
 using Hhs.Model.Json;
-using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
@@ -63,7 +62,7 @@ internal static class GuardedFiles
         if (LengthOf(path) < DatabaseBytesMin) return null;
         try
         {
-            using var database = new SqliteSession(RealPath.Resolve(path), SqliteOpenMode.ReadOnly, CacheKibibytes, salvage: true, immutable: true);
+            using var database = new SqliteSession(RealPath.Resolve(path), SessionMode.ReadOnly, CacheKibibytes, salvage: true, immutable: true);
             return database.QueryNumber("PRAGMA application_id");
         }
         catch (JournalException error)

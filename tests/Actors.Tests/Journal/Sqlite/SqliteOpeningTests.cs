@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Tests.Contracts;
-using Microsoft.Data.Sqlite;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Actors.Tests.Journal;
@@ -27,7 +26,7 @@ public sealed class SqliteOpeningTests : IDisposable
     public void Every_connection_has_macOS_write_to_the_disk_and_not_to_its_cache()
     {
         _store.Open().Dispose();
-        using var session = new SqliteSession(_store.Path, SqliteOpenMode.ReadWrite, cacheKibibytes: 100);
+        using var session = new SqliteSession(_store.Path, SessionMode.ReadWrite, cacheKibibytes: 100);
         Assert.Equal((1, 1), (session.QueryNumber("PRAGMA fullfsync"), session.QueryNumber("PRAGMA checkpoint_fullfsync")));
     }
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Private;
-using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
@@ -86,7 +85,7 @@ internal static class SqliteBackup
 
     private static SqliteSession Open(string storePath, bool immutable, out int version)
     {
-        var store = new SqliteSession(storePath, immutable ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite, CacheKibibytes, immutable: immutable);
+        var store = new SqliteSession(storePath, immutable ? SessionMode.ReadOnly : SessionMode.ReadWrite, CacheKibibytes, immutable: immutable);
         try
         {
             version = SqliteSchema.VersionOf(store, storePath);
@@ -164,7 +163,7 @@ internal static class SqliteBackup
 
     private static Report ReadReport(string path)
     {
-        using var session = new SqliteSession(path, SqliteOpenMode.ReadWrite, CacheKibibytes);
+        using var session = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes);
         byte[]? person = ReadPersonSetting(session);
         return new(session.QueryNumber("SELECT COUNT(*) FROM object WHERE entries > 0"), session.QueryNumber("SELECT COALESCE(SUM(entries), 0) FROM object"))
         {
@@ -179,7 +178,7 @@ internal static class SqliteBackup
     // Older releases stored the whole phrase, and such a store keeps it until a current release opens the store.
     private static void RemoveHalfOfPhrase(string draft)
     {
-        using var session = new SqliteSession(draft, SqliteOpenMode.ReadWrite, CacheKibibytes);
+        using var session = new SqliteSession(draft, SessionMode.ReadWrite, CacheKibibytes);
         if (ReadPersonSetting(session) is not { } person || UserSetting.ForBackup(person) is not { } half) return;
         session["UPDATE setting SET value = ? WHERE name = ?"].Bind(half).Bind(StoreKeys.Person).Run();
         session.Execute("VACUUM");

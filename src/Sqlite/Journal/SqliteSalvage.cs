@@ -1,5 +1,4 @@
 using Hhs.Model.Hashing;
-using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
@@ -25,7 +24,7 @@ namespace Hhs.Actors.Journal;
         if (File.Exists(freshPath)) throw new ArgumentException($"{freshPath} exists already; salvage writes a new file", nameof(freshPath));
         using var lockFile = StoreLock.Take(damagedPath);
         SqliteWal.SetAsideIfForeign(damagedPath);
-        using var old = new SqliteSession(damagedPath, SqliteOpenMode.ReadWrite, CacheKibibytes, salvage: true);
+        using var old = new SqliteSession(damagedPath, SessionMode.ReadWrite, CacheKibibytes, salvage: true);
         old.Execute("PRAGMA query_only = 1");
         if (old.QueryNumber("PRAGMA application_id") != SqliteSchema.ApplicationId)
             throw JournalFaults.Of(JournalFault.ForeignSchema, damagedPath, "the database is not an Hhs store");

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
@@ -81,7 +80,7 @@ public sealed class SqliteJournal
             }
             if (options.RefusesEmpty) EmptyStoreGuard.BeforeOpening(path);
             string? logSetAside = SqliteWal.SetAsideIfForeign(path);
-            writer = new(path, SqliteOpenMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
+            writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
             int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax);
             if (options.RefusesEmpty) EmptyStoreGuard.AfterOpening(path);
             if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
@@ -164,7 +163,7 @@ public sealed class SqliteJournal
         }
     }
 
-    /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <see cref="JournalActor"/> instead.</summary>
+    /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <c>JournalActor</c> instead.</summary>
     /// <remarks>
     /// This saves a thread switch, which costs as much as the write itself.
     /// It returns false while another thread writes or compaction is pending, and after a slow or failed commit.
@@ -414,7 +413,7 @@ public sealed class SqliteJournal
         SqliteSession? reader = null;
         try
         {
-            reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
+            reader = new(path, SessionMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
             // A read-only store cannot be migrated. But one old schema version can still be read, because it lacks only the compressed
             // blocks. Temporary tables make such a store look current.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;

@@ -1,4 +1,3 @@
-using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
 namespace Hhs.Actors.Journal;
@@ -14,13 +13,13 @@ internal sealed class SqliteSession : IDisposable
     private readonly Dictionary<string, SqliteStatement> _prepared = new(StringComparer.Ordinal);
     private readonly string _path;
 
-    internal SqliteSession(string path, SqliteOpenMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
+    internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
     {
         _path = path;
         int flags = mode switch
         {
-            SqliteOpenMode.ReadOnly => raw.SQLITE_OPEN_READONLY,
-            SqliteOpenMode.ReadWrite => raw.SQLITE_OPEN_READWRITE,
+            SessionMode.ReadOnly => raw.SQLITE_OPEN_READONLY,
+            SessionMode.ReadWrite => raw.SQLITE_OPEN_READWRITE,
             _ => raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE,
         };
         // Immutable mode lets a database on a read-only medium be opened. Otherwise SQLite must create its -wal and -shm files beside it.

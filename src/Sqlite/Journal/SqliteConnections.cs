@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
@@ -82,7 +81,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         {
             // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
             if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
-            var mode = IsReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite;
+            var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
             session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
             if (NeedsOverlay) SqliteSchema.Overlay(session);
             session.Execute("PRAGMA query_only = 1");
@@ -108,7 +107,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         {
             _lockFile = StoreLock.Take(path);
             if (!isSameFile) SqliteWal.SetAsideIfForeign(path);
-            reopened = new(path, SqliteOpenMode.ReadWrite, WriterCacheKibibytes);
+            reopened = new(path, SessionMode.ReadWrite, WriterCacheKibibytes);
             bool isComplete = hasAllEntries(reopened);
             reopened.EndRead();
             if (!isComplete) throw _files.MissingError("it was replaced by another store, which lacks some of the stored entries");

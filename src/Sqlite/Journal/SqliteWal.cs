@@ -1,5 +1,3 @@
-using Microsoft.Data.Sqlite;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Checks that a write-ahead log which a crash left beside a store really belongs to that store.</summary>
@@ -38,7 +36,7 @@ internal static class SqliteWal
     {
         try
         {
-            using var session = new SqliteSession(path, SqliteOpenMode.ReadWrite, CacheKibibytes);
+            using var session = new SqliteSession(path, SessionMode.ReadWrite, CacheKibibytes);
             var result = session["PRAGMA quick_check(1)"];
             return result.Step() && result.Text(0) == "ok";
         }

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A journal that compacts what it has stored, in steps that <see cref="JournalActor"/> runs between commits.</summary>
+/// <summary>A journal that compacts what it has stored, in steps that <c>JournalActor</c> runs between commits.</summary>
 internal interface ICompactingJournal : IJournal
 {
     /// <summary>Whether compaction is so far behind that the next commit should wait for one step.</summary>
