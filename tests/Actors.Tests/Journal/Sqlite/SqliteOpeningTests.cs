@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Tests.Contracts;
+using Microsoft.Data.Sqlite;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Actors.Tests.Journal;
