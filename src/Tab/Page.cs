@@ -1,9 +1,7 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -49,7 +47,9 @@ internal static partial class Page
 
     /// <summary>Runs a call from the page. Returns '+' followed by the JSON result, or '-' followed by an error code and a message.</summary>
     [JSExport]
-    internal static Task<string> Call(string name, string arguments) => ToResponseAsync(() => CallTable.InvokeAsync(_peer!, name, Read(arguments)));
+    internal static Task<string> Call(string name, string arguments) => ToResponseAsync(() => name == AddBatch.Name
+        ? AddBatch.InvokeAsync(_peer!, arguments)
+        : CallTable.InvokeAsync(_peer!, name, CallText.ParseArguments(arguments)));
 
     /// <summary>
     /// Starts watching an object for changes, or starts an attachment transfer, as <paramref name="arguments"/> specifies.
@@ -116,19 +116,11 @@ internal static partial class Page
     {
         try
         {
-            return "+" + Write(await work().ConfigureAwait(false));
-        }
-        catch (HhsException refused)
-        {
-            return ErrorOf(refused);
-        }
-        catch (JournalException full)
-        {
-            return $"-{RejectCode.NotStored} {full.Message}";
+            return CallText.FormatResult(await work().ConfigureAwait(false));
         }
         catch (Exception failure)
         {
-            return $"-Failed {failure.Message}";
+            return CallText.FormatError(failure);
         }
     }
 
@@ -136,33 +128,26 @@ internal static partial class Page
     {
         try
         {
-            var request = Read(arguments);
+            var request = CallText.ParseArguments(arguments);
             if (request.Text("as") is "attach" or "bytes") await TransferAsync(number, request, cancel).ConfigureAwait(false);
-            else await foreach (var change in PageChanges.WatchAsync(_peer!, request, cancel).ConfigureAwait(false)) Tell(number, "+" + Write(change));
+            else await foreach (var change in PageChanges.WatchAsync(_peer!, request, cancel).ConfigureAwait(false))
+                Tell(number, CallText.FormatResult(change));
         }
         catch (OperationCanceledException)
         {
             return;
         }
-        catch (HhsException refused)
-        {
-            Tell(number, ErrorOf(refused));
-        }
-        catch (JournalException failure)
-        {
-            Tell(number, $"-{RejectCode.NotStored} {failure.Message}");
-        }
         catch (Exception failure)
         {
             // Report unexpected errors too. Otherwise the page would not learn that the listener has ended, and would wait forever.
-            Tell(number, $"-Failed {failure.Message}");
+            Tell(number, CallText.FormatError(failure));
         }
     }
 
     private static async Task TransferAsync(int number, Literal.Map arguments, CancellationToken cancel)
     {
         var call = new CallArguments(_peer!, arguments);
-        void Progress(double part) => Tell(number, "+" + Write(Literal.Map.Of(("part", part))));
+        void Progress(double part) => Tell(number, CallText.FormatResult(Literal.Map.Of(("part", part))));
         async Task<Literal> AddAsync()
         {
             using var file = new BlobStream(number);
@@ -171,17 +156,6 @@ internal static partial class Page
         Task<Literal> ReadAsync() => AttachmentCalls.ReadAsync(call, bytes => Collect(number, bytes.ToArray()), Progress, cancel);
         Finish(number, await ToResponseAsync(arguments.Text("as") == "attach" ? AddAsync : ReadAsync).ConfigureAwait(false));
     }
-
-    // A closed collection has its own code, because views take it as their normal end.
-    private static string ErrorOf(HhsException refused) =>
-        refused.Why == OpenViews.Closed ? $"-Dropped {refused.Message}" : $"-{refused.Why.Code} {refused.Message}";
-
-    private static Literal.Map Read(string json) =>
-        LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), int.MaxValue, out var literal, out var why)
-            ? (Literal.Map)literal
-            : throw new HhsException(new(RejectCode.Malformed, why.Detail));
-
-    private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.WriteToScratch(literal, CanonicalJson.Form.Stored));
 
     private const int PeersChanged = 0;
     // The number of bytes of the browser's storage quota that attachments must leave free, so that other objects can still be saved.

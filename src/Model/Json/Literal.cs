@@ -163,7 +163,7 @@ public abstract class Literal : IEquatable<Literal>
             for (int i = 1; i < pairs.Length; i++)
             {
                 if (string.CompareOrdinal(pairs[i - 1].Key, pairs[i].Key) < 0) continue;
-                return new(SortKeepingLast(pairs));
+                return new(pairs.Length <= InsertionSortMax ? InsertionSortKeepingLast(pairs) : SortKeepingLast(pairs));
             }
             return new(pairs);
         }
@@ -176,6 +176,27 @@ public abstract class Literal : IEquatable<Literal>
             System.Array.Sort(sorted, static (x, y) => string.CompareOrdinal(x.Key, y.Key));
             return sorted;
         }
+
+        // Most maps have few entries, and a dictionary would cost several times as much as sorting them.
+        private static KeyValuePair<string, Literal>[] InsertionSortKeepingLast(KeyValuePair<string, Literal>[] pairs)
+        {
+            var sorted = new KeyValuePair<string, Literal>[pairs.Length];
+            for (int i = 0; i < pairs.Length; i++)
+            {
+                int at = i;
+                for (; at > 0; at--)
+                {
+                    int order = string.CompareOrdinal(sorted[at - 1].Key, pairs[i].Key);
+                    if (order == 0) return SortKeepingLast(pairs);
+                    if (order < 0) break;
+                    sorted[at] = sorted[at - 1];
+                }
+                sorted[at] = pairs[i];
+            }
+            return sorted;
+        }
+
+        private const int InsertionSortMax = 12;
 
         /// <summary>The entries in ordinal key order.</summary>
         public ReadOnlySpan<KeyValuePair<string, Literal>> Entries => _entries;

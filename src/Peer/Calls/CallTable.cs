@@ -21,8 +21,12 @@ internal static class CallTable
     /// <summary>Runs a call after all earlier calls. A call without a result returns <see cref="ItemJson.Null"/>.</summary>
     /// <exception cref="HhsException">The call is unknown or refused, or its arguments are invalid.</exception>
     public static Task<Literal> InvokeAsync(LoopPeer peer, string name, Literal.Map arguments) =>
-        ByName.TryGetValue(name, out var call) ? peer.RunAndCommitAsync(() => InvokeAsync(call, new(peer, arguments)), StampsOf(arguments))
+        ByName.TryGetValue(name, out var call) ? InvokeAsync(peer, call, arguments)
             : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
+
+    /// <inheritdoc cref="InvokeAsync(LoopPeer, string, Literal.Map)"/>
+    public static Task<Literal> InvokeAsync(LoopPeer peer, PageCall call, Literal.Map arguments) =>
+        peer.RunAndCommitAsync(() => InvokeAsync(call, new(peer, arguments)), StampsOf(arguments));
 
     private static StampSettings? StampsOf(Literal.Map arguments) =>
         arguments["stamps"] is Literal.Map stamps ? new(stamps.Text("name"), stamps["times"] is not Literal.Boolean { Value: false }) : null;
@@ -34,7 +38,7 @@ internal static class CallTable
             return await (call.Flag("step") ? StepCalls.RunAsStepAsync(() => definition.InvokeAsync(call)) : definition.InvokeAsync(call))
                 .ConfigureAwait(false);
         }
-        catch (HhsException refused) when (call.Has("id") && call.Peer.Device.Entrance.Explain(refused, call.Id("id")) is { } explained)
+        catch (HhsException refused) when (call.Explain(refused) is { } explained)
         {
             throw explained;
         }

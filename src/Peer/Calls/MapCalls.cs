@@ -17,12 +17,7 @@ internal static class MapCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Once("map.add", async call =>
-        {
-            string key = StoredItem.NewKey();
-            await WriteAsync(call, ParseItem(call, key), replacesItem: true).ConfigureAwait(false);
-            return key;
-        }),
+        Once("map.add", AddAsync),
         Once("map.put", call => WriteAsync(call, ParseItem(call, call.Text("key")), replacesItem: true)),
         Once("map.update", async call =>
         {
@@ -51,6 +46,15 @@ internal static class MapCalls
     /// <summary>Builds the find request from the call's <c>query</c> argument.</summary>
     public static QueryMessages.Find ParseFind(CallArguments call, bool isLive) =>
         new(new PageQuery(call).Parse(isLive)) { WithVersions = new PageItems(call).VersionProperty is not null };
+
+    private static async Task<Literal> AddAsync(CallArguments call)
+    {
+        var item = ParseItem(call, StoredItem.NewKey());
+        var map = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
+        bool isAdded = ItemFields.FitsMainField(item) && await PageItemWriter.TryAddAsync(map, [item]).ConfigureAwait(false);
+        if (!isAdded) await PageItemWriter.WriteAsync(map, item, replacesItem: true).ConfigureAwait(false);
+        return item.Key;
+    }
 
     private static async Task<Literal> IncrementAsync(CallArguments call)
     {
@@ -144,8 +148,7 @@ internal static class MapCalls
     private static async Task<Literal> WriteAsync(CallArguments call, StoredItem item, bool replacesItem)
     {
         var record = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
-        var changed = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([item], replacesItem)).ConfigureAwait(false);
-        foreach (var part in ItemBatches.Of(changed)) await record.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
+        await PageItemWriter.WriteAsync(record, item, replacesItem).ConfigureAwait(false);
         return CallResults.Null;
     }
 }

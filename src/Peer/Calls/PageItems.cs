@@ -16,7 +16,13 @@ internal sealed class PageItems(CallArguments call)
     public StoredItem ParseItem(string key)
     {
         if (StoredItem.ValidateKey(key) is { } error) throw CallArguments.InvalidArgument("key", error);
-        if (call.Value("item") is not Literal.Map item) return new(key, call.Value("item"), Literal.Map.Empty);
+        return ParseItem(key, call.Value("item"));
+    }
+
+    /// <summary>Returns an item in its stored form, without its version. The key must be valid.</summary>
+    public StoredItem ParseItem(string key, Literal json)
+    {
+        if (json is not Literal.Map item) return new(key, json, Literal.Map.Empty);
         foreach (var (name, value) in item.Entries)
         {
             CheckName("item", name);

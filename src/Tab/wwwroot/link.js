@@ -1,5 +1,7 @@
 // How a page talks to the peer, which runs in a worker: of this page, or of another tab.
 
+import { AddBatch } from './add-batch.js';
+
 /** Something was refused, or cannot be done. */
 export class HhsError extends Error {
   constructor(code, message) {
@@ -20,6 +22,7 @@ export class Link {
   #idempotent = new Set();
   #ending = new AbortController();
   #left;
+  #batch = null;   // the latest calls of `add`, until the running script ends or makes another call
 
   /** The keys of the store. Another store has others. */
   identity;
@@ -48,12 +51,45 @@ export class Link {
 
   async call(call, args) {
     this.#checkOpen();
-    const its = { message: { n: ++this.#last, call, args: write({ stamps: this.stamps, ...args }) }, isOfObject: args?.id !== undefined };
+    // An undo step needs the entries of its own call.
+    const answered = call === 'map.add' && !args.step ? this.#addToBatch(args) : this.#sendCall(call, args);
+    if (args?.id !== undefined && this.#isWrite(call)) this.onWrite?.();
+    return answered;
+  }
+
+  #sendCall(call, args) {
+    const json = write({ stamps: this.stamps, ...args });
+    this.#sendBatch();
+    const { message, answered } = this.#register(call, json, args?.id !== undefined);
+    this.send(message);
+    return answered;
+  }
+
+  #register(call, args, isOfObject) {
+    const its = { message: { n: ++this.#last, call, args }, isOfObject };
     its.answered = new Promise((done, failed) => { Object.assign(its, { done, failed }); });
     this.#calls.set(its.message.n, its);
-    this.send(its.message);
-    if (its.isOfObject && this.#isWrite(call)) this.onWrite?.();
-    return its.answered;
+    return its;
+  }
+
+  #addToBatch({ item, ...args }) {
+    const json = write({ item }), target = write({ stamps: this.stamps, ...args });
+    if (!this.#batch?.accepts(target)) {
+      this.#sendBatch();
+      this.#batch = new AddBatch(target);
+      queueMicrotask(() => this.#sendBatch());
+    }
+    return this.#batch.add(json);
+  }
+
+  #sendBatch() { if (this.#batch) this.send(this.#registerBatch()); }
+
+  // Turns the open batch into an ordinary pending call, and returns its message.
+  #registerBatch() {
+    const batch = this.#batch, { message, answered } = this.#register('map.addBatch', batch.args, true);
+    this.#batch = null;
+    answered.then(results => batch.resolve(results, errorOf), error => batch.reject(error));
+    return message;
   }
 
   /** Says how something is to be from now on, also to whoever takes over. */
@@ -69,6 +105,7 @@ export class Link {
   /** `blob`: a file that is being added. */
   listen(args, told, ended, blob) {
     this.#checkOpen();
+    this.#sendBatch();
     const n = ++this.#last, listen = write(args);
     this.#listeners.set(n, { args, told, ended, blob });
     this.send({ n, listen, blob });
@@ -110,6 +147,7 @@ export class Link {
   beginAnew(identity) {
     const isCleared = this.isOtherStore(identity);
     this.identity = identity;
+    if (this.#batch) this.#registerBatch();
     for (const [n, call] of [...this.#calls]) {
       const isRepeatable = !call.isHeard || this.#idempotent.has(call.message.call);
       if (isRepeatable && !(isCleared && call.isOfObject)) {
@@ -144,6 +182,7 @@ export class Link {
 
   /** What waits fails; what is asked later may not. */
   refuse(why) {
+    if (this.#batch) this.#registerBatch();
     for (const { failed } of this.#calls.values()) failed(why);
     this.#calls.clear();
   }
@@ -151,6 +190,7 @@ export class Link {
   close() { return this.#left ??= this.#close(); }
 
   async #close() {
+    this.#sendBatch();
     const isWrite = ({ message: { call } }) => this.#isWrite(call);
     await Promise.allSettled([...this.#calls.values()].filter(isWrite).map(its => its.answered));
     this.#ending.abort(closed());

@@ -62,7 +62,7 @@ export class SharedLink extends Link {
   }
 
   send(message) {
-    if (this.#turn) this.#turn.do(this.#id, message);
+    if (this.#turn) this.#turn.doOwn(this.#id, message);
     else if (this.#leader) this.#channel.postMessage({ to: this.#leader, from: this.#id, message });
     else if (this.#stay.signal.aborted) this.#keepEdits();
   }
@@ -250,7 +250,8 @@ export class SharedLink extends Link {
     else this.#channel.postMessage({ to: tab, message });
   }
 
-  #pass({ lost, hasCommitFailed, tab, ...message }) {
+  #pass({ lost, hasCommitFailed, refusals, tab, ...message }) {
+    refusals?.forEach(refusal => this.#pass(refusal));
     if (hasCommitFailed) this.#hasCommitFailed = true;
     if (lost) this.#lose();
     else if (message.dials) this.take(message);
@@ -273,6 +274,8 @@ class Turn {
   #locks;   // of the store, and of this tab: the same holder has both
   #tell;
   #sure = null;
+  #confirmedAt = 0;   // when the last successful check of the locks began
+  #unconfirmed = 0;   // messages that wait for a check: later ones must not overtake them
   #others = new Set();
   #ending = new AbortController();
 
@@ -292,13 +295,33 @@ class Turn {
   /** Has something done. A tab that was suspended may have lost the store: what it is asked then, it does not hear, and the next one is asked. */
   do(tab, message) {
     if (!this.isOpen) return;   // it is sent again when the store is open, and would be done twice
-    this.#sure ??= this.isOurs().finally(() => { this.#sure = null; });
-    this.#sure.then(isOurs => {
-      if (!this.isOpen || !isOurs) return;
-      this.#watch(tab);
-      if (message.call) this.#tell(tab, { n: message.n, heard: true });
-      this.#peer.send({ ...message, tab });
-    });
+    this.#sure ??= this.#confirm();
+    this.#unconfirmed++;
+    this.#sure.then(isOurs => { if (isOurs) this.#forward(tab, message); }).finally(() => this.#unconfirmed--);
+  }
+
+  /**
+   * Like `do`, for this tab's own messages. A recent check of the locks is enough, because other tabs wait for seconds before they take the store.
+   * The worker still checks the locks before it acknowledges a write.
+   */
+  doOwn(tab, message) {
+    const isRecent = Math.abs(Date.now() - this.#confirmedAt) < ConfirmedMs;
+    if (isRecent && this.#unconfirmed === 0) this.#forward(tab, message);
+    else this.do(tab, message);
+  }
+
+  async #confirm() {
+    const began = Date.now();   // performance.now() may stand still while the device sleeps
+    const isOurs = await this.isOurs().finally(() => { this.#sure = null; });
+    this.#confirmedAt = isOurs ? began : 0;
+    return isOurs;
+  }
+
+  #forward(tab, message) {
+    if (!this.isOpen) return;
+    this.#watch(tab);
+    if (message.call) this.#tell(tab, { n: message.n, heard: true });
+    this.#peer.send({ ...message, tab });
   }
 
   /** Done when all is stored. */
@@ -324,7 +347,7 @@ class Turn {
 
 const pause = ms => new Promise(next => setTimeout(next, ms));
 const tabLock = id => `hhs tab ${id}`;
-const Release = 4;   // raise it with each release whose pages send a new call or argument
+const Release = 5;   // raise it with each release whose pages send a new call or argument
 const Suspended = 'the tab that has the store does not answer';
 const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
-const LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;
+const ConfirmedMs = 250, LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;

@@ -74,6 +74,18 @@ internal readonly struct ItemFields
         throw new ArgumentException("an attachment cannot be a whole item of a map or list: make it a property of the item, such as 'photo'");
     }
 
+    /// <summary>Returns true if an item with an unused key can be written as <see cref="MainFieldOf"/> alone: it is small, and is no attachment.</summary>
+    public static bool FitsMainField(StoredItem item)
+    {
+        int size = SizeOf(item.Itself!);
+        foreach (var (name, value) in item.Properties.Entries) size += name.Length + SizeOf(value);
+        return size < InlineCapacity && !Attachment.TryRead(item.Properties, out _);
+    }
+
+    /// <summary>Returns the field that <see cref="Write"/> would append for an item that passes <see cref="FitsMainField"/>.</summary>
+    public static (string Name, Literal Value) MainFieldOf(StoredItem item) =>
+        (StoredItem.Field(item.Key, ""), item.Properties.Count > 0 ? item.Properties : item.Itself!);
+
     /// <summary>Appends to <paramref name="fields"/> the writes that turn the stored item into <paramref name="item"/>.</summary>
     /// <remarks>
     /// The first write is always to the item's main field, which says that the item exists.
@@ -85,7 +97,7 @@ internal readonly struct ItemFields
     /// About how many characters of a new item's properties go into its main field. Every change rewrites that field, so the rest get separate fields.
     /// </param>
     /// <returns>True if the item is new or is replaced as a whole, as when an item that is just a number changes.</returns>
-    public bool Write(StoredItem item, List<(string, Literal)> fields, int inlineCapacity = 1024)
+    public bool Write(StoredItem item, List<(string, Literal)> fields, int inlineCapacity = InlineCapacity)
     {
         bool keepsOwnField = _added is not null && ItemLayout.WithoutProperties(_added).Equals(item.Itself), exists = keepsOwnField && Itself is not null;
         if (exists) item = WithStoredSpelling(item);
@@ -126,4 +138,6 @@ internal readonly struct ItemFields
         Literal.String text => text.Value.Length,
         _ => JsonText.Write(value).Length,
     };
+
+    private const int InlineCapacity = 1024;
 }

@@ -92,6 +92,16 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>Returns a new random key.</summary>
     public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
 
+    /// <summary>Returns new random keys in ordinal order.</summary>
+    public static string[] NewSortedKeys(int count)
+    {
+        byte[] random = RandomNumberGenerator.GetBytes(count * KeyBytes);
+        string[] keys = new string[count];
+        for (int i = 0; i < count; i++) keys[i] = Convert.ToHexStringLower(random.AsSpan(i * KeyBytes, KeyBytes));
+        Array.Sort(keys, string.CompareOrdinal);
+        return keys;
+    }
+
     /// <summary>Returns the reason why a string cannot be a key, or null if it is a valid key.</summary>
     public static string? ValidateKey(string key)
     {
