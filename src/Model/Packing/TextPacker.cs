@@ -62,10 +62,11 @@ internal sealed class TextPacker(int expectedHashes = 0)
     }
 
     /// <summary>Returns the packed form of all texts added so far.</summary>
-    public byte[] ToArray()
+    /// <param name="deflates">False if the caller compresses the result itself.</param>
+    public byte[] ToArray(bool deflates = true)
     {
         // Short input is not deflated, because that saves little and would dominate the cost of handling the message on both sides.
-        byte[] deflated = _text.Length < DeflateBytesMin ? [] : Deflate.Compress(_text.Written);
+        byte[] deflated = !deflates || _text.Length < DeflateBytesMin ? [] : Deflate.Compress(_text.Written);
         bool isSmaller = deflated.Length > 0 && deflated.Length < _text.Length;
         var packed = new JsonBuffer();
         Varint.Write(Count, packed);

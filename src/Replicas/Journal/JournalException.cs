@@ -39,6 +39,9 @@ public sealed class JournalException(JournalFault fault, string message, Excepti
     /// <summary>True if nothing was stored and a retry can succeed later, as with a full disk, a missing write permission or an unavailable disk.</summary>
     internal bool IsTransient { get; init; }
 
+    /// <summary>The cause without the path and without the advice, which is meant for a node's operator. Null if only the message is known.</summary>
+    internal string? Cause { get; init; }
+
     internal static JournalException MissingPredecessor(ContentHash objectId, ContentHash entry, ContentHash predecessor) => new(
         JournalFault.MissingPredecessor, $"Entry {entry} of object {objectId} names the predecessor {predecessor}, which the journal does not have.");
 }

@@ -31,12 +31,13 @@ internal static class JournalFaults
             : Advice(fault);
         return new(fault, $"The journal {path}: {detail} (SQLite code {code}). {advice}", inner)
         {
+            Cause = detail,
             IsTransient = fault is JournalFault.Full or JournalFault.InputOutput or JournalFault.Locked or JournalFault.Unwritable,
         };
     }
 
     internal static JournalException Of(JournalFault fault, string path, string detail, Exception? inner = null) =>
-        new(fault, $"The journal {path}: {detail}. {Advice(fault)}", inner);
+        new(fault, $"The journal {path}: {detail}. {Advice(fault)}", inner) { Cause = detail };
 
     /// <summary>Returns the mount point of the disk that contains the file, or the file's full path if that is unknown.</summary>
     private static string MountPointOf(string path)

@@ -77,6 +77,7 @@ internal static class StoreLock
     /// </summary>
     internal static void WriteHolder(string storePath, bool isApp)
     {
+        if (!CanInspectProcesses) return;
         try
         {
             File.WriteAllText(storePath + HolderSuffix, isApp ? ThisProcess.Value + AppLine : ThisProcess.Value);
@@ -100,6 +101,7 @@ internal static class StoreLock
     // The file may be stale, and an error message that names the wrong process could lead a user to kill it.
     private static (int Id, string Name, bool IsApp)? ReadHolder(string storePath)
     {
+        if (!CanInspectProcesses) return null;
         try
         {
             string recorded = File.ReadAllText(storePath + HolderSuffix);
@@ -113,6 +115,8 @@ internal static class StoreLock
             return null;
         }
     }
+
+    private static bool CanInspectProcesses => !OperatingSystem.IsIOS() && !OperatingSystem.IsTvOS() && !OperatingSystem.IsAndroid();
 
     private sealed class Reservation(KeyValuePair<string, FileStream> lockFile) : IDisposable
     {

@@ -21,7 +21,9 @@ internal sealed class SqliteAppender(
     internal bool WasLastCommitFast => _wasLastCommitFast;
 
     /// <summary>Commits all batches or none. Entries that are already stored are skipped.</summary>
-    internal void Append(IReadOnlyList<ObjectBatch> batches)
+    /// <param name="batches">The new entries.</param>
+    /// <param name="prepare">Runs first in the same transaction. It returns the object whose log it has shortened, or null.</param>
+    internal void Append(IReadOnlyList<ObjectBatch> batches, Func<SqliteObject?>? prepare = null)
     {
         var updated = new Dictionary<ContentHash, SqliteObject>();
         locator.TrimRecent();
@@ -31,6 +33,7 @@ internal sealed class SqliteAppender(
         {
             connections.Commit(() =>
             {
+                if (prepare?.Invoke() is { } shortened) updated[shortened.Hash] = shortened;
                 foreach (var batch in batches) AppendBatch(batch, updated);
                 foreach (var o in updated.Values) catalog.WriteCounts(o);
                 foreach (var o in updated.Values) catalog.WriteSize(o);
@@ -52,7 +55,7 @@ internal sealed class SqliteAppender(
 
     private void AppendBatch(ObjectBatch batch, Dictionary<ContentHash, SqliteObject> updated)
     {
-        if (batch.Entries.Count == 0) return;
+        if (batch.Entries.Count == 0 && !updated.ContainsKey(batch.ObjectId)) return;
         if (!updated.TryGetValue(batch.ObjectId, out var o) && !catalog.TryGet(batch.ObjectId, out o)) o = catalog.Insert(batch.ObjectId);
         var heads = o.Frontier is { } frontier ? new HashSet<ContentHash>(frontier) : null;
         var large = TryBeginLargeBatch(o, batch.Entries);
@@ -63,7 +66,7 @@ internal sealed class SqliteAppender(
             if (!locator.TryAddNew(o, entry.Entry, last)) continue;
             if (large is null) InsertRow(o, entry, prev);
             else large.Add(o, entry, prev);
-            repair.RemoveFromQuarantine(o, entry.Entry);
+            repair.RemoveFromQuarantine(o.Hash, entry.Entry);
             long bytes = o.Bytes + entry.Payload.Length + entry.Tags.Length + prev.Length + JournalEntry.OverheadBytes;
             o = o with { Entries = o.Entries + 1, Next = o.Next + 1, Bytes = bytes };
             foreach (var predecessor in entry.Header.PrevEntryHashes.Hashes) heads?.Remove(predecessor);
@@ -78,6 +81,7 @@ internal sealed class SqliteAppender(
     // Returns null if the batch is small, or if those rows are too many, damaged or not consecutive.
     private SqliteLargeBatch? TryBeginLargeBatch(SqliteObject o, IReadOnlyList<JournalEntry> entries)
     {
+        if (entries.Count == 0) return null;
         bool isAttachment = AttachmentPayloads.IsAttachmentJson(entries[0].Payload);
         bool isLarge = isAttachment || entries.Count * 2 >= options.BlockEntries;
         // Free SQLite's page cache while a large attachment is written.
@@ -89,7 +93,9 @@ internal sealed class SqliteAppender(
         compactor.DeleteRows(o, o.CompactedBelow, tail);
         // Add the entries to the lookup cache. Their rows were just deleted, so until their block is committed they can be found nowhere else.
         for (int i = 0; i < tail.Count; i++) locator.AddRecent(o, tail[i].Entry, o.CompactedBelow + i);
-        return new(compactor, options, tail, entries.Count);
+        // Pieces do not compress and are read one at a time, so larger blocks would only slow them down.
+        int blockBytes = isAttachment ? Math.Min(options.BlockBytes, SqliteOptions.DefaultBlockBytes) : options.BlockBytes;
+        return new(compactor, options with { BlockBytes = blockBytes }, tail, entries.Count);
     }
 
     // Encodes the entry's predecessors into `prev`, and shortens `prev` to the bytes written.

@@ -120,12 +120,17 @@ internal sealed class SqliteBlock
             packer.Add(record.Payload);
             packer.RegisterHash(record.Entry);
         }
-        byte[] linked = SqliteBlockCodec.WriteLinks(links.Prev.Span, links.Tags.Span), texts = packer.ToArray();
-        session["INSERT INTO block VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"].Bind(place).Bind(bytes).Bind(packer.TextBytes)
+        byte[] linked = SqliteBlockCodec.WriteLinks(links.Prev.Span, links.Tags.Span);
+        bool isDevice = session.IsDeviceStore;
+        byte[] texts = isDevice && LargePayloadCodec.Suits(packer) ? LargePayloadCodec.Compress(packer) : packer.ToArray();
+        var insert = session[isDevice ? InsertWithPadding : Insert].Bind(place).Bind(bytes).Bind(packer.TextBytes)
             .Bind(Checksum(BlockPart.Names, hashes, bytes))
             .Bind(Checksum(BlockPart.Links, linked, bytes))
             .Bind(Checksum(BlockPart.Texts, texts, packer.TextBytes))
-            .Bind(hashes).Bind(linked).Bind(texts).Run();
+            .Bind(hashes);
+        // Less than one page of a row lies among other rows. Filling that part with hashes and zeros lets DeviceEraser skip this table.
+        if (isDevice) insert.Bind(Math.Max(0, SqliteSchema.DevicePageBytes - hashes.Length));
+        insert.Bind(linked).Bind(texts).Run();
 
         long Checksum(BlockPart part, ReadOnlySpan<byte> text, long size) => RecordCodec.BlockChecksum(objectId, place, (long)part, size, text);
     }
@@ -149,7 +154,7 @@ internal sealed class SqliteBlock
     /// <summary>Decompresses all payloads. Returns null if the block is damaged.</summary>
     internal UnpackedBlock? Unpack()
     {
-        if (!IsIntact || !TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) return null;
+        if (!IsIntact || !TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads), _payloadBytes, out var texts, out _)) return null;
         texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         // A block with a single payload, such as a piece of an attachment, is returned without copying it into a combined buffer.
         if (Count == 1) return texts.TryReadNext(out var only, out _) ? new(Place, _hashes, only, [only.Length]) : null;
@@ -174,7 +179,8 @@ internal sealed class SqliteBlock
         (Range Prev, Range Tags)[]? split = null;
         string? damage = log is null || !SqliteBlockCodec.TrySplit(log, out split) ? "the predecessors in its block do not match their checksum" : null;
         Reject why = default;
-        if (!TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
+        if (!TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads), _payloadBytes, out var texts, out _))
+            damage ??= "the payloads of its block cannot be read";
         else texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         // Count comes from the list of hashes, which may be damaged and too long. The extra entries would overlap the next block.
         // So if the payloads are intact, return at most one entry for each payload.
@@ -233,6 +239,8 @@ internal sealed class SqliteBlock
         }
     }
 
+    private const string Insert = "INSERT INTO block VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+    private const string InsertWithPadding = "INSERT INTO block VALUES (?, ?, ?, ?, ?, ?, ?, zeroblob(?), ?, ?)";
     private const string IndexColumns = "place, bytes, text_bytes, names_checksum, links_checksum, names, links";
     private const string AllColumns = IndexColumns + ", texts_checksum, texts";
 }

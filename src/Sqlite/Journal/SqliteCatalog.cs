@@ -63,6 +63,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     internal void LoadSizes()
     {
         _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT COALESCE(MAX(id), 0) FROM object"));
+        if (Writer.IsDeviceStore) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
         var sizes = new Dictionary<long, long?>();
         var rows = Writer["SELECT id, bytes FROM object"];
         while (rows.Step()) sizes[rows.Integer(0)] = rows.IsNull(1) ? null : rows.Integer(1);
@@ -117,17 +118,31 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         return new(id, objectId, 0, 0, Position.Empty);
     }
 
-    /// <summary>Deletes the object's row and all of its entries.</summary>
+    /// <summary>Deletes the object's row and all of its entries. A device's store leaves the blocks to <see cref="DeviceEraser"/>.</summary>
     internal void DeleteRows(SqliteObject o)
     {
-        foreach (string table in new[] { "entry", "payload", "block" })
-        {
-            Writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"]
-                .Bind(RecordCodec.Place(o.Id, 0)).Bind(RecordCodec.Place(o.Id + 1, 0)).Run();
-        }
-        Writer["DELETE FROM entry_name WHERE object = ?"].Bind(o.Id).Run();
+        DeleteUncompacted(o, from: 0);
+        if (Writer.IsDeviceStore) Writer["INSERT OR IGNORE INTO dropped VALUES (?)"].Bind(o.Id).Run();
+        else DeleteRange("block", o, from: 0);
         Writer["DELETE FROM object WHERE id = ?"].Bind(o.Id).Run();
     }
+
+    /// <summary>Deletes the object's entries from a sequence number on. That number must not lie inside a block.</summary>
+    internal void DeleteEntries(SqliteObject o, long from)
+    {
+        DeleteUncompacted(o, from);
+        DeleteRange("block", o, from);
+    }
+
+    private void DeleteUncompacted(SqliteObject o, long from)
+    {
+        DeleteRange("entry", o, from);
+        DeleteRange("payload", o, from);
+        Writer["DELETE FROM entry_name WHERE object = ? AND place >= ?"].Bind(o.Id).Bind(RecordCodec.Place(o.Id, from)).Run();
+    }
+
+    private void DeleteRange(string table, SqliteObject o, long from) =>
+        Writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"].Bind(RecordCodec.Place(o.Id, from)).Bind(RecordCodec.Place(o.Id + 1, 0)).Run();
 
     internal void WriteCounts(SqliteObject o) =>
         Writer["UPDATE object SET entries = ?, next = ?, frontier = ?, folded = ? WHERE id = ?"]

@@ -54,6 +54,26 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         Schedule(o);
     }
 
+    /// <summary>Compacts all full blocks of an object that a batch was just appended to. An app may be killed before any later chance.</summary>
+    internal void CompactAfter(ObjectBatch batch)
+    {
+        _pending.Remove(batch.ObjectId);
+        bool hasLargeEntries = batch.Entries.Any(entry => entry.Payload.Length > options.BlockBytes / options.BlockEntries);
+        while (catalog.TryGet(batch.ObjectId, out var o))
+        {
+            bool isFull = o.Uncompacted >= options.BlockEntries || (hasLargeEntries && UncompactedBytes(o) >= options.BlockBytes);
+            if (!isFull) return;
+            var compacted = o;
+            connections.WithoutFlush(() => connections.Commit(() => compacted = CompactOldest(o, allowPartial: false)));
+            if (compacted.CompactedBelow == o.CompactedBelow) return;
+            catalog.Put(compacted);
+        }
+    }
+
+    private long UncompactedBytes(SqliteObject o) =>
+        Writer["SELECT SUM(length(body)) FROM payload WHERE place >= ? AND place < ?"]
+            .Bind(RecordCodec.Place(o.Id, o.CompactedBelow)).Bind(RecordCodec.Place(o.Id + 1, 0)).First() ?? 0;
+
     /// <summary>
     /// Before the store closes, compacts leftover rows even if they do not fill a block.
     /// An app that runs only briefly each time would otherwise keep many uncompacted rows.

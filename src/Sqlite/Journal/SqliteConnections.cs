@@ -42,12 +42,30 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     /// <summary>Throws if the journal has been disposed.</summary>
     internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_isClosed, typeof(SqliteJournal));
 
+    /// <summary>Throws if the store's files are no longer the ones that were opened.</summary>
+    internal void ThrowIfReplaced()
+    {
+        if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
+    }
+
+    /// <summary>Copies the write-ahead log into the database and empties it. It waits a few seconds for readers, and then throws.</summary>
+    internal void EmptyLog()
+    {
+        if (Writer.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
+            throw JournalFaults.Of(JournalFault.Locked, path, "its log cannot be emptied while somebody reads it");
+    }
+
     /// <summary>Runs the work as one transaction. After an I/O error, the next write reopens the store.</summary>
     internal void Commit(Action work)
     {
         try
         {
-            Writer.InTransaction(work);
+            bool needsStamp = Writer.IsDeviceStore && !IsReadOnly && WalStamp.IsDue(Writer);
+            Writer.InTransaction(() =>
+            {
+                if (needsStamp) WalStamp.Renew(Writer);
+                work();
+            });
         }
         catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
         {
@@ -80,7 +98,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         if (!readers.TryPop(out var session))
         {
             // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
-            if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
+            ThrowIfReplaced();
             var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
             session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
             if (NeedsOverlay) SqliteSchema.Overlay(session);
@@ -118,7 +136,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         {
             reopened?.Dispose();
             _lockFile.Dispose();
-            throw e.IsTransient ? e : new JournalException(e.Fault, e.Message, e) { IsTransient = true };
+            throw e.IsTransient ? e : new JournalException(e.Fault, e.Message, e) { Cause = e.Cause, IsTransient = true };
         }
         Writer.Dispose();
         Writer = reopened;
@@ -150,13 +168,14 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     /// <summary>Migrates the schema, configures a writing connection, and checks that the file is not truncated.</summary>
     /// <remarks>Migration runs first, because it refuses the database of another program before anything is written.</remarks>
     /// <returns>The schema version that was found (0 for a new store), or null if it was already current.</returns>
-    internal static int? Prepare(SqliteSession session, string path, long? bytesMax)
+    internal static int? Prepare(SqliteSession session, string path, long? bytesMax, bool isDevice = false)
     {
-        int? migratedFrom = SqliteSchema.Migrate(session, path);
+        int? migratedFrom = SqliteSchema.Migrate(session, path, isDevice);
         session.QueryNumber("PRAGMA journal_mode = WAL");
         session.Execute("PRAGMA synchronous = FULL");
         session.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
         session.Execute($"PRAGMA journal_size_limit = {WalBytesMax}");
+        if (session.IsDeviceStore) session.Execute(DevicePragmas);
         long pageBytes = session.QueryNumber("PRAGMA page_size");
         if (bytesMax is { } max) session.QueryNumber($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
 
@@ -217,6 +236,13 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             if (owner._isClosed) owner.CloseReaders();
         }
     }
+
+    // A device keeps its log at about 1 MiB and its cache at 2 MiB. Temporary tables stay in memory, because a file would keep erased data.
+    private const string DevicePragmas =
+        """
+        PRAGMA wal_autocheckpoint = 240; PRAGMA journal_size_limit = 1048576; PRAGMA cache_size = -2048;
+        PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY;
+        """;
 
     internal const int WriterCacheKibibytes = 32 << 10;
     private const int ReaderCacheKibibytes = 2 << 10;

@@ -51,8 +51,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         if (used > LogAboveBytes) options.Log?.Invoke(notice);
         Writer.EndRead();
         Writer.Execute("VACUUM");
-        if (Writer.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
-            throw JournalFaults.Of(JournalFault.Locked, path, "its log cannot be emptied while somebody reads it");
+        connections.EmptyLog();
     }
 
     private const long FreeBytesMin = 1 << 20;

@@ -106,6 +106,15 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
     /// </summary>
     internal StoredLog? ReadLog()
     {
+        if (ReadBlocks(below: long.MaxValue) is not var (names, blocks)) return null;
+        var scan = Scan(new Dictionary<long, string>(), names);
+        IndexedEntry[] rest = [.. scan.Scan(Rows(names.Count)).Select(found => found.Entry)];
+        return scan.NeedsRepair || DamagedBlocks.Count > 0 ? null : new(blocks, rest);
+    }
+
+    /// <summary>Reads the blocks whose entries all have a sequence number below the given one. Returns null if the object needs a repair.</summary>
+    internal (EntryHashIndex Hashes, StoredLogData Blocks)? ReadBlocks(long below)
+    {
         var counts = ReadCounts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true);
         // The buffer is sized from the stored entry count, so give up if that count is unreliable or too large.
         if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;
@@ -117,12 +126,12 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         while (rows.Step())
         {
             int first = (int)RecordCodec.Number(rows.Integer(0));
+            if (first + (rows.Blob(5).Length / ContentHash.SizeBytes) > below) break;
             if (first > names.Count && RowsAsBlock(names.Count, first, buffer) is { } between && !TryTake(names.Count, between)) return null;
             if (SqliteBlock.ReadLog(rows, objectId, buffer) is not { } log || !TryTake(first, log)) return null;
         }
-        var scan = Scan(new Dictionary<long, string>(), names);
-        IndexedEntry[] rest = [.. scan.Scan(Rows(names.Count)).Select(found => found.Entry)];
-        return scan.NeedsRepair || DamagedBlocks.Count > 0 ? null : new(new(buffer.Hashes, logs), rest);
+        rows.Reset();
+        return (names, new(buffer.Hashes, logs));
 
         bool TryTake(int first, LogBlock log)
         {

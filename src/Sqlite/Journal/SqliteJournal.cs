@@ -24,10 +24,14 @@ namespace Hhs.Actors.Journal;
 /// <see cref="SqliteAppender"/> writes entries, <see cref="SqliteEntryLocator"/> finds them by hash, and <see cref="SqlitePayloadReader"/> reads payloads.
 /// <see cref="SqliteCompactor"/>, <see cref="SqliteRepair"/>, <see cref="SqliteMigration"/> and <see cref="SqliteDiskSpace"/> maintain the store.
 /// </para>
+/// <para>
+/// A device's store (<see cref="SqliteOptions.Device"/>) must cope with frequent kills, a full disk and refused writes.
+/// See <see cref="WalStamp"/>, <see cref="DiskReserve"/>, <see cref="SqliteReplacer"/> and <see cref="DeviceEraser"/>.
+/// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
 public sealed class SqliteJournal
-    : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal
+    : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal, IReplacingJournal
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();
@@ -40,8 +44,12 @@ public sealed class SqliteJournal
     private readonly SqliteAppender _appender;
     private readonly SqlitePayloadReader _payloads;
     private readonly SqliteDiskSpace _diskSpace;
+    private readonly SqliteSettings _settings;
+    private readonly SqliteReplacer _replacer;
+    private readonly DiskReserve? _reserve;
+    private readonly DeviceEraser? _eraser;
 
-    private SqliteJournal(SqliteConnections connections, int? migratedFrom, string? logSetAside, SqliteOptions options)
+    internal SqliteJournal(SqliteConnections connections, int? migratedFrom, string? logSetAside, SqliteOptions options)
     {
         (_connections, _options) = (connections, options);
         _catalog = new(connections);
@@ -51,6 +59,10 @@ public sealed class SqliteJournal
         _appender = new(connections, _catalog, _locator, _compactor, _repair, options);
         _payloads = new(connections, _locator, _blockCache, Repair);
         _diskSpace = new(connections, options);
+        _settings = new(connections.Writer);
+        _replacer = new(connections, _catalog, _locator, _payloads);
+        _reserve = options.KeepsReserve ? new(connections) : null;
+        _eraser = connections.Writer.IsDeviceStore ? new(connections, commit => Write(commit)) : null;
 
         var uncompacted = LoadObjects();
         if (!connections.IsReadOnly) ReclaimSpace(uncompacted);
@@ -65,43 +77,10 @@ public sealed class SqliteJournal
     /// <exception cref="JournalException">The store cannot be used. The fault gives the reason, and the file is unchanged.</exception>
     public static SqliteJournal Open(string path, long? bytesMax = null) => Open(path, new SqliteOptions { BytesMax = bytesMax });
 
-    internal static SqliteJournal Open(string path, SqliteOptions options)
-    {
-        path = Path.GetFullPath(path);
-        var lockFile = StoreLock.Take(path);
-        SqliteSession? writer = null;
-        try
-        {
-            if (NetworkDrive.Of(path + StoreLock.Suffix) is { } kind)
-            {
-                options.Log?.Invoke(
-                    $"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: "
-                    + "use it from only one machine, or keep it on a local disk");
-            }
-            if (options.RefusesEmpty) EmptyStoreGuard.BeforeOpening(path);
-            string? logSetAside = SqliteWal.SetAsideIfForeign(path);
-            writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
-            int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax);
-            if (options.RefusesEmpty) EmptyStoreGuard.AfterOpening(path);
-            if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
-            writer.EnableCheckpointOnClose();
-            return new(new SqliteConnections(path, lockFile, writer), migratedFrom, logSetAside, options);
-        }
-        catch (JournalException e) when (e.Fault == JournalFault.Unwritable && File.Exists(path) && !HasLog(path))
-        {
-            writer?.Dispose();
-            return OpenReadOnly(path, lockFile, options);
-        }
-        catch
-        {
-            writer?.Dispose();
-            lockFile.Dispose();
-            throw;
-        }
-    }
+    internal static SqliteJournal Open(string path, SqliteOptions options) => SqliteOpener.Open(path, options);
 
     /// <summary>Opens a copy that no process writes to, such as a backup, without changing it or creating files beside it.</summary>
-    internal static SqliteJournal OpenCopy(string path) => OpenReadOnly(path, File.OpenRead(path), new());
+    internal static SqliteJournal OpenCopy(string path) => SqliteOpener.OpenReadOnly(path, File.OpenRead(path), new());
 
     /// <summary>Returns whether a non-empty write-ahead log exists. If so, the database file alone may lack commits.</summary>
     internal static bool HasLog(string path) => new FileInfo(path + "-wal") is { Exists: true, Length: > 0 };
@@ -116,7 +95,7 @@ public sealed class SqliteJournal
         {
             if (_connections.IsClosed) return;
             _connections.BeginClosing();
-            if (!_connections.IsReadOnly && !_connections.HasDiskFailed) _compactor.CompactBeforeClosing();
+            if (!_options.IsDevice && !_connections.IsReadOnly && !_connections.HasDiskFailed) _compactor.CompactBeforeClosing();
             _connections.FinishClosing();
         }
     }
@@ -140,15 +119,30 @@ public sealed class SqliteJournal
         lock (_writeLock)
         {
             BeginWriting();
-            _connections.Commit(() =>
-            {
-                _repair.RemoveFromQuarantine(objectId);
-                if (_catalog.TryGet(objectId, out var o)) _catalog.DeleteRows(o);
-            });
-            if (_catalog.TryRemove(objectId, out var dropped)) _locator.Forget(dropped.Id);
-            _locator.ClearRecent();
-            _blockCache.Clear();
+            if (_options.IsDevice && !_catalog.TryGet(objectId, out _) && _repair.CountQuarantined(objectId) == 0) return;
+            Write(() => _connections.Commit(() => DeleteRows(objectId)));
+            OnDropped(objectId);
+            EndWriting();
         }
+    }
+
+    private void DeleteRows(ContentHash objectId)
+    {
+        _repair.RemoveFromQuarantine(objectId);
+        if (_catalog.TryGet(objectId, out var o)) _catalog.DeleteRows(o);
+    }
+
+    private void OnDropped(ContentHash objectId)
+    {
+        if (_catalog.TryRemove(objectId, out var dropped)) ClearCaches(dropped);
+        if (_eraser is not null) TryMaintain(_eraser.DeleteDroppedBlocks);
+    }
+
+    private void ClearCaches(SqliteObject o)
+    {
+        _locator.Forget(o.Id);
+        _locator.ClearRecent();
+        _blockCache.Clear();
     }
 
     // The following methods write entries.
@@ -159,8 +153,49 @@ public sealed class SqliteJournal
         lock (_writeLock)
         {
             BeginWriting();
-            _appender.Append(batches);
+            Write(() => _appender.Append(batches), batches);
+            foreach (var batch in batches) CompactOnDevice(batch);
+            EndWriting();
         }
+    }
+
+    /// <inheritdoc/>
+    void IReplacingJournal.Replace(LogReplacement replacement)
+    {
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        var cut = PlanCut(replacement);
+        var batch = new ObjectBatch(replacement.ObjectId, [.. cut?.Kept ?? [], .. replacement.Added]);
+        try
+        {
+            Write(() => _appender.Append([batch], prepare: () =>
+            {
+                foreach (var objectId in replacement.Dropped) DeleteRows(objectId);
+                foreach (var entry in replacement.Removed) _repair.RemoveFromQuarantine(replacement.ObjectId, entry);
+                foreach (var (name, value) in replacement.Settings) PutSettingRow(name, value?.AsMemory());
+                return cut is null ? null : _replacer.Truncate(cut);
+            }));
+        }
+        finally
+        {
+            if (cut is not null) ClearCaches(cut.Before);
+        }
+        foreach (var objectId in replacement.Dropped) OnDropped(objectId);
+        CompactOnDevice(batch);
+        EndWriting();
+    }
+
+    private SqliteReplacer.Cut? PlanCut(LogReplacement replacement)
+    {
+        if (!_catalog.TryGet(replacement.ObjectId, out var o)) return null;
+        if (_replacer.TryPlan(o, replacement.Removed, out var cut)) return cut;
+        Repair(o, SqliteRepair.NoKnownDamage);
+        throw JournalFaults.Of(JournalFault.DamagedRecord, _connections.Path, $"object {o.Hash} is damaged");
+    }
+
+    private void CompactOnDevice(ObjectBatch batch)
+    {
+        if (_options.IsDevice) TryMaintain(() => _compactor.CompactAfter(batch));
     }
 
     /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <c>JournalActor</c> instead.</summary>
@@ -228,6 +263,7 @@ public sealed class SqliteJournal
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry)
     {
+        using var locked = LockForLookup();
         if (!_catalog.TryGet(objectId, out var o)) return false;
         using var reader = _connections.Rent();
         return _locator.Contains(reader.Session, o.Id, entry);
@@ -244,9 +280,13 @@ public sealed class SqliteJournal
     /// <inheritdoc/>
     bool IBlockJournal.TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
+        using var locked = LockForLookup();
         payload = default;
         return _catalog.TryGet(objectId, out var o) && _payloads.TryRead(o, entry, number, out payload);
     }
+
+    // Replace gives entries new sequence numbers. A lookup beside it could put the old numbers back into the caches. Only devices replace entries.
+    private Lock.Scope LockForLookup() => _options.IsDevice ? _writeLock.EnterScope() : default;
 
     // The following members verify stored entries, and manage the quarantine of damaged ones.
 
@@ -277,6 +317,7 @@ public sealed class SqliteJournal
             if (!needsRepair) continue;
             quarantined.AddRange(Repair(o, damaged));
         }
+        if (_settings.HasChecksums) quarantined.AddRange(ReadSettings("").Quarantined);
         foreach (var o in _catalog.All) entries += o.Entries;
         progress?.Report(seen);
         return new(entries, bytes, quarantined);
@@ -310,22 +351,48 @@ public sealed class SqliteJournal
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
     {
-        using var reader = _connections.Rent();
-        var row = reader.Session["SELECT value FROM setting WHERE name = ?"].Bind(name);
-        bool found = row.Step();
-        value = found ? row.Blob(0).ToArray() : default;
-        return found;
+        byte[]? stored;
+        bool isDamaged;
+        using (var reader = _connections.Rent()) stored = _settings.Read(reader.Session, name, out isDamaged);
+        if (isDamaged) QuarantineSettings([name]);
+        value = stored;
+        return stored is not null;
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix)
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => [.. ReadSettings(prefix).Intact];
+
+    private (SortedDictionary<string, ReadOnlyMemory<byte>> Intact, List<QuarantinedRecord> Quarantined) ReadSettings(string prefix)
     {
-        using var reader = _connections.Rent();
-        var settings = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
-        var rows = reader.Session["SELECT name, value FROM setting WHERE name >= ? ORDER BY name"].Bind(prefix);
-        while (rows.Step() && rows.Text(0) is var name && name.StartsWith(prefix, StringComparison.Ordinal))
-            settings[name] = rows.Blob(1).ToArray();
-        return [.. settings];
+        var intact = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
+        var damaged = new List<string>();
+        using (var reader = _connections.Rent())
+        {
+            foreach (var (name, value) in _settings.ReadIntact(reader.Session, prefix, damaged)) intact[name] = value;
+        }
+        return (intact, damaged.Count == 0 ? [] : QuarantineSettings(damaged));
+    }
+
+    private List<QuarantinedRecord> QuarantineSettings(List<string> names)
+    {
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        List<QuarantinedRecord> quarantined = [];
+        Write(() => quarantined = _repair.QuarantineSettings(names));
+        Report(quarantined);
+        return quarantined;
+    }
+
+    /// <summary>Stores the settings and the known losses of another store, in one commit.</summary>
+    internal void Import(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> settings, IEnumerable<QuarantinedRecord> quarantine)
+    {
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        _connections.Commit(() =>
+        {
+            foreach (var (name, value) in settings) PutSettingRow(name, value);
+            foreach (var record in quarantine) _repair.AddToQuarantine(record);
+        });
     }
 
     /// <inheritdoc/>
@@ -334,7 +401,10 @@ public sealed class SqliteJournal
         lock (_writeLock)
         {
             BeginWriting();
-            _connections.Commit(() => PutSettingRow(name, value));
+            // A call that changes nothing must not fail on a full disk.
+            if (_options.IsDevice && _settings.HasValue(_connections.Writer, name, value)) return;
+            Write(() => _connections.Commit(() => PutSettingRow(name, value)));
+            EndWriting();
         }
     }
 
@@ -344,21 +414,23 @@ public sealed class SqliteJournal
         set;
     }
 
-    void IRecoveryPhraseStore.EraseOldValues() => Rewrite("The store is being rewritten once, to erase old copies of your recovery phrase");
+    void IRecoveryPhraseStore.EraseOldValues()
+    {
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        if (_eraser is not null) _eraser.ScrubSettings();
+        else _diskSpace.EraseOldValues("The store is being rewritten once, to erase old copies of your recovery phrase");
+    }
+
+    void IReplacingJournal.Scrub() => ((IScrubbingJournal)this).Scrub();
 
     string? IScrubbingJournal.Scrub()
     {
-        Rewrite("The store is being rewritten, to erase deleted data");
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        if (_eraser is not null) _eraser.Scrub();
+        else _diskSpace.EraseOldValues("The store is being rewritten, to erase deleted data");
         return null;
-    }
-
-    private void Rewrite(string notice)
-    {
-        lock (_writeLock)
-        {
-            BeginWriting();
-            _diskSpace.EraseOldValues(notice);
-        }
     }
 
     // The following members compact the store, and report its free space and health.
@@ -408,28 +480,6 @@ public sealed class SqliteJournal
         }
     }
 
-    private static SqliteJournal OpenReadOnly(string path, FileStream lockFile, SqliteOptions options)
-    {
-        SqliteSession? reader = null;
-        try
-        {
-            reader = new(path, SessionMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
-            // A read-only store cannot be migrated. But one old schema version can still be read, because it lacks only the compressed
-            // blocks. Temporary tables make such a store look current.
-            bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
-            if (predatesBlocks) SqliteSchema.Overlay(reader);
-            int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);
-            var connections = new SqliteConnections(path, lockFile, reader) { IsReadOnly = true, NeedsOverlay = predatesBlocks };
-            return new(connections, migratedFrom, logSetAside: null, options);
-        }
-        catch
-        {
-            reader?.Dispose();
-            lockFile.Dispose();
-            throw;
-        }
-    }
-
     // Loads the catalog, and returns the objects that have too many uncompacted rows.
     private List<ContentHash> LoadObjects()
     {
@@ -445,6 +495,7 @@ public sealed class SqliteJournal
         try
         {
             if (uncompacted.Count > 0) new SqliteMigration(_connections, _catalog, _compactor, _options).CompactAll(uncompacted);
+            if (_eraser is not null) TryMaintain(_eraser.DeleteDroppedBlocks);
             _diskSpace.ShrinkIfMostlyUnused();
         }
         catch (JournalException e) when (e.IsTransient && e.Fault != JournalFault.InputOutput)
@@ -459,6 +510,36 @@ public sealed class SqliteJournal
     {
         _connections.ThrowIfClosed();
         if (_connections.NeedsReopening) Reopen();
+    }
+
+    private void Write(Action commit, IReadOnlyList<ObjectBatch>? appended = null)
+    {
+        if (_reserve is null) commit();
+        else _reserve.Run(appended?.Sum(BatchBytes.Of) ?? 0, commit);
+    }
+
+    // On a device, a cloud drive or a cleaner may have replaced the files during the commit.
+    private void EndWriting()
+    {
+        if (_options.IsDevice) _connections.ThrowIfReplaced();
+    }
+
+    private static void TryMaintain(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (JournalException)
+        {
+            // The work only saves space, and a later call repeats it. It must not fail a write that is already committed.
+        }
+    }
+
+    private void Report(List<QuarantinedRecord> quarantined)
+    {
+        if (_options.Repaired is null) QuarantineSummary.Log(quarantined, _options.Log);
+        else if (quarantined.Count > 0) _options.Repaired(quarantined);
     }
 
     private void Reopen()
@@ -481,20 +562,20 @@ public sealed class SqliteJournal
             var quarantined = new List<QuarantinedRecord>();
             bool wasDropped = !_catalog.TryGet(o.Hash, out var current) || current.Id != o.Id;
             if (wasDropped) return quarantined;
-            var repaired = _repair.Repair(o, damaged, quarantined);
+            var repaired = o;
+            Write(() => repaired = _repair.Repair(o, damaged, quarantined = []));
             _locator.ClearRecent();
             _blockCache.Clear();
             _catalog.Put(repaired);
-            QuarantineSummary.Log(quarantined, _options.Log);
+            Report(quarantined);
             return quarantined;
         }
     }
 
     private void PutSettingRow(string name, ReadOnlyMemory<byte>? value)
     {
-        var writer = _connections.Writer;
-        if (value is { } bytes) writer["INSERT OR REPLACE INTO setting VALUES (?, ?)"].Bind(name).Bind(bytes.Span).Run();
-        else writer["DELETE FROM setting WHERE name = ?"].Bind(name).Run();
+        _settings.Put(_connections.Writer, name, value);
+        _repair.RemoveSettingFromQuarantine(name);
     }
 
     private const int ReadAttemptsMax = 3;

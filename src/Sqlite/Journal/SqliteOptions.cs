@@ -3,6 +3,18 @@ namespace Hhs.Actors.Journal;
 /// <summary>Options for opening a SQLite store.</summary>
 internal sealed record SqliteOptions
 {
+    /// <summary>The options for an app's store. Its blocks are large, so that many versions of a long text are compressed together.</summary>
+    internal static SqliteOptions Device { get; } = new() { IsDevice = true, BlockBytes = 1 << 20 };
+
+    /// <summary>Whether an app uses the store. A new store then gets the tables for devices, and the journal compacts as it appends.</summary>
+    internal bool IsDevice { get; private init; }
+
+    /// <summary>Whether the store keeps a <see cref="DiskReserve"/> beside its file.</summary>
+    internal bool KeepsReserve { get; init; }
+
+    /// <summary>Receives newly quarantined records, instead of <see cref="Log"/>. It is called under the journal's write lock.</summary>
+    internal Action<IReadOnlyList<QuarantinedRecord>>? Repaired { get; init; }
+
     /// <summary>The size limit of the file in bytes, or null for no limit.</summary>
     internal long? BytesMax { get; init; }
 
@@ -12,7 +24,7 @@ internal sealed record SqliteOptions
     /// <summary>
     /// The maximum size of a compressed block's content before compression, in bytes. An entry that is larger on its own gets a block to itself.
     /// </summary>
-    internal int BlockBytes { get; init; } = 128 << 10;
+    internal int BlockBytes { get; init; } = DefaultBlockBytes;
 
     /// <summary>
     /// The size limit, in bytes of data, for shrinking the file with VACUUM at opening. A larger store is not shrunk, because that would take minutes.
@@ -27,4 +39,7 @@ internal sealed record SqliteOptions
 
     /// <summary>The interval between two progress messages.</summary>
     internal TimeSpan ProgressInterval { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>The usual size of a block, which holds one piece of an attachment.</summary>
+    internal const int DefaultBlockBytes = 128 << 10;
 }

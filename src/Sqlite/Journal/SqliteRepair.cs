@@ -58,11 +58,37 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
         Writer["DELETE FROM quarantine WHERE object = ?"].Bind(objectId.ToBytes()).Run();
 
     /// <summary>Deletes the quarantined copy of an entry that is being stored again, in the caller's transaction.</summary>
-    internal void RemoveFromQuarantine(SqliteObject o, ContentHash entry)
+    internal void RemoveFromQuarantine(ContentHash objectId, ContentHash entry)
     {
         if (!_anyQuarantined) return;
-        Writer["DELETE FROM quarantine WHERE object = ? AND entry = ?"].Bind(o.Hash.ToBytes()).Bind(entry.ToBytes()).Run();
+        Writer["DELETE FROM quarantine WHERE object = ? AND entry = ?"].Bind(objectId.ToBytes()).Bind(entry.ToBytes()).Run();
     }
+
+    /// <summary>Records a loss that was found elsewhere, in the caller's transaction.</summary>
+    internal void AddToQuarantine(QuarantinedRecord record)
+    {
+        _anyQuarantined = true;
+        Writer["INSERT INTO quarantine (object, entry, reason) VALUES (?, NULLIF(?, x''), ?)"]
+            .Bind(record.ObjectId.ToBytes()).Bind(record.Entry?.ToBytes() ?? []).Bind(record.Reason).Run();
+    }
+
+    /// <summary>Records damaged settings, in its own transaction. Returns the records that are new.</summary>
+    internal List<QuarantinedRecord> QuarantineSettings(IEnumerable<string> names)
+    {
+        List<QuarantinedRecord> added = [.. names.Select(DamagedSetting).Except(ReadQuarantine(Writer))];
+        if (added.Count > 0) connections.Commit(() => added.ForEach(AddToQuarantine));
+        return added;
+    }
+
+    /// <summary>Deletes the record of a damaged setting that is being written again, in the caller's transaction.</summary>
+    internal void RemoveSettingFromQuarantine(string name)
+    {
+        if (!_anyQuarantined) return;
+        var record = DamagedSetting(name);
+        Writer["DELETE FROM quarantine WHERE object = ? AND reason = ?"].Bind(record.ObjectId.ToBytes()).Bind(record.Reason).Run();
+    }
+
+    private static QuarantinedRecord DamagedSetting(string name) => new(default, null, $"the setting {name} does not match its checksum");
 
     /// <summary>Scans and repairs one object in its own transaction. The caller puts the returned object into the catalog.</summary>
     /// <param name="o">The object.</param>

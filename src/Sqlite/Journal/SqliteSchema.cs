@@ -44,6 +44,25 @@ internal static class SqliteSchema
             names BLOB NOT NULL, links BLOB NOT NULL, texts BLOB NOT NULL)
         """;
 
+    // The differences of a device's store, applied once to the new, empty tables.
+    // SqliteSettings explains the checksum, WalStamp the stamp, and DeviceEraser the padding and the table `dropped`.
+    private static string DeviceTables =>
+        $"""
+        DROP TABLE setting;
+        CREATE TABLE setting (name TEXT NOT NULL UNIQUE, value BLOB NOT NULL, checksum INTEGER NOT NULL);
+        DROP TABLE block;
+        {BlockTable.Replace("links BLOB", "padding BLOB NOT NULL, links BLOB", StringComparison.Ordinal)};
+        CREATE TABLE dropped (id INTEGER PRIMARY KEY);
+        CREATE TABLE wal_stamp (previous INTEGER NOT NULL, latest INTEGER NOT NULL);
+        INSERT INTO wal_stamp VALUES (random(), random());
+        """;
+
+    /// <summary>The page size of a device's store.</summary>
+    internal const int DevicePageBytes = 4096;
+
+    /// <summary>Returns whether the store was created with <see cref="SqliteOptions.Device"/>.</summary>
+    internal static bool IsDeviceStore(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'wal_stamp'") > 0;
+
     /// <summary>The version that this release writes.</summary>
     internal static int Version => Steps.Length;
 
@@ -60,13 +79,17 @@ internal static class SqliteSchema
 
     /// <summary>Refuses a foreign or newer database before writing to it, and otherwise runs the missing migrations.</summary>
     /// <returns>The version that was found (0 for a new store), or null if it was already current.</returns>
-    internal static int? Migrate(SqliteSession session, string path)
+    internal static int? Migrate(SqliteSession session, string path, bool isDevice = false)
     {
         int found = VersionOf(session, path);
         if (found == Version) return null;
+        bool isNewDevice = isDevice && found == 0;
+        // With auto_vacuum, the file shrinks whenever data is deleted. It can be turned on only before the first table exists.
+        if (isNewDevice) session.Execute($"PRAGMA page_size = {DevicePageBytes}; PRAGMA auto_vacuum = FULL");
         session.InTransaction(() =>
         {
             for (int version = found; version < Version; version++) session.Execute(Steps[version]);
+            if (isNewDevice) session.Execute(DeviceTables);
             session.Execute($"PRAGMA application_id = {ApplicationId}");
             session.Execute($"PRAGMA user_version = {Version}");
         });

@@ -12,6 +12,7 @@ internal sealed class SqliteSession : IDisposable
     private readonly sqlite3 _handle;
     private readonly Dictionary<string, SqliteStatement> _prepared = new(StringComparer.Ordinal);
     private readonly string _path;
+    private bool? _isDeviceStore;
 
     internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
     {
@@ -47,6 +48,12 @@ internal sealed class SqliteSession : IDisposable
     static SqliteSession() => Batteries_V2.Init();
 
     private sqlite3 Handle => _handle.IsClosed ? throw new ObjectDisposedException(nameof(SqliteSession)) : _handle;
+
+    /// <summary>Whether the store has the tables for devices. The answer is cached, so ask only once the tables exist.</summary>
+    internal bool IsDeviceStore => _isDeviceStore ??= SqliteSchema.IsDeviceStore(this);
+
+    /// <summary>Whether the database cannot be written. SQLite opens a read-only file without an error, even for writing.</summary>
+    internal bool IsReadOnly => raw.sqlite3_db_readonly(Handle, "main") == 1;
 
     /// <summary>Gets the cached prepared statement for the SQL text, reset and ready for binding.</summary>
     internal SqliteStatement this[string sql]

@@ -3,8 +3,8 @@ namespace Hhs.Actors.Journal;
 /// <summary>Checks that a write-ahead log which a crash left beside a store really belongs to that store.</summary>
 /// <remarks>
 /// If a user copies a backup over a crashed node's store, the old log remains, and SQLite would apply its pages to the backup.
-/// Nothing in the two files reveals the mismatch.
-/// So the database gets an integrity check together with the log. If that fails but the database is intact without the log, the log is renamed.
+/// SQLite does not notice the mismatch, and only a device's store has a <see cref="WalStamp"/>.
+/// Otherwise the database gets an integrity check together with the log. If that fails but the database is intact without the log, the log is renamed.
 /// </remarks>
 internal static class SqliteWal
 {
@@ -13,7 +13,7 @@ internal static class SqliteWal
     {
         string log = path + "-wal";
         if (!File.Exists(path) || !File.Exists(log) || new FileInfo(log).Length <= HeaderBytes) return null;
-        if (IsInWalMode(path) && IsIntact(path)) return null;
+        if (IsInWalMode(path) && (WalStamp.Matches(path) || IsIntact(path))) return null;
         string aside = UnusedPath(path + "-wal.foreign");
         File.Move(log, aside);
         bool isIntact = false;

@@ -33,7 +33,7 @@ internal sealed class StoreFileIdentity(string path)
     {
         string message = $"The journal {path}: {reason}. Nothing more is stored until it is back: "
             + "put the folder back as it was, or restart the node to use what is there.";
-        return new(JournalFault.Unwritable, message) { IsTransient = true };
+        return new(JournalFault.Unwritable, message) { Cause = reason, IsTransient = true };
     }
 
     private static readonly string[] Suffixes = ["", "-wal", "-shm", StoreLock.Suffix];
