@@ -1,7 +1,7 @@
-using System.Globalization;
 using Hhs.Bench;
 using Hhs.Bench.BlindRelay;
 using Hhs.Bench.Cluster;
+using Hhs.Bench.Devices;
 using Hhs.Bench.Fuzz;
 using Hhs.Bench.Load;
 using Hhs.Bench.Login;
@@ -11,6 +11,7 @@ using Hhs.Bench.Mutations;
 using Hhs.Bench.Parts;
 using Hhs.Bench.Peers;
 using Hhs.Bench.Privacy;
+using Hhs.Bench.Runner;
 using Hhs.Bench.Soak;
 using Hhs.Bench.Tab;
 using Hhs.Model.Hashing;
@@ -18,99 +19,165 @@ using Hhs.Simulation.Tests.Fetching;
 using Hhs.Simulation.Tests.Gossip;
 using Hhs.Simulation.Tests.Peers;
 
+var output = Console.Out;
+
+// Each scenario has its usage, its line in the help, and its code. Runner/Suite.cs lists those behind the manual's figures.
+OrderedDictionary<string, Scenario[]> scenarios = new()
+{
+    ["Apps and pages"] =
+    [
+        new("device ITEMS=5000 EDITS=50 BULK=200000 ROUNDS=3", "An app's store, start and writes, beside plain SQLite.",
+            a => DeviceScenario.RunAsync(output, a.Int("ITEMS"), a.Int("EDITS"), a.Int("BULK"), a.Int("ROUNDS"))),
+        new("tab ENTRIES=10000 CHANGES=100", "A page's download, start, first sync and memory.",
+            a => TabScenario.RunAsync(output, a.Int("ENTRIES"), a.Int("CHANGES"))),
+        new("tab-find ITEMS=100000", "A page's queries, beside Dexie.",
+            a => FindScenario.RunAsync(output, a.Int("ITEMS"))),
+        new("collections COUNT=200 ROUNDS=3 RUNTIME...", "A page opens many collections of a server.",
+            a => CollectionsScenario.RunAsync(output, a.Int("COUNT"), a.Int("ROUNDS"), a.Rest)),
+    ],
+    ["A server with a login"] =
+    [
+        new("login USERS=1000 BOARDS=100 SECONDS=60.0", "Opening a board, and checking rights every SECONDS (0 skips that).",
+            a => LoginScenario.RunAsync(output, a.Int("USERS"), a.Int("BOARDS"), TimeSpan.FromSeconds(a.Double("SECONDS")))),
+        new("login-names USERS=1000 NAMES=200", "The server's cost for users with many collections.",
+            a => NamesScenario.RunAsync(output, a.Int("USERS"), a.Int("NAMES"))),
+        new("checks WRITES=1000 ROUNDS=15", "Writes with and without the app's check.",
+            a => ChecksScenario.RunAsync(output, a.Int("WRITES"), a.Int("ROUNDS"))),
+        new("forget CHANGES=100000 ITEMS=1000", "A new device's download before and after forgetting history.",
+            a => ForgetScenario.RunAsync(output, a.Int("CHANGES"), a.Int("ITEMS"))),
+        new("seals TRANSACTIONS=100000", "A transaction after a short and after a long history.",
+            a => SealsScenario.RunAsync(output, a.Int("TRANSACTIONS"))),
+    ],
+    ["Other libraries"] =
+    [
+        new("peers ROW...", "Beside Yjs, Loro, Automerge and Hypercore. 'peers list' names the rows.",
+            a => PeersScenario.RunAsync(output, a.Rest)),
+    ],
+    ["Data types"] =
+    [
+        new("maps ITEMS=100000", "Filling, opening, querying and changing a large map.",
+            a => MapsScenario.RunAsync(output, a.Int("ITEMS"))),
+        new("text", "A typing trace with an entry for each keystroke.",
+            _ => TextScenario.Run(output)),
+        new($"typing EDITS={TextScenario.TraceEdits}", "The same trace in batches, on disk.",
+            a => TypingScenario.RunAsync(output, a.Int("EDITS"))),
+        new("space TRANSACTIONS...", "Checking and ordering transactions, without a network.",
+            a => SpaceScenario.Run(output, a.Rest is [] ? [10_000, 100_000] : [.. a.Rest.Select(int.Parse)])),
+        new("attachments MIB=200 COUNT=10000", "One large file, and many small ones.",
+            a => AttachmentsScenario.RunAsync(output, a.Int("MIB"), a.Int("COUNT"))),
+        new("import ROWS=100000", "Importing a table.",
+            a => ImportScenario.RunAsync(output, a.Int("ROWS"))),
+        new("tables ITEMS=100000", "Filling typed and untyped SQL tables.",
+            a => TablesScenario.RunAsync(output, a.Int("ITEMS"))),
+    ],
+    ["Nodes and stores"] =
+    [
+        new("nodes ENTRIES=100000 BRANCHES=64", "A first sync of one branch, and of concurrent branches.",
+            a => NodesScenario.RunAsync(output, (a.Int("ENTRIES"), 1), (a.Int("ENTRIES"), a.Int("BRANCHES")))),
+        new("live CHANGES=400", "The latency of one change, beside bare flushes and sockets.",
+            a => LiveScenario.RunAsync(output, a.Int("CHANGES"))),
+        new("parts KEYS=1000000", "A partial copy, beside a full copy and Hyperbee.",
+            a => PartsScenario.RunAsync(output, a.Int("KEYS"))),
+        new("objects COUNT=20000", "The start and memory of a node with many objects.",
+            a => ObjectsScenario.RunAsync(output, a.Int("COUNT"))),
+        new("load SESSIONS=1000 MINUTES=0.0", "Many peers of one node.",
+            a => LoadScenario.RunAsync(output, a.Int("SESSIONS"), a.Double("MINUTES"))),
+        new("doors SECONDS=5", "Connections through a blind relay.",
+            a => MeasureBlindRelayAsync(a.Int("SECONDS"))),
+        new("cluster", "A single node, beside clusters of one and three.",
+            _ => ClusterScenario.RunAsync(output)),
+        new("journal", "The stores, beside a bare table.",
+            _ => JournalScenario.Run(output)),
+        new("akka-journal", "The stores, beside Akka.Persistence.",
+            _ => AkkaJournalScenario.Run(output)),
+    ],
+    ["Signatures and encryption"] =
+    [
+        new("signed ENTRIES=50000", "Receiving signed entries.",
+            a => SignedScenario.RunAsync(output, a.Int("ENTRIES"))),
+        new("private ENTRIES=20000", "Storing and reading encrypted entries.",
+            a => PrivateScenario.Run(output, a.Int("ENTRIES"))),
+        new("phrase OBJECTS=100", "Replacing a recovery phrase.",
+            a => PhraseScenario.RunAsync(output, a.Int("OBJECTS"))),
+        new("privacy REQUESTS=20000", "Whether timing tells a forbidden object from an unknown one.",
+            a => PrivacyScenario.RunAsync(output, a.Int("REQUESTS"))),
+    ],
+    ["Algorithms"] =
+    [
+        new("micro FILTER=", "Single operations, with BenchmarkDotNet.", a => MicroBenchmarks.Run(a["FILTER"])),
+        new("model", "An entry, a view and a handshake.", _ => ModelScenario.Run(output)),
+        new("dag", "Queries on the graph of entries.", _ => DagScenario.Run(output)),
+        new("sync", "Two sync machines in memory.", _ => SyncScenario.Run(output)),
+        new("gossip", "Plumtree beside flooding, simulated.", _ => GossipScenario.Run(output)),
+        new("fetch", "A download from several sources, simulated.", _ => FetchScenario.Run(output)),
+    ],
+    ["Tools"] =
+    [
+        new("sim OPTION...", "The simulator: [COUNT [FIRST-SEED]], --seed SEED, or --plan FILE.",
+            a => Simulate(a.Rest)),
+        new("sim-short COUNT=1000 FIRST-SEED=300000000", "Shorter simulations, of private objects only.",
+            a => HostileScenario.RunShort(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
+        new("sim-first COUNT=300", "Simulations until the first one fails.",
+            a => HostileScenario.RunToFirst(output, a.Int("COUNT"))),
+        new("histories COUNT=100000 FIRST-SEED=1000000", "Random transactions, checked by an oracle.",
+            a => HistoriesScenario.Run(output, a.Int("COUNT"), a.Int("FIRST-SEED"))),
+        new("mutants NAME= SEEDS=300", "The planted faults that the simulator notices.",
+            a => MutantsScenario.Run(a["NAME"], a.Int("SEEDS"))),
+        new("coverage SEEDS=300 MINUTES=10", "The refusals and situations that the simulator reaches.",
+            a => CoverageScenario.Run(output, a.Int("SEEDS"), a.Int("MINUTES"))),
+        new("late PROJECT=Actors MILLISECONDS=60", "A test suite with delayed actors, to find races.",
+            a => LateScenario.Run(a["PROJECT"], a.Int("MILLISECONDS"))),
+        new("fuzz OPTION...", "Fuzzes the parsers: [PARSER] [MINUTES].",
+            a => FuzzScenario.Run(output, a.Rest)),
+        new("soak COMMANDS=100000 SESSIONS=10000 OBJECTS=100000", "Fails if a node's costs grow with its uptime.",
+            a => SoakScenario.RunAsync(output, a.Int("COMMANDS"), a.Int("SESSIONS"), a.Int("OBJECTS"))),
+        new("startup-profile FILE", "Regenerates src/Actors/Startup.mibc.",
+            a => StartupProfile.WriteAsync(a["FILE"])),
+    ],
+};
+
+// Scenarios start these as further processes. The help leaves them out.
+Scenario[] helpers =
+[
+    new("attachments-node FOLDER", "Sends or receives files.", a => AttachmentsScenario.ServeAsync(a["FOLDER"])),
+    new("device-app KIND FOLDER LIST IS-FIRST-PAGE", "Shows one list.",
+        a => DeviceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a["LIST"], bool.Parse(a["IS-FIRST-PAGE"]))),
+    new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),
+    new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),
+    new("import-node KIND ROWS", "Imports one table.", a => ImportScenario.MeasureAsync(output, a["KIND"], a.Int("ROWS"))),
+    new("load-node OBJECTS ENTRIES SESSIONS", "Serves many peers.", a => LoadNode.RunAsync(a.Int("OBJECTS"), a.Int("ENTRIES"), a.Int("SESSIONS"))),
+    new("login-node FOLDER USERS BOARDS MILLISECONDS", "A server with a login.",
+        a => LoginServer.RunAsync(a["FOLDER"], a.Int("USERS"), a.Int("BOARDS"), TimeSpan.FromMilliseconds(a.Int("MILLISECONDS")))),
+    new("maps-node FOLDER ITEMS", "Opens a stored map.", a => MapsScenario.MeasureAsync(output, a["FOLDER"], a.Int("ITEMS"))),
+    new("mutants-world NAMES SEEDS", "Simulates with planted faults.", a => MutantsScenario.RunHere(output, a["NAMES"], a.Int("SEEDS"))),
+    new("objects-node FOLDER COUNT", "Opens a store of many objects.", a => ObjectsScenario.MeasureAsync(output, a["FOLDER"], a.Int("COUNT"))),
+    new("parts-node FOLDER", "Serves partial copies.", a => PartsNode.ServeAsync(a["FOLDER"])),
+    new("peers-fetch FOLDER PEER ID COUNT", "Fetches a set.", a => ColdNode.FetchAsync(output, a["FOLDER"], a["PEER"], a["ID"], a.Int("COUNT"))),
+    new("peers-hear FOLDER COUNT", "Receives live changes.", a => ColdNode.HearAsync(output, a["FOLDER"], a.Int("COUNT"))),
+    new("peers-write FOLDER PEER ID COUNT", "Sends live changes.", a => ColdNode.WriteAsync(output, a["FOLDER"], a["PEER"], a["ID"], a.Int("COUNT"))),
+    new("peers-node FOLDER LARGE SMALL", "Opens a million entries.",
+        a => MillionRows.MeasureAsync(output, a["FOLDER"], ContentHash.Parse(a["LARGE"]), ContentHash.Parse(a["SMALL"]))),
+    new("signed-node FOLDER ID", "Serves one set.", a => SignedScenario.ServeAsync(a["FOLDER"], a["ID"])),
+    new("sim-all SEEDS=300 MINUTES=10", "Simulates for coverage.", a => HostileScenario.RunAll(output, a.Int("SEEDS"), TimeSpan.FromMinutes(a.Int("MINUTES")))),
+    new("soak-node FOLDER", "A node that reports its costs.", a => SoakNode.RunAsync(a["FOLDER"])),
+    new("text-trace", "Prints the typing trace as JSON.", _ => TextScenario.WriteTrace(output)),
+];
+
+return await new ScenarioRunner(scenarios, helpers).RunAsync(args);
+
+async Task MeasureBlindRelayAsync(int seconds)
+{
+    await BlindRelayCosts.RunAsync(output, seconds);
+    await DoorsScenario.RunAsync(output, seconds);
+}
+
 // Long runs of the simulator are faster with DOTNET_GCgen0size=4000000 DOTNET_GCgen0MaxBudget=4000000 DOTNET_GCLOHThreshold=200000
 // DOTNET_GCRetainVM=1 DOTNET_TC_CallCountingDelayMs=0 in the environment.
-string scenario = args.FirstOrDefault() ?? "";
-switch (scenario)
+int Simulate(string[] options) => options switch
 {
-    case "akka-journal": AkkaJournalScenario.Run(Console.Out); break;
-    case "attachments": await AttachmentsScenario.RunAsync(Console.Out, Number(1, 200), Number(2, 10_000)); break;
-    case "attachments-node": await AttachmentsScenario.ServeAsync(args[1]); break;
-    case "checks": await ChecksScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 15)); break;
-    case "cluster": await ClusterScenario.RunAsync(Console.Out); break;
-    case "collections": return await CollectionsScenario.RunAsync(Console.Out, Number(1, 200), Number(2, 3), args.Skip(3));
-    case "coverage": return CoverageScenario.Run(Console.Out, Number(1, 300), Number(2, 10));
-    case "dag": DagScenario.Run(Console.Out); break;
-    case "doors":
-        await BlindRelayCosts.RunAsync(Console.Out, Number(1, 5));
-        await DoorsScenario.RunAsync(Console.Out, Number(1, 5));
-        break;
-    case "doors-relay": await BlindRelayCosts.RelayAsync(); break;
-    case "fetch": FetchScenario.Run(Console.Out); break;
-    case "forget": await ForgetScenario.RunAsync(Console.Out, Number(1, 100_000), Number(2, 1_000)); break;
-    case "fuzz": return FuzzScenario.Run(Console.Out, args[1..]);
-    case "fuzz-node": return FuzzNode.Run(Console.Out, args[1], args[2], double.Parse(args[3], CultureInfo.InvariantCulture));
-    case "gossip": GossipScenario.Run(Console.Out); break;
-    case "histories": return HistoriesScenario.Run(Console.Out, Number(1, 100_000), Number(2, 1_000_000));
-    case "import": await ImportScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
-    case "import-node": await ImportScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
-    case "journal": JournalScenario.Run(Console.Out); break;
-    case "live": await LiveScenario.RunAsync(Console.Out, Number(1, 400)); break;
-    case "load": await LoadScenario.RunAsync(Console.Out, Number(1, 1000), args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
-    case "load-node": await LoadNode.RunAsync(int.Parse(args[1]), int.Parse(args[2]), int.Parse(args[3])); break;
-    case "login": await LoginScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 100), TimeSpan.FromSeconds(Number(3, 60))); break;
-    case "login-names": await NamesScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 200)); break;
-    case "login-node": await LoginServer.RunAsync(args[1], Number(2, 0), Number(3, 0), TimeSpan.FromMilliseconds(Number(4, 0))); break;
-    case "maps": await MapsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
-    case "maps-node": await MapsScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
-    case "micro": return MicroBenchmarks.Run(args.Length > 1 ? args[1] : "");
-    case "model": ModelScenario.Run(Console.Out); break;
-    case "objects": await ObjectsScenario.RunAsync(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 20_000); break;
-    case "objects-node": await ObjectsScenario.MeasureAsync(Console.Out, args[1], int.Parse(args[2])); break;
-    case "parts": await PartsScenario.RunAsync(Console.Out, Number(1, 1_000_000)); break;
-    case "parts-node": await PartsNode.ServeAsync(args[1]); break;
-    case "peers": return await PeersScenario.RunAsync(Console.Out, args[1..]);
-    case "peers-fetch": await ColdNode.FetchAsync(Console.Out, args[1], args[2], args[3], Number(4, 0)); break;
-    case "peers-hear": await ColdNode.HearAsync(Console.Out, args[1], Number(2, 0)); break;
-    case "peers-write": await ColdNode.WriteAsync(Console.Out, args[1], args[2], args[3], Number(4, 0)); break;
-    case "peers-node": await MillionRows.MeasureAsync(Console.Out, args[1], ContentHash.Parse(args[2]), ContentHash.Parse(args[3])); break;
-    case "phrase": await PhraseScenario.RunAsync(Console.Out, Number(1, 100)); break;
-    case "privacy": await PrivacyScenario.RunAsync(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 20_000); break;
-    case "private": PrivateScenario.Run(Console.Out, Number(1, 20_000)); break;
-    case "seals": await SealsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
-    case "sync": SyncScenario.Run(Console.Out); break;
-    case "late": return LateScenario.Run(args.ElementAtOrDefault(1) ?? "Actors", Number(2, 60));
-    case "mutants": return MutantsScenario.Run(args.ElementAtOrDefault(1) ?? "", Number(2, 300));
-    case "mutants-world": return MutantsScenario.RunHere(Console.Out, args[1], Number(2, 300));
-    case "nodes" when args.Length == 3: await NodesScenario.RunAsync(Console.Out, (int.Parse(args[1]), int.Parse(args[2]))); break;
-    case "nodes":
-        await NodesScenario.RunAsync(Console.Out, (2_000, 1), (10_000, 1), (50_000, 1), (100_000, 1), (10_000, 64), (50_000, 64), (100_000, 64));
-        break;
-    case "sim" when args is [_, "--plan", var file]: return HostileScenario.RunPlan(Console.Out, File.ReadAllText(file));
-    case "sim": return args is [_, "--seed", var seed]
-        ? HostileScenario.Run(Console.Out, 1, int.Parse(seed))
-        : HostileScenario.Run(Console.Out, Number(1, 1_000), Number(2, 100_000));
-    case "sim-all": HostileScenario.RunAll(Console.Out, Number(1, 300), TimeSpan.FromMinutes(Number(2, 10))); break;
-    case "sim-short": return HostileScenario.RunShort(Console.Out, Number(1, 1_000), Number(2, 300_000_000));
-    case "sim-first": return HostileScenario.RunToFirst(Console.Out, Number(1, 300));
-    case "signed": await SignedScenario.RunAsync(Console.Out, Number(1, 50_000)); break;
-    case "signed-node": await SignedScenario.ServeAsync(args[1], args[2]); break;
-    case "soak": return await SoakScenario.RunAsync(Console.Out, Number(1, 100_000), Number(2, 10_000), Number(3, 100_000));
-    case "soak-node": await SoakNode.RunAsync(args[1]); break;
-    case "space": SpaceScenario.Run(Console.Out, args.Length > 1 ? [int.Parse(args[1])] : [10_000, 100_000]); break;
-    case "startup-profile": await StartupProfile.WriteAsync(args[1]); break;
-    case "tab": return await TabScenario.RunAsync(Console.Out, Number(1, 10_000), Number(2, 100));
-    case "tables": await TablesScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
-    case "tab-find": return await FindScenario.RunAsync(Console.Out, Number(1, 100_000));
-    case "text": TextScenario.Run(Console.Out); break;
-    case "text-trace": TextScenario.WriteTrace(Console.Out); break;
-    case "typing": await TypingScenario.RunAsync(Console.Out, Number(1, TextScenario.TraceEdits)); break;
-    case "smoke":
-        await NodesScenario.RunAsync(Console.Out, (1_000, 1), (1_000, 8));
-        await MapsScenario.RunAsync(Console.Out, 1_000);
-        await LoginScenario.RunAsync(Console.Out, users: 2, boards: 1, TimeSpan.FromMilliseconds(50));
-        await NamesScenario.RunAsync(Console.Out, 2, 3);
-        return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
-    default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], checks [WRITES [ROUNDS]], "
-            + "cluster, collections [COUNT [ROUNDS [RUNTIME...]]], coverage [SEEDS [MINUTES]], forget [CHANGES [ITEMS]], login-names [USERS NAMES], "
-            + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
-            + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], login [USERS BOARDS [SECONDS]], maps [ITEMS], micro [FILTER], "
-            + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "
-            + "signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], "
-            + "seals [TRANSACTIONS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
-        return 2;
-}
-return 0;
-
-int Number(int at, int otherwise) => args.Length > at ? int.Parse(args[at], CultureInfo.InvariantCulture) : otherwise;
+    ["--plan", var file] => HostileScenario.RunPlan(output, File.ReadAllText(file)),
+    ["--seed", var seed] => HostileScenario.Run(output, 1, int.Parse(seed)),
+    [] => HostileScenario.Run(output, 1_000, 100_000),
+    [var count] => HostileScenario.Run(output, int.Parse(count), 100_000),
+    [var count, var firstSeed, ..] => HostileScenario.Run(output, int.Parse(count), int.Parse(firstSeed)),
+};

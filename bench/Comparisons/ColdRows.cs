@@ -34,8 +34,9 @@ internal static class ColdRows
                     {
                         using (library)
                         {
-                            theirs.Add((await library.AskAsync(
-                                "sync", ("port", served!["port"]), ("count", count), ("folder", bench.NewFolder())))["ms"]!.GetValue<double>() / 1000);
+                            var answer = await library.AskAsync("sync", ("port", served!["port"]), ("count", count), ("folder", bench.NewFolder()));
+                            if (answer["count"]!.GetValue<int>() != count) throw new InvalidOperationException($"yjs has {answer["count"]} of {count}");
+                            theirs.Add(answer["ms"]!.GetValue<double>() / 1000);
                             usedThere.Add(Used(library));
                         }
                     }
@@ -51,43 +52,48 @@ internal static class ColdRows
         return lines;
     }
 
+    /// <summary>One change every 5 ms, from a writer's process to a reader's. Only our side flushes each change, on both ends.</summary>
     public static async Task<IEnumerable<Comparison>> LiveAsync(Bench bench)
     {
-        var lines = new List<Comparison>();
-        foreach (int count in (int[])[200, 1_500])
+        LiveFigures ours = new("ours");
+        LiveFigures[] theirs = bench.Others ? [new("yjs"), new("automerge")] : [];
+        var flushes = new Figures();
+        for (int round = 0; round < Rounds; round++)
         {
-            Figures p50 = new(), p99 = new(), used = new(), flushes = new(), theirP50 = new(), theirP99 = new(), theirUsed = new();
-            for (int round = 0; round < Rounds; round++)
-            {
-                using (var reader = new ColdProcess("peers-hear", bench.NewFolder(), $"{count}"))
-                {
-                    string[] where = (await reader.LineAsync()).Split(' ');
-                    using var writer = new ColdProcess("peers-write", bench.NewFolder(), where[0], where[1], $"{count}");
-                    double[] heard = await reader.FiguresAsync();
-                    p50.Add(heard[0]);
-                    p99.Add(heard[1]);
-                    used.Add((heard[2] + (await writer.FiguresAsync())[0]) * 1000 / count);
-                }
-                flushes.Add(await TwoFlushesAsync(bench.NewFolder()));
-                var both = bench.Start("yjs", "yjs");
-                if (both.Count == 0) continue;
-                using var server = both[0].Library;
-                using var client = both[1].Library;
-                var served = await server.AskAsync("serve", ("count", 0), ("folder", bench.NewFolder()));
-                await client.AskAsync("write", ("port", served["port"]), ("count", count), ("wait", 5));
-                var delays = new List<double>();
-                while (delays.Count < count) delays.AddRange((await server.AskAsync("heard"))["delays"]!.AsArray().Select(delay => delay!.GetValue<double>()));
-                delays.Sort();
-                theirP50.Add(delays[count / 2]);
-                theirP99.Add(delays[count * 99 / 100]);
-                theirUsed.Add((Used(server) + Used(client)) * 1000 / count);
-            }
-            lines.Add(new($"{count:N0} live changes between new processes: processor time of each, both sides, ms", "2", used, ("yjs", theirUsed)));
-            lines.Add(new("two flushes of this disk, p50, ms", "", flushes));
-            lines.Add(new("heard elsewhere, p50, ms", "two flushes + 0.5", p50, ("yjs", theirP50)));
-            lines.Add(new("heard elsewhere, p99, ms", "3 x p50", p99, ("yjs", theirP99)));
+            await MeasureOurLiveAsync(bench, ours);
+            flushes.Add(await TwoFlushesAsync(bench.NewFolder()));
+            foreach (var library in theirs) await MeasureTheirLiveAsync(bench, library);
         }
-        return lines;
+        return
+        [
+            Line($"{LiveChanges} live changes between new processes: processor time of each, both sides, ms", "2", side => side.Processor),
+            new("two flushes of this disk, p50, ms", "", flushes),
+            Line("heard elsewhere, p50, ms", "two flushes + 0.5", side => side.P50),
+            Line("heard elsewhere, p99, ms", "3 x p50", side => side.P99),
+        ];
+
+        Comparison Line(string what, string goal, Func<LiveFigures, Figures> of) =>
+            new(what, goal, of(ours), [.. theirs.Select(library => (library.Name, of(library)))]);
+    }
+
+    private static async Task MeasureOurLiveAsync(Bench bench, LiveFigures figures)
+    {
+        using var reader = new ColdProcess("peers-hear", bench.NewFolder(), $"{LiveChanges}");
+        string[] where = (await reader.LineAsync()).Split(' ');
+        using var writer = new ColdProcess("peers-write", bench.NewFolder(), where[0], where[1], $"{LiveChanges}");
+        double[] heard = await reader.FiguresAsync();
+        figures.Add(heard[0], heard[1], heard[2] + (await writer.FiguresAsync())[0]);
+    }
+
+    private static async Task MeasureTheirLiveAsync(Bench bench, LiveFigures figures)
+    {
+        using Library server = new(figures.Name), client = new(figures.Name);
+        var served = await server.AskAsync("serve", ("count", 0), ("folder", bench.NewFolder()));
+        await client.AskAsync("write", ("port", served["port"]), ("name", served["name"]), ("count", LiveChanges), ("wait", 5));
+        var delays = new List<double>();
+        while (delays.Count < LiveChanges) delays.AddRange((await server.AskAsync("heard"))["delays"]!.AsArray().GetValues<double>());
+        delays.Sort();
+        figures.Add(delays[LiveChanges / 2], delays[LiveChanges * 99 / 100], Used(server) + Used(client));
     }
 
     /// <summary><c>hhs add</c> on a store that no node has open.</summary>
@@ -132,7 +138,24 @@ internal static class ColdRows
         return library.Process.TotalProcessorTime.TotalSeconds;
     }
 
+    private sealed record LiveFigures(string Name)
+    {
+        public Figures P50 { get; } = new();
+
+        public Figures P99 { get; } = new();
+
+        public Figures Processor { get; } = new();
+
+        public void Add(double p50, double p99, double processorSeconds)
+        {
+            P50.Add(p50);
+            P99.Add(p99);
+            Processor.Add(processorSeconds * 1000 / LiveChanges);
+        }
+    }
+
     private const int Rounds = 3;
+    private const int LiveChanges = 500;
 }
 
 /// <summary>A scenario of this program in a process by itself, which is told to end when this is disposed of.</summary>

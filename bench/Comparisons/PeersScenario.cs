@@ -8,6 +8,11 @@ internal static class PeersScenario
 {
     public static async Task<int> RunAsync(TextWriter output, params string[] rows)
     {
+        if (rows is ["list"])
+        {
+            await output.WriteLineAsync(string.Join(' ', Rows.Keys));
+            return 0;
+        }
         if (rows.FirstOrDefault(r => !Rows.ContainsKey(r)) is { } unknown)
         {
             await output.WriteLineAsync($"no row '{unknown}': use some of {string.Join(", ", Rows.Keys)}, or none for all");

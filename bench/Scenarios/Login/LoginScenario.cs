@@ -17,14 +17,15 @@ internal static class LoginScenario
     public static async Task RunAsync(TextWriter output, int users, int boards, TimeSpan checkEvery)
     {
         var folder = Directory.CreateTempSubdirectory("hhs-bench-");
-        var start = OwnProcess.Of("Hhs.Bench", "login-node", folder.FullName, $"{users}", $"{boards}", $"{(int)checkEvery.TotalMilliseconds}");
+        var period = checkEvery > TimeSpan.Zero ? checkEvery : TimeSpan.FromMinutes(1);
+        var start = OwnProcess.Of("Hhs.Bench", "login-node", folder.FullName, $"{users}", $"{boards}", $"{(int)period.TotalMilliseconds}");
         start.RedirectStandardInput = true;
         using var server = Process.Start(start)!;
         var devices = new ConcurrentBag<TokenDevice>();
         try
         {
             await MeasureOpeningAsync(output, server, devices, users, boards);
-            await MeasureChecksAsync(output, server, checkEvery);
+            if (checkEvery > TimeSpan.Zero) await MeasureChecksAsync(output, server, checkEvery);
         }
         finally
         {

@@ -30,6 +30,7 @@ internal static class MapsScenario
             foreach (string argument in (string[])["maps-node", directory, $"{count}"]) start.ArgumentList.Add(argument);
             using var measured = Process.Start(start)!;
             await measured.WaitForExitAsync();
+            if (measured.ExitCode != 0) throw new InvalidOperationException($"the measured node ended with code {measured.ExitCode}");
         }
         finally
         {
@@ -58,7 +59,7 @@ internal static class MapsScenario
         output.WriteLine(Text($"managed heap: {(record - empty) >> 20} MiB for the map as it is opened, ")
             + Text($"{(after - empty) >> 20} once all items have been asked for"));
 
-        double[] one = await Sorted(Questions, i => map.GetAsync(Key(i * 7919 % count)));
+        double[] one = await Sorted(10 * RoundsFor(count), i => map.GetAsync(Key(i * 7919 % count)));
         double[] again = await Sorted(10, _ => map.ToDictionaryAsync());
         double[] some = await Sorted(10, i => map.WhereAsync(todo => todo.Owner, $"owner {i}"));
         double json = Json(count);
@@ -153,7 +154,6 @@ internal static class MapsScenario
 
     private const string Name = "todos";
     private const string ListName = "list";
-    private const int Questions = 10_000;
     private const int Changes = 100;
 
     private sealed record Todo(string Text, bool Done, int Priority, DateTimeOffset Due, string Owner);

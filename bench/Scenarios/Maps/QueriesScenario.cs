@@ -45,15 +45,15 @@ internal static class QueriesScenario
     {
         MapQuery<Todo>[] kinds =
         [
-            Open(map, Owner(1)), map.OrderBy(todo => todo.Due), map.OrderByDescending(todo => todo.Due), map.OrderBy(todo => todo.Owner),
+            Open(map, Owner(0)), map.OrderBy(todo => todo.Due), map.OrderByDescending(todo => todo.Due), map.OrderBy(todo => todo.Owner),
             map.OrderBy(todo => todo.Priority), map.OrderBy(todo => todo.Text), map.Where(todo => todo.Done), map.Where(todo => todo.Priority == 1),
         ];
         foreach (var kind in kinds) await kind.FirstOrDefaultAsync();
-        string key = (await Open(map, Owner(1)).ToListAsync())[0].Key, other = (await plain.ToDictionaryAsync()).Keys.First();
+        string key = (await Open(map, Owner(0)).ToListAsync())[0].Key, other = (await plain.ToDictionaryAsync()).Keys.First();
         var times = await TurnsAsync(rounds, _ => ChangeAsync(map, key), _ => ChangeAsync(plain, other));
         Write(output, $"an update with 8 indexes: {Median(times[0]):F2} ms, {Median(times[0]) / Median(times[1]):F2} x without ({Median(times[1]):F2} ms)");
 
-        await using var answers = Open(map, Owner(1)).WatchAsync().GetAsyncEnumerator();
+        await using var answers = Open(map, Owner(0)).WatchAsync().GetAsyncEnumerator();
         await answers.MoveNextAsync();
         await using var changes = plain.ChangesAsync(withAll: true).GetAsyncEnumerator();
         for (int left = await plain.CountAsync(); left > 0; left--) await changes.MoveNextAsync();
@@ -71,7 +71,7 @@ internal static class QueriesScenario
     private static Task<Todo?> ChangeAsync(IReplicatedMap<Todo> todos, string key) =>
         todos.UpdateAsync(key, todo => todo with { Due = todo.Due.AddSeconds(-1) });
 
-    private static string Owner(int i) => $"owner {i * 7919 % 1000}";
+    private static string Owner(int i) => $"owner {((i * 7919) + 1) % 1000}";
 
     private static SqliteConnection Filled(IReadOnlyDictionary<string, Todo> todos)
     {

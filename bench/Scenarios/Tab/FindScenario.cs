@@ -23,8 +23,11 @@ internal static class FindScenario
         await using var browser = await TabScenario.LaunchAsync();
         await FillAsync(browser, site, items);
         Figures all = new(), again = new(), array = new(), arrayAgain = new(), first = new(), ours = new(), theirs = new();
+        Figures start = new(), dexieStart = new();
         for (int round = 0; round < Rounds; round++)
         {
+            start.Add(await TimeStartAsync(browser, site, OurStart));
+            dexieStart.Add(await TimeStartAsync(browser, site, DexieStart));
             // Each is the first read of a new peer, which has loaded the map and has read no item.
             await InNewTabAsync(async page =>
             {
@@ -47,10 +50,11 @@ internal static class FindScenario
         }
         Comparison.PrintTo(output,
         [
+            new("a new page opens its store and finds 20, ms", "", start, ("Dexie", dexieStart)),
             new($"find: 20 of {items} items, p50, ms", "1.5 x", ours, ("Dexie", theirs)),
             new("find, p99, ms", "", ours.Percentile(99), ("Dexie", theirs.Percentile(99))),
-            new("the first find, ms", "1.5 x", first, ("all()", all)),
-            new($"the first all() of {items} items, ms", "", all, ("Dexie", array)),
+            new("the first find in a loaded map, ms", "1.5 x", first, ("all()", all)),
+            new($"the first all() of {items} loaded items, ms", "", all, ("Dexie", array)),
             new("all() again, ms", "", again, ("Dexie", arrayAgain)),
         ]);
         return 0;
@@ -61,6 +65,14 @@ internal static class FindScenario
             await page.EvaluateFunctionAsync(Open);
             await measure(page);
         }
+    }
+
+    // The other rows begin with the map in memory, while Dexie reads from the disk. This row includes the cost of loading it.
+    private static async Task<double> TimeStartAsync(IBrowser browser, Site site, string script)
+    {
+        await using var page = await browser.NewPageAsync();
+        await page.GoToAsync(new Uri(site.Address, "blank.html").ToString());
+        return await page.EvaluateFunctionAsync<double>($"async () => {{ const from = performance.now(); {script} return performance.now() - from; }}");
     }
 
     private static async Task FillAsync(IBrowser browser, Site site, int items)
@@ -96,6 +108,16 @@ internal static class FindScenario
     }
 
     private sealed record Todo(string Text, string Owner, bool Done, DateOnly Due);
+
+    private const string OurStart = """
+        const todos = await (await hhs.open()).map('todos');
+        await todos.find({ where: { Owner: 'owner 0', Done: false }, orderBy: 'Due', take: 20 });
+        """;
+
+    private const string DexieStart = """
+        const { Dexie } = await import('/dexie.js'), db = await new Dexie('todos').open();
+        await db.table('todos').where('[Owner+Done+Due]').between(['owner 0', 0, Dexie.minKey], ['owner 0', 0, Dexie.maxKey]).limit(20).toArray();
+        """;
 
     private const string Open = """
         async () => {

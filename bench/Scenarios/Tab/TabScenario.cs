@@ -33,7 +33,7 @@ internal static class TabScenario
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"compressed: {bytes / 1e6:0.00} MB"));
             output.WriteLine("ready first s  again s  fetched s  processor s  there and back p50 ms  p99 ms  runtime MB");
             for (int round = 0; round < Rounds; round++) await MeasureAsync(output, site, set, $"{node.Address()}", entries, changes);
-            return await FindScenario.RunAsync(output, entries * ItemsPerEntry);
+            return 0;
         }
         finally
         {
@@ -123,6 +123,5 @@ internal static class TabScenario
 
     private const string Chromium = "/usr/bin/chromium";
     private const int Rounds = 3;
-    private const int ItemsPerEntry = 10;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 }

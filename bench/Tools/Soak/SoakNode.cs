@@ -22,7 +22,7 @@ internal static class SoakNode
         ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         var settings = new HhsSettings
         {
-            DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
+            DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(200) },
         };
         await using var node = await HhsNode.StartAsync(settings);
         await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.ResolveForwarded)

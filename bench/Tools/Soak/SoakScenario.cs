@@ -20,6 +20,7 @@ internal static class SoakScenario
 {
     public static async Task<int> RunAsync(TextWriter output, int commands, int sessions, int objects)
     {
+        ArgumentOutOfRangeException.ThrowIfLessThan(objects, commands);   // Each command needs an untouched object.
         string folder = Directory.CreateTempSubdirectory("hhs-soak-").FullName;   // short: a socket's path is
         ObjectsScenario.Build(Path.Combine(folder, NodeActor.StoreName), objects);
         var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardInput = true, RedirectStandardOutput = true };
@@ -49,7 +50,7 @@ internal static class SoakScenario
                     $"{seconds,6:0.0} {tenth.PerCommand,11:0} {tenth.PerSession,11:0} {tenth.AtRest.Heap / Mebi,9:0.0} {tenth.AtRest.Resident / Mebi,13:0.0} "
                     + $"{tenth.AtRest.Threads,8} {tenth.AtRest.Files,6} {tenth.AtRest.Actors,7}"));
             }
-            string[] grown = [.. Grown(tenths[1..4], tenths[^3..])];
+            string[] grown = [.. Grown(tenths[1..4], tenths[^3..], isLong: commands >= LongRunCommands)];
             output.WriteLine(grown.Length == 0 ? "the last tenths cost what the early ones did" : $"GROWN: {string.Join(", ", grown)}");
             return grown.Length == 0 ? 0 : 1;
         }
@@ -63,10 +64,11 @@ internal static class SoakScenario
 
     private sealed record Tenth(double PerCommand, double PerSession, SoakFigures AtRest);
 
-    private static IEnumerable<string> Grown(List<Tenth> early, List<Tenth> last)
+    private static IEnumerable<string> Grown(List<Tenth> early, List<Tenth> last, bool isLong)
     {
-        if (Has(t => t.PerCommand, 1.5, 0)) yield return "processor time of a command";
-        if (Has(t => t.PerSession, 1.5, 0)) yield return "processor time of a session";
+        // In a short run, the background compiler can take more processor time than the work of a tenth.
+        if (isLong && Has(t => t.PerCommand, 1.5, 0)) yield return "processor time of a command";
+        if (isLong && Has(t => t.PerSession, 1.5, 0)) yield return "processor time of a session";
         if (Has(t => t.AtRest.Heap, 1.1, 2 * Mebi)) yield return "managed heap";
         if (Has(t => t.AtRest.Resident, 1.25, 64 * Mebi)) yield return "working set";
         if (Has(t => t.AtRest.Threads, 1, 32)) yield return "threads";
@@ -106,6 +108,7 @@ internal static class SoakScenario
     });
 
     private const int Tenths = 10;
+    private const int LongRunCommands = 10_000;
     private const double Mebi = 1024 * 1024;
     private static readonly ParallelOptions SomeAtOnce = new() { MaxDegreeOfParallelism = 8 };
 }

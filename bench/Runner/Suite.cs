@@ -1,0 +1,44 @@
+namespace Hhs.Bench.Runner;
+
+/// <summary>Scenarios that one command runs in a row, each with its sizes and a timeout.</summary>
+internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
+{
+    public static readonly Suite[] All =
+    [
+        new("figures", "Every figure of docs/performance.md, or those of some scenarios.",
+        [
+            new("device", TimeoutMinutes: 5),
+            new("tab 10000 20"),
+            new("tab-find 20000"),
+            new("collections 200 1"),
+            new("checks 200 3"),
+            new("forget 20000 1000"),
+            new("peers stored load"),
+            new("peers sync"),
+            new("peers cold-live"),
+            new("peers type"),
+            new("maps 100000"),
+            new("login 1000 100 0"),
+            new("seals 5000"),
+            new("attachments 100 1"),
+            new("load 1000"),
+            new("objects 20000"),
+            new("parts 100000"),
+            new("cluster"),
+        ]),
+        // These timeouts only end a hang, because a machine in CI can be very slow.
+        new("smoke", "A few scenarios in tiny sizes. CI runs it to check that they work.",
+        [
+            new("nodes 200 8", TimeoutMinutes: 10),
+            new("maps 100", TimeoutMinutes: 10),
+            new("login 2 1 0.05", TimeoutMinutes: 10),
+            new("login-names 2 3", TimeoutMinutes: 10),
+            new("soak 1000 100 1000", TimeoutMinutes: 10),
+        ]),
+    ];
+
+    internal sealed record Step(string Command, int TimeoutMinutes = 3)
+    {
+        public string[] Words => Command.Split(' ');
+    }
+}
