@@ -30,6 +30,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => DeviceScenario.RunAsync(output, a.Int("ITEMS"), a.Int("EDITS"), a.Int("BULK"), a.Int("ROUNDS"))),
         new("tab ENTRIES=10000 CHANGES=100", "A page's download, start, first sync and memory.",
             a => TabScenario.RunAsync(output, a.Int("ENTRIES"), a.Int("CHANGES"))),
+        new("tab-writes RUNTIME...", "A page's own writes, awaited and unawaited.",
+            a => WritesScenario.RunAsync(output, a.Rest)),
         new("tab-find ITEMS=100000", "A page's queries, beside Dexie.",
             a => FindScenario.RunAsync(output, a.Int("ITEMS"))),
         new("collections COUNT=200 ROUNDS=3 RUNTIME...", "A page opens many collections of a server.",

@@ -9,6 +9,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         [
             new("device", TimeoutMinutes: 5),
             new("tab 10000 20"),
+            new("tab-writes"),
             new("tab-find 20000"),
             new("collections 200 1"),
             new("checks 200 3"),
