@@ -184,6 +184,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         {
             if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
             _objects.Commit();
+            OpenObjects.TryStore(() => _login?.Clean.MarkChanged());
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
         });
@@ -283,11 +284,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     }
 
     /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>
-    public async Task<ObjectHandle> FollowAsync(ContentHash id)
-    {
-        object status = await Loop.GetAsync(() => _objects.Follow(Resolve(id)).Machine.Status).ConfigureAwait(false);
-        return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
-    }
+    public Task<ObjectHandle> FollowAsync(ContentHash id) => OpenHandleAsync(id, _objects.Follow);
 
     /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/partial-sync.md.</summary>
     /// <exception cref="HhsException">A full copy is already stored, or is being fetched.</exception>
@@ -343,16 +340,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
-        RunIfAllowedAsync(() => _calls.RequestAsync<T>(id, response =>
-        {
-            if (_objects.Find(Resolve(id)) is { } found) found.Handle(message, response);
-            else response.TrySetResult(ObjectProtocol.NotHere(id));
-        }, RequestTimeout, cancel));
+        RunIfAllowedAsync(() => _calls.RequestAsync<T>(id, response => RequestRouter.Route(_objects, id, message, response), RequestTimeout, cancel));
 
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
-        void Send(TaskCompletionSource<object> response) => _objects.Follow(Resolve(id)).Handle(ObjectProtocol.Open.Instance, response);
+        void Send(TaskCompletionSource<object> response) => _objects.Request(Resolve(id)).Handle(ObjectProtocol.Open.Instance, response);
         return RunIfAllowedAsync(() => _calls.RequestAsync<ObjectProtocol.Status>(id, Send, Timeout.InfiniteTimeSpan, cancel));
     }
 
@@ -369,7 +362,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         await Loop.InvokeAsync(() =>
         {
             _objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
-            if (_objects.Find(Resolve(id)) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
+            if (_objects.FindAndPin(Resolve(id)) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
             else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
         try
@@ -378,7 +371,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
         finally
         {
-            Loop.Post(() => _objects.Find(Resolve(id))?.Machine.RemoveCaller(reader));
+            Loop.Post(() => _objects.FindOpen(Resolve(id))?.Machine.RemoveCaller(reader));
         }
     }
 
@@ -438,6 +431,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
 
     Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
+
+    // Maintenance goes through all private objects, so it must not keep them loaded.
+    Task<ObjectHandle> IPersonHost.FollowAsync(ContentHash id) => OpenHandleAsync(id, _objects.Request);
 
     // This does nothing, because this peer cannot withdraw a request for an object. It keeps asking other peers until it stops.
     void IPersonHost.Unfollow(ContentHash id)
@@ -545,6 +541,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         _objects.OnAttachmentTruncated(id);
         foreach (var session in Sessions.ToArray()) if (session.HasJoined(id.ToString())) session.Reopen(id.ToString());
         Attachments.OnPiecesLost();
+    }
+
+    private async Task<ObjectHandle> OpenHandleAsync(ContentHash id, Func<ContentHash, ObjectDriver> open)
+    {
+        object status = await Loop.GetAsync(() => open(Resolve(id)).Machine.Status).ConfigureAwait(false);
+        return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
     private Task<T> RunIfAllowedAsync<T>(Func<Task<T>> work)

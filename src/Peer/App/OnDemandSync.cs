@@ -85,10 +85,13 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         try
         {
-            // Check that the object still exists, and request it, in one work item of the event loop.
-            // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
-            if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return;
-            await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
+            if (!await WaitWithoutLoadingAsync(id, cancel).ConfigureAwait(false))
+            {
+                // Check that the object still exists, and request it, in one work item of the event loop.
+                // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
+                if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return;
+                await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
+            }
             while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)
                 await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
         }
@@ -104,6 +107,20 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             if (!peer.Replicas.Has(id) && !IsStillNamed()) return false;
             await peer.WhenHereAsync(id, cancel).ConfigureAwait(false);
             return true;
+        }
+    }
+
+    // Waits until a stored object that the app does not use is in sync. Returns false for any other object.
+    // The goal must be met twice in a row, because another peer may be about to join.
+    private async Task<bool> WaitWithoutLoadingAsync(ContentHash id, CancellationToken cancel)
+    {
+        for (bool wasSynced = false; ; await Task.Delay(RetryInterval / 10, cancel).ConfigureAwait(false))
+        {
+            var progress = await peer.Loop.GetAsync(() => peer.Replicas.Loading.IsPinned(id) ? null : peer.Replicas.ProgressOf(id)).ConfigureAwait(false);
+            if (progress is null) return false;
+            bool isSynced = progress is { IsSynced: true, Untaken: 0 };
+            if (isSynced && wasSynced) return true;
+            wasSynced = isSynced;
         }
     }
 

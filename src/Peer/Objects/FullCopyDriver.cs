@@ -43,6 +43,13 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override bool IsRequested => !IsStored && !_isCreatedLocally;
 
+    /// <summary>Whether the stored heads can stand in for this driver: no work is unfinished, and all peers have the same entries.</summary>
+    public bool CanUnload =>
+        Sync is { IsIdle: true } sync && !Machine.MustStayLoaded && !HasProgressWaiters
+        && Local.Durable.Frontier.Count <= FrontierCodec.HashesMax
+        && OpenedDependencies.All(id => Objects.FindOpen(id) is { IsStored: true })
+        && Peers.All(connection => UnloadedObject.Supports(connection) && sync.AgreedWith(connection.Peer) is not null);
+
     public override void Handle(object message, object sender)
     {
         if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask && TryHold(message, sender)) return;

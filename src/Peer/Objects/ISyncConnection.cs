@@ -16,6 +16,9 @@ internal interface ISyncConnection
     /// <summary>Sends a message on an object's topic, and calls <paramref name="onSent"/> when the message has been sent.</summary>
     void Send(string topic, ReadOnlyMemory<byte> message, Action onSent);
 
+    /// <summary>Passes an object's further messages to another receiver, because the object was loaded or unloaded. The peer is not told.</summary>
+    void Redirect(ISyncTarget target);
+
     /// <summary>Gives the remote peer penalty points for a protocol violation or invalid data.</summary>
     void Penalize(Reject why, int points);
 }

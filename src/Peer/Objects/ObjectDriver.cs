@@ -11,7 +11,7 @@ namespace Hhs.Peer.Objects;
 
 /// <summary>The base class that drives one object on the event loop. It executes the effects that full and partial copies have in common.</summary>
 /// <remarks>The sender of a request is either the <see cref="TaskCompletionSource{TResult}"/> of a call, or a <see cref="ChangeSubscription"/>.</remarks>
-internal abstract class ObjectDriver
+internal abstract class ObjectDriver : ISyncTarget
 {
     private readonly Dictionary<PeerId, ISyncConnection> _peers = [];
     private readonly LoopTimers<SyncTimer> _timers;
@@ -52,6 +52,8 @@ internal abstract class ObjectDriver
 
     public bool HasPeers => _peers.Count > 0;
 
+    public IEnumerable<ISyncConnection> Peers => _peers.Values;
+
     /// <summary>Whether the object was used since the last scan for idle objects.</summary>
     public bool WasUsed { get; set; } = true;
 
@@ -69,6 +71,16 @@ internal abstract class ObjectDriver
         else if (message is ObjectProtocol.AwaitProgress request) _waiters.Add(request, sender);
         // The state machine did not recognize the message, which means that a new message type has no handler yet.
         else if (!Machine.Submit(message, sender)) throw new UnreachableException(message.GetType().Name);
+    }
+
+    /// <summary>Returns the result of a query, or null if the query is refused or would have to wait.</summary>
+    public object? TryAnswerNow(IObjectQuery query)
+    {
+        var response = new TaskCompletionSource<object>();
+        Handle(new ObjectProtocol.Ask(query), response);
+        if (!response.TrySetCanceled()) return (response.Task.Result as ObjectProtocol.Answered)?.Value;
+        Machine.RemoveCaller(response);
+        return null;
     }
 
     public void OnPeerJoined(ISyncConnection connection)
@@ -97,6 +109,8 @@ internal abstract class ObjectDriver
 
     protected EventLoop Loop => Objects.Loop;
 
+    protected bool HasProgressWaiters => !_waiters.IsEmpty;
+
     /// <summary>
     /// Returns the sync progress with the peers that have the given key ids, or with all peers for null. A partial copy always counts all peers.
     /// </summary>
@@ -108,7 +122,11 @@ internal abstract class ObjectDriver
     protected void Advance(SyncInput input)
     {
         if (!_isClosed) Step(input);
-        if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.OnSyncActivity?.Invoke(Id);
+        if (input is not (SyncInput.TimerFired or SyncInput.Drained))
+        {
+            Objects.Loading.OnActivity(Id);
+            Objects.OnSyncActivity?.Invoke(Id);
+        }
         // Answer the callers that wait for sync progress in a later work item.
         // An answer resumes its caller synchronously, and the caller's code must not run while the sync state machine is handling an input.
         if (!_waiters.IsEmpty) Loop.Post(() => _waiters.Answer(isTimeUp: false));

@@ -60,6 +60,12 @@ internal sealed class OpenObjects(
 
     public ObjectRedirects Redirects { get; } = new(journal);
 
+    public UnloadedObjects Unloaded => field ??= new(this);
+
+    public LoadScheduler Loading => field ??= new(this, IsOffline ? null : environment.UnloadAfter);
+
+    public StoredResults Results => field ??= new(this);
+
     /// <summary>
     /// The memory budget for received entries that cannot be applied yet, for example because a predecessor is missing. All objects share it.
     /// </summary>
@@ -114,6 +120,13 @@ internal sealed class OpenObjects(
     /// </summary>
     public ObjectDriver Follow(ContentHash id)
     {
+        Loading.Pin(id);
+        return Request(id);
+    }
+
+    /// <summary>Opens an object like <see cref="Follow"/>, but lets it be unloaded when it has arrived and is in sync.</summary>
+    public ObjectDriver Request(ContentHash id)
+    {
         _dependenciesOnly.Remove(id);
         EndExpecting(id);
         return GetOrOpen(id);
@@ -129,6 +142,8 @@ internal sealed class OpenObjects(
         }
         ObjectDriver opened = new StoredPart(journal, id).Terms is { } terms ? new PartialCopyDriver(id, terms, this) : new FullCopyDriver(id, this);
         _open.Add(id, opened);
+        Loading.OnLoaded(id);
+        Unloaded.OnLoaded(opened);
         notifySessions(opened);
         OpenDependencies(opened);
         if (IsQuiet(id)) ScheduleIdleScan();
@@ -137,6 +152,27 @@ internal sealed class OpenObjects(
 
     /// <summary>Returns an object that is stored or open, and opens it if necessary. Returns null for any other object.</summary>
     public ObjectDriver? Find(ContentHash id) => Has(id) ? GetOrOpen(id) : null;
+
+    /// <summary>Returns an object like <see cref="Find"/>, and keeps it loaded from now on, because the app uses it.</summary>
+    public ObjectDriver? FindAndPin(ContentHash id)
+    {
+        if (!Has(id)) return null;
+        Loading.Pin(id);
+        return GetOrOpen(id);
+    }
+
+    /// <summary>Returns the sync progress of a full copy, without loading it if possible. Returns null if there is no such copy.</summary>
+    public SyncProgress? ProgressOf(ContentHash id) => Unloaded.Find(id)?.Progress ?? (Find(id) as FullCopyDriver)?.Sync?.ProgressAt(loop.Now);
+
+    /// <summary>Returns whether an open object needs the given one for validation.</summary>
+    public bool HasDependents(ContentHash id) => _dependents.TryGetValue(id, out var dependents) && dependents.Count > 0;
+
+    /// <summary>Frees the memory of an object for which <see cref="FullCopyDriver.CanUnload"/> holds. It keeps syncing.</summary>
+    public void Unload(FullCopyDriver driver)
+    {
+        CloseDriver(driver.Id, new(RejectCode.Declined, "the object was unloaded"));
+        Unloaded.OnUnloaded(driver);
+    }
 
     /// <summary>Returns an object if it is open, and otherwise null.</summary>
     public ObjectDriver? FindOpen(ContentHash id) => _open.GetValueOrDefault(id);
@@ -186,9 +222,9 @@ internal sealed class OpenObjects(
     /// <summary>Closes an object that is being deleted, and fails its waiting requests and subscriptions with the given reason.</summary>
     public void Close(ContentHash id, Reject reason)
     {
-        if (!_open.Remove(id, out var open)) return;
-        open.End(reason);
-        foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
+        CloseDriver(id, reason);
+        Unloaded.Remove(id);
+        Loading.Remove(id);
     }
 
     /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>
@@ -248,6 +284,7 @@ internal sealed class OpenObjects(
     public void End(Reject reason)
     {
         foreach (var driver in _open.Values.ToArray()) driver.End(reason);
+        Loading.Stop();
         _open.Clear();
         _toStore.Clear();
     }
@@ -391,6 +428,13 @@ internal sealed class OpenObjects(
     private HashSet<ContentHash> AttachmentIds => field ??= [.. AttachmentIndex.All(Journal).Keys];
 
     private void NotifySessions(ObjectDriver changed) => notifySessions(changed);
+
+    private void CloseDriver(ContentHash id, Reject reason)
+    {
+        if (!_open.Remove(id, out var open)) return;
+        open.End(reason);
+        foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
+    }
 
     private Reject? Store(FullCopyDriver[] stored, CallWrites[] writers)
     {

@@ -187,7 +187,7 @@ internal sealed class Connections
     // Finds an open session with the target's key, regardless of which side dialled.
     private SessionDriver? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
 
-    private bool IsRequested(ContentHash id) => !_objects.IsQuiet(id) && _objects.Open.Any(open => open.Id == id && open.IsRequested);
+    private bool IsRequested(ContentHash id) => !_objects.IsQuiet(id) && _objects.FindOpen(id) is { IsRequested: true };
 
     private void UpdateDialler(Action<Dialler, TimeSpan> input)
     {

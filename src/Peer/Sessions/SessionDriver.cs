@@ -26,7 +26,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     private readonly IReadOnlySet<string> _declined;
     private readonly PeerSession _session;
     private readonly EffectPump<SessionEffect> _pump;
-    private readonly Dictionary<string, ObjectDriver> _joined = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ISyncTarget> _joined = new(StringComparer.Ordinal);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
     private readonly Dictionary<string, RelayLimit> _relayLimits = new(StringComparer.Ordinal);
     private string? _incompatibility, _firstTopic, _hiddenTopic;
@@ -94,7 +94,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     {
         // The object's driver may have been replaced, for example by a different partial copy. Attach this session to the new driver.
         // The remote peer is not told, because the object's id is unchanged.
-        if (_joined.TryGetValue(topic, out var previous) && IsReplaced(previous, topic))
+        if (_joined.TryGetValue(topic, out var previous) && IsReplaced(previous))
         {
             previous.OnPeerLeft(Peer);
             Join(topic);
@@ -113,6 +113,8 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         _hiddenTopic = null;
         Offer(topic);
     }
+
+    public void Redirect(ISyncTarget target) => _joined[target.Id.ToString()] = target;
 
     public SyncInput.PeerJoined CreateJoinedInput(TimeSpan now)
     {
@@ -206,7 +208,10 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     bool IOpenTopics.MayFetch(string topic) => false;
 
-    private bool IsReplaced(ObjectDriver joined, string topic) => _objects.Find(ContentHash.Parse(topic)) is { } now && now != joined;
+    private bool IsReplaced(ISyncTarget joined) => _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
+
+    private ISyncTarget TargetOf(ContentHash id) =>
+        _objects.Unloaded.Find(id) is { } unloaded && UnloadedObject.Supports(this) ? unloaded : _objects.GetOrOpen(id);
 
     private bool IsOffered(ContentHash id) => _objects.AllowLists.Admits(Remote!.KeyId, id);
 
@@ -242,8 +247,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     private void Join(string topic)
     {
-        // GetOrOpen also loads an object that is stored but has not been opened on this device yet.
-        var joined = _joined[topic] = _objects.GetOrOpen(ContentHash.Parse(topic));
+        var joined = _joined[topic] = TargetOf(ContentHash.Parse(topic));
         _hasJoinedTopic = true;
         joined.OnPeerJoined(this);
         if (_objects.IsQuiet(joined.Id)) return;

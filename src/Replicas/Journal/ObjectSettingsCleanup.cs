@@ -15,8 +15,8 @@ internal static class ObjectSettingsCleanup
     public static void DeleteBeforeEntries(IJournal journal, ContentHash id)
     {
         Delete(journal, id, StoreKeys.Part, StoreKeys.PartBase, StoreKeys.Index);
-        foreach (string numbered in (string[])[StoreKeys.PartEntry, StoreKeys.SetAside])
-            foreach (var (key, _) in journal.Settings($"{numbered}{id}/")) journal.PutSetting(key, null);
+        foreach (string prefix in (string[])[StoreKeys.PartEntry, StoreKeys.SetAside, StoreKeys.Result])
+            foreach (var (key, _) in journal.Settings($"{prefix}{id}/")) journal.PutSetting(key, null);
     }
 
     /// <summary>

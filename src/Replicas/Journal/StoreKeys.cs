@@ -180,6 +180,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";
 
+    /// <summary>Key prefix, followed by an object's id and a name. In an app or page, the setting caches a result computed from the object's log.</summary>
+    public const string Result = "result/";
+
     /// <summary>
     /// Key prefix, followed by a seed (the string from which a space's id is derived).
     /// The setting holds the id of the first space that this node created with that seed.

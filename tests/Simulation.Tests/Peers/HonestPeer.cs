@@ -27,6 +27,7 @@ internal sealed class HonestPeer : IListener
     private readonly TypeRegistry? _types;
     private readonly List<PeerAddress> _dialled = [];
     private readonly HashSet<ContentHash> _written = [];
+    private StoredCopies _copies = null!;
     private int _life;
     private long _second;
 
@@ -91,6 +92,7 @@ internal sealed class HonestPeer : IListener
         var environment = new PeerEnvironment(Time, random, IsStepped: true)
         {
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
+            UnloadAfter = UnloadsObjects ? TimeSpan.FromMilliseconds(100) : null,
         };
         if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
         if (_world.Attachments is { } rules)
@@ -98,6 +100,7 @@ internal sealed class HonestPeer : IListener
         if (_world.HasHub && (this == _world.Honest[0] || _seed % 11 < 4)) environment = environment with { Rank = CopyRank.Listening };
         Tab = new(OpenJournal(), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
         Tab.Logged += OnNoted;
+        _copies = new(Tab.Replicas);
         if (_life == 1) KeyBytes = Disk.Length;
         MostOpen = 0;
         Subscribers.Clear();
@@ -184,7 +187,7 @@ internal sealed class HonestPeer : IListener
     {
         var entry = TypeRegistry.BuiltIn.CreateEntry(create, rules);
         Tab.Loop.Post(() => Tab.Replicas.GetOrOpen(entry.Hash).Handle(new ObjectProtocol.CreateWith(entry) { Rules = rules }, new TaskCompletionSource<object>()));
-        Subscribers.Follow(entry.Hash);
+        if (!UnloadsObjects) Subscribers.Follow(entry.Hash);
         _world.Pump();
         return entry.Hash;
     }
@@ -197,8 +200,9 @@ internal sealed class HonestPeer : IListener
         try
         {
             if (rules is not null && !Tab.Replicas.Has(id)) ReplicaStorage.SaveOriginalVersion(Tab.Journal, id, rules.Name);
-            Tab.Replicas.Follow(id);
-            Subscribers.Follow(id);
+            if (UnloadsObjects && Tab.Replicas.Unloaded.Find(id) is not null) return;
+            Tab.Replicas.Request(id);
+            if (!UnloadsObjects) Subscribers.Follow(id);
         }
         catch (JournalException)
         {
@@ -252,7 +256,10 @@ internal sealed class HonestPeer : IListener
     public bool Has(ContentHash id) => Tab.Journal.Contains(id, id);
 
     /// <summary>What it has of an object; null if nothing.</summary>
-    public LocalObject? Find(ContentHash id) => Tab.Replicas.Open.FirstOrDefault(open => open.Id == id)?.Local;
+    public LocalObject? Find(ContentHash id) => _copies.Find(id);
+
+    // Such a peer shows no object to a user, so it loads one only to write or to sync.
+    private bool UnloadsObjects => _seed % 13 < 4;
 
     private long AllocatedByDisks => Disk.Allocated + (PieceDisk == Disk ? 0 : PieceDisk.Allocated);
 

@@ -128,19 +128,21 @@ internal sealed class LoopPeerExchange
         });
     }
 
+    // Each object has a work item of its own, because it may have to be loaded.
     private async Task<IReadOnlySet<KeyId>> MembersOfAsync(ContentHash id)
     {
-        var response = new TaskCompletionSource<object>();
-        _objects.Loop.Post(() =>
-        {
-            if (_objects.Find(id) is { } found) found.Handle(new ObjectProtocol.Ask(new MemberMessages.GetMembers()), response);
-            else response.TrySetCanceled();
-        });
-        await ((Task)response.Task.WaitAsync(RequestTimeout, _clock)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!response.Task.IsCompletedSuccessfully) return new HashSet<KeyId>();
-        return response.Task.Result is ObjectProtocol.Answered { Value: MemberList list } ? list.Keys() : new HashSet<KeyId>();
+        await _objects.Loop.YieldAsync().ConfigureAwait(false);
+        return await _objects.Loop.GetAsync(() => MembersOf(id)).ConfigureAwait(false);
     }
 
+    private HashSet<KeyId> MembersOf(ContentHash id)
+    {
+        if (_objects.Results.Find(id, MembersKind) is { } stored) return [.. stored.Select(key => KeyId.Parse(key))];
+        if (_objects.Find(id) is not { } driver || driver.TryAnswerNow(new MemberMessages.GetMembers()) is not MemberList members) return [];
+        if (!_objects.Loading.IsPinned(id)) _objects.Results.TryPut(driver, MembersKind, members.Keys().Select(key => $"{key}"));
+        return [.. members.Keys()];
+    }
+
+    private const string MembersKind = "members";
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 }

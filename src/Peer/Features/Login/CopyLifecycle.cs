@@ -74,7 +74,7 @@ internal sealed class CopyLifecycle
         else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
         if (error is not null) return error;
         collection.OpenedObjects = opened.Objects;
-        foreach (var objectId in opened.Objects) _objects.Follow(objectId);
+        foreach (var objectId in opened.Objects.Where(objectId => _objects.Unloaded.Find(objectId) is null)) _objects.Request(objectId);
         // A request without a copy names no former keys. The server needs them for the heads of a later move.
         if (hadNoCopy && !mustMove && collection.Keys.Ids.Count > 1) _login.RequestOpen(collection);
         return null;

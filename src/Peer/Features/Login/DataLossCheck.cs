@@ -61,17 +61,29 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         var (others, rejectedFiles) = await Loop
             .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)))
             .ConfigureAwait(false);
-        var losses = await Task.WhenAll(others.Select(other => device.LossByDropAsync(other.Id, default))).ConfigureAwait(false);
+        var lastCopy = await FindLastCopyAsync(others.Select(other => other.Id)).ConfigureAwait(false);
         int sharedFiles = await device.Attachments.CountSharedLocalOnlyAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
             .ConfigureAwait(false);
         return () =>
         {
             if (finishServerCheck() is { } loss) return loss;
-            if (others.Where((_, index) => losses[index] is not null).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
+            if (others.Where(each => each.Id == lastCopy).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
                 return $"{NameOf(other.Id)} may be on this device only: sync it with a peer or delete it first";
             if (sharedFiles > 0) return $"{sharedFiles} of your files may be on this device only: sync them with a peer first";
             return unreferencedFiles > 0 ? $"{unreferencedFiles} of your files are not in any item yet: save them in items first" : null;
         };
+    }
+
+    // Returns the first object that may exist only on this device. The objects are checked one at a time, because a check may load its object.
+    private async Task<ContentHash?> FindLastCopyAsync(IEnumerable<ContentHash> ids)
+    {
+        foreach (var id in ids)
+        {
+            bool isAtPeer = await Loop.GetAsync(() => objects.Unloaded.Find(id)?.Progress is { Peers: > 0, Untaken: 0 }).ConfigureAwait(false);
+            if (isAtPeer && await device.Attachments.LocalOnlyAsync(id, default).ConfigureAwait(false) is []) continue;
+            if (await device.LossByDropAsync(id, default).ConfigureAwait(false) is not null) return id;
+        }
+        return null;
     }
 
     // Checks the server's collections: all of them for a sign-out, or a single collection before it is deleted.

@@ -55,7 +55,8 @@ internal sealed class LoginClient
         (_objects, _connections) = (objects, connections);
         _states = new(this, objects, device);
         _lossCheck = new(this, _states, objects, device);
-        (Closer, Kept) = (new(this, objects), new(this, objects));
+        (Closer, Kept, Clean) = (new(this, objects), new(this, objects), new(this, objects));
+        objects.Loading.TryRelease = Clean.TryRelease;
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
         Copies = new(this, objects, device.Attachments);
         objects.OnSyncActivity += Copies.Mover.OnSyncActivity;
@@ -76,6 +77,8 @@ internal sealed class LoginClient
     public KeptCollections Kept { get; }
 
     public CollectionCloser Closer { get; }
+
+    public CleanCopies Clean { get; }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
     public IEnumerable<string> OpenedNames => _byId.Values.Select(collection => collection.Name);
@@ -380,6 +383,7 @@ internal sealed class LoginClient
     private void OnReceipt(ServerCollection collection, LoginMessage.Receipt receipt)
     {
         _objects.Commit();   // Only stored entries may make an older receipt unnecessary.
+        if (collection.Id is { } copy && _objects.Unloaded.Find(copy) is { } unloaded && collection.Receipts.TryAdd(receipt, unloaded.Heads)) return;
         var log = collection.Id is { } id ? _objects.Find(id)?.Local?.Replica.Log : null;
         bool coversNewEntries = log is null || !receipt.Heads.All(log.Contains);
         if (collection.Receipts.Add(receipt, log) is { } error && coversNewEntries) _connections.Pause(error);

@@ -68,6 +68,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public IReadOnlyList<RejectedWrite> ListRejected(ContentHash id)
     {
         var collection = GetCollection(id);
+        if (collection.IsUnloadedAndClean) return [];
         return ComputeState(collection) is null ? collection.Refused.All : collection.Tally.ListRejected(objects.GetOrOpen(collection.Id!.Value).Object!);
     }
 
@@ -79,6 +80,12 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void AddCheckpoint(ServerCollection collection)
     {
         if (!IsDownloaded(collection)) return;
+        if (collection.IsUnloadedAndClean)
+        {
+            // No write is voided, so the earlier checkpoints are not needed.
+            collection.Voided.Dismiss(objects.Unloaded.Find(collection.Id!.Value)!.Heads);
+            return;
+        }
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver { IsStored: true, Object: GuardedObject { Authority: { } authority } }) return;
         if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) collection.Voided.AddCheckpoint(authority);
     }
@@ -97,12 +104,12 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <remarks>For a user without access, the answer alone is enough, because the server reports no entries to that user.</remarks>
     public bool HasServerAnnounced(ServerCollection collection) =>
         collection.IsAnswered
-        && (collection.Access == Access.None || collection.IsReplayed
-            || (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
+        && (collection.Access == Access.None || collection.IsReplayed || HasServerHeads(collection.Id!.Value));
 
     /// <summary>Computes the state of a collection, without the connection status and the attachments; null while it cannot be read.</summary>
     public SyncState? ComputeState(ServerCollection collection)
     {
+        if (collection.IsUnloadedAndClean) return new(collection.Access, SyncStatus.Offline, null, 0, []);
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
         UpdateSaved(collection, replica);
         var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
@@ -114,7 +121,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     }
 
     /// <summary>Returns the progress of a collection's download, or null if it has not begun.</summary>
-    public SyncProgress? ProgressOf(ServerCollection collection) => (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now);
+    public SyncProgress? ProgressOf(ServerCollection collection) => objects.ProgressOf(collection.Id!.Value);
 
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
     public void ScheduleRefresh(ContentHash id)
@@ -173,6 +180,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         Signal(collection);
     }
 
+    /// <summary>Drops the cached state of a collection, because it refers to the log in memory.</summary>
+    public void OnUnloading(ServerCollection collection) => _cleanStates.Remove(collection);
+
     /// <summary>Returns whether the published state of a collection is about to be replaced.</summary>
     public bool IsRefreshing(ServerCollection collection) => _refreshPending.Contains(collection) || _countingFiles.Contains(collection);
 
@@ -199,6 +209,11 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private ServerCollection GetCollection(ContentHash id) =>
         login.Collections.GetValueOrDefault(objects.Redirects.Resolve(id))
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
+
+    // Other heads than the stored ones count only after the object is loaded, because they may mean that the server has lost writes.
+    private bool HasServerHeads(ContentHash id) =>
+        objects.Unloaded.Find(id)?.IsConfirmedBy(login.Owner!.Server)
+        ?? (objects.Find(id) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null;
 
     private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
     {
@@ -247,7 +262,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private void Publish(ServerCollection collection, SyncState state)
     {
         if (LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
-        if (collection.Access == Access.Write && !ReferenceEquals(state, collection.State) && _savePending.Add(collection))
+        bool isLoaded = objects.FindOpen(collection.Id!.Value) is not null;
+        if (isLoaded && state.Unsaved == 0) login.Clean.MarkSoon(collection);
+        if (isLoaded && collection.Access == Access.Write && !ReferenceEquals(state, collection.State) && _savePending.Add(collection))
             Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection) && IsOpen(collection)) collection.Save(); });
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.

@@ -84,7 +84,7 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
 
     public override void CheckAfterStep()
     {
-        if (World.Workload is MapWorkload && IsOpen) _view ??= new(World, this);
+        if (World.Workload is MapWorkload && !UnloadsObjects && IsOpen) _view ??= new(World, this);
         _view?.Run();
     }
 

@@ -13,11 +13,13 @@ internal abstract class SimulatedProcess
 {
     private readonly SeededRandom _random;
     private IStoreFile? _file;
+    private StoredCopies _copies = null!;
 
     protected SimulatedProcess(ServerWorld world, string name)
     {
         (World, Name) = (world, name);
-        _random = new(world.Random.Next());
+        int seed = world.Random.Next();
+        (_random, UnloadsObjects) = (new(seed), this is SimulatedDevice && seed % 2 == 0);
         Disk = new(new Random(world.Random.Next())) { Crashed = Crash };
     }
 
@@ -29,11 +31,14 @@ internal abstract class SimulatedProcess
 
     public bool IsUp { get; private set; }
 
+    /// <summary>Whether this is a device without an open view, which loads the collection only to write or to sync.</summary>
+    public bool UnloadsObjects { get; }
+
     /// <summary>The id of the collection; null until this process knows it.</summary>
     public abstract ContentHash? CollectionId { get; }
 
     /// <summary>This process's copy of the collection; null until it is stored.</summary>
-    public LocalObject? Copy => CollectionId is { } id && Peer.Replicas.Find(id) is { IsStored: true } driver ? driver.Local : null;
+    public LocalObject? Copy => CollectionId is { } id && (_copies.Find(id) ?? Peer.Replicas.Find(id)?.Local) is { Durable.Count: > 0 } copy ? copy : null;
 
     protected ServerWorld World { get; }
 
@@ -45,6 +50,7 @@ internal abstract class SimulatedProcess
         var environment = PeerEnvironment.Default with
         {
             Time = new VirtualTime(World.Clock), Random = _random, IsStepped = true, ResultDelay = TimeSpan.FromMilliseconds(1),
+            UnloadAfter = UnloadsObjects ? TimeSpan.FromMilliseconds(100) : null,
         };
         try
         {
@@ -56,6 +62,7 @@ internal abstract class SimulatedProcess
             return;   // The process crashed while it opened its store.
         }
         Peer.Logged += OnLogged;
+        _copies = new(Peer.Replicas);
         OnStarted();
     }
 

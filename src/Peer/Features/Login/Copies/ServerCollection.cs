@@ -116,6 +116,9 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
         ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId,
     };
 
+    /// <summary>Whether the collection is not loaded, and is known to have no unsaved and no rejected writes.</summary>
+    public bool IsUnloadedAndClean => CleanMark is not null;
+
     /// <summary>Reads all collections that the store knows.</summary>
     public static IEnumerable<ServerCollection> ReadAll(OpenObjects objects, Connections connections)
     {
@@ -194,16 +197,27 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
             Journal.TryGetSetting(setting.Name, out var stored) ? !stored.Span.SequenceEqual(setting.Value) : setting.Value is not null;
     }
 
+    /// <summary>Records that the loaded collection has no unsaved and no rejected writes. Returns false if that cannot be stored now.</summary>
+    public bool TryMarkClean(ObjectDriver driver) => Save() is null && objects.Results.TryPut(driver, CleanKind, [$"{HasGrant()}"], CleanInputs);
+
     private IJournal Journal => objects.Journal;
+
+    private string[]? CleanMark => objects.FindOpen(Id!.Value) is null ? objects.Results.Find(Id.Value, CleanKind, CleanInputs) : null;
+
+    // The values besides the log on which the sync state depends.
+    private string CleanInputs =>
+        $"{(int)Access} {Keys.Ids[^1]} {Keys.ReplacedCount} {DismissedUpTo} {IsGone} {IncomingId} {Refused.All.Count} {string.Join(' ', Saved)}";
 
     // Returns whether the log has a grant for the current key, even one that was revoked later.
     private bool HasGrant()
     {
         if (!MayHaveWritten || IncomingId is not null) return false;
+        if (CleanMark is [var hasGrant]) return bool.Parse(hasGrant);
         if (objects.Find(Id!.Value) is not { } driver || ReadableObjectOf(driver) is not { } target) return false;
         if (target is ReplicatedSpace) return (bool)new WriterMessages.IsEnrolled(Keys.Current.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
         return MayWrite(target, Keys.Current) || Rules.FindGrant(target, Keys.Current.KeyId) > 0;
     }
 
+    private const string CleanKind = "clean";
     private static readonly IReplayRules CollectionRules = new CollectionReplayRules(), SpaceRules = new SpaceReplayRules();
 }

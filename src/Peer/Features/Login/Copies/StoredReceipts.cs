@@ -25,10 +25,18 @@ internal sealed class StoredReceipts(string name, IJournal journal)
     public Reject? Add(LoginMessage.Receipt receipt, DagLog? log)
     {
         if (!_receipts.Contains(receipt)) (_receipts, _isStored) = (Prune([.. _receipts, receipt], log ?? new()), false);
-        if (_isStored) return null;
-        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, ToBytes(_receipts)));
-        _isStored = error is null;
-        return error;
+        return Store();
+    }
+
+    /// <summary>Stores a receipt for a log of which only the heads are known. If it returns false, load the log and call <see cref="Add"/>.</summary>
+    public bool TryAdd(LoginMessage.Receipt receipt, Position heads)
+    {
+        if (_receipts.Contains(receipt)) return _isStored;
+        // A receipt for the heads proves the whole log, so the older ones are not needed.
+        List<LoginMessage.Receipt> needed = [.. _receipts.Append(receipt).SkipWhile(each => !each.Heads.Equals(heads))];
+        if (needed.Count is 0 or > AwaitedMax) return false;
+        (_receipts, _isStored) = (needed, false);
+        return Store() is null;
     }
 
     /// <summary>Returns the part of a log that the receipts prove.</summary>
@@ -41,6 +49,14 @@ internal sealed class StoredReceipts(string name, IJournal journal)
     public (string Name, byte[]? Value) SettingFor(DagLog log) => _receipts.Count == 0
         ? Removal
         : (Prefix + name, ToBytes(_receipts.Where(receipt => receipt.Heads.Any(log.Contains) || receipt == _receipts[^1])));
+
+    private Reject? Store()
+    {
+        if (_isStored) return null;
+        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, ToBytes(_receipts)));
+        _isStored = error is null;
+        return error;
+    }
 
     private static byte[] ToBytes(IEnumerable<LoginMessage.Receipt> receipts) => [.. receipts.SelectMany(each => each.ToBytes().Append(Separator))];
 

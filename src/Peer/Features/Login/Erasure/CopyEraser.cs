@@ -122,7 +122,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
 
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
-        [.. new RefusedWrites(id, Journal).Removal, (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null)];
+        [.. new RefusedWrites(id, Journal).Removal, .. objects.Results.RemovalOf(id), (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null)];
 
     // A negative answer does not count, because the server also gives one for a file that it has just erased.
     private bool IsUnsent(ContentHash file) => new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };

@@ -15,19 +15,21 @@ internal sealed class LossChecks(
     public async Task<IReadOnlyList<Attachment>> LocalOnlyAsync(ContentHash objectId)
     {
         if (!inventory.MayHaveReferences(objectId) || setup.IsOnlyHosted(objectId)) return [];
-        var files = await queue.Resume(inventory.ReferencesInAsync([objectId]));
+        var files = (await queue.Resume(references.ScanAsync(objectId, []))).Ids;
         await queue.Resume(references.TryScanOwnAsync());
         var connected = await queue.Resume(setup.Peers.PeersAsync(objectId, queue.Stopping));
-        var peers = files.Count == 0 ? [] : await queue.Resume(references.RetainingPeersAsync(objectId, connected));
-        var asked = new List<(Attachment Attachment, Task<Transfer> Answer)>();
-        foreach (var file in files.DistinctBy(file => file.Id).Where(file =>
-            !references.All.Any(obj => obj.Id != objectId && obj.References.ContainsKey(file.Id))))
+        var peers = files.Length == 0 ? [] : await queue.Resume(references.RetainingPeersAsync(objectId, connected));
+        var asked = new List<(ContentHash Id, Task<Transfer> Answer)>();
+        foreach (var file in files.Distinct().Where(file => !references.All.Any(obj => obj.Id != objectId && obj.References.ContainsKey(file))))
         {
-            var record = records.Find(file.Id) is { IsComplete: true } recorded ? recorded : records.FromLog(file.Id, null);
+            var record = records.Find(file) is { IsComplete: true } recorded ? recorded : records.FromLog(file, null);
             if (record is { IsComplete: true, StoredPieces: > 0 }) asked.Add((file, uploader.ConfirmCopyAsync(record, peers)));
         }
         await queue.Resume(Task.WhenAll(asked.Select(one => one.Answer)));
-        return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Attachment)];
+        var localOnly = asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Id).ToHashSet();
+        // The names are read only if they are needed, because that loads the object.
+        var described = localOnly.Count == 0 ? [] : await queue.Resume(inventory.ReferencesInAsync([objectId]));
+        return [.. described.Where(file => localOnly.Contains(file.Id)).DistinctBy(file => file.Id)];
     }
 
     /// <summary>

@@ -1,0 +1,37 @@
+using System.Globalization;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Answers the routine scans for attachment references from a stored result, so that they do not load every object at each start.</summary>
+/// <remarks>The search that precedes the deletion of an attachment never uses this result.</remarks>
+internal static class StoredReferences
+{
+    /// <summary>Handles a request if it is a routine scan of an object that the app does not use. Returns false otherwise.</summary>
+    public static bool TryHandle(OpenObjects objects, ContentHash id, object request, TaskCompletionSource<object> response)
+    {
+        if (request is not ObjectProtocol.Ask(NamingMessages.GetNamed { Sought: [], InFull: false } scan, null)) return false;
+        if (objects.Loading.IsPinned(id) || !objects.Has(id)) return false;
+        var unloaded = objects.Unloaded.Find(id);
+        if (unloaded is null && scan.Since is not null) return false;
+        var found = objects.Results.Find(id, Kind) is { } words ? Parse(words) with { Version = unloaded!.Heads } : ScanAndStore(objects, id, scan);
+        return found is not null && response.TrySetResult(new ObjectProtocol.Answered(found));
+    }
+
+    private static NamingMessages.Naming? ScanAndStore(OpenObjects objects, ContentHash id, NamingMessages.GetNamed scan)
+    {
+        var driver = objects.GetOrOpen(id);
+        if (driver.TryAnswerNow(scan with { Since = null }) is not NamingMessages.Naming found) return null;
+        if (found.IsWhole) objects.Results.TryPut(driver, Kind, found.Ids.Zip(found.Sizes, (file, size) => $"{file}{size:x}"));
+        return found;
+    }
+
+    private static NamingMessages.Naming Parse(string[] words) => new(
+        Array.ConvertAll(words, word => ContentHash.Parse(word.AsSpan(0, ContentHash.TextLength))),
+        Array.ConvertAll(words, word => long.Parse(word.AsSpan(ContentHash.TextLength), NumberStyles.HexNumber, CultureInfo.InvariantCulture)),
+        Met: [], IsWhole: true, Work: words.Length);
+
+    private const string Kind = "files";
+}

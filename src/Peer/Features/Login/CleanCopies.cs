@@ -1,0 +1,47 @@
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>Marks the collections that have no unsaved and no rejected writes, so that they can stay unloaded, also after a restart.</summary>
+/// <remarks>
+/// A mark expires with any change of the log, the access or the keys. A collection without a valid mark is loaded as soon as its state is needed.
+/// So a mark that a crash has prevented costs one load, and never hides a write. Use the class on the event loop.
+/// </remarks>
+internal sealed class CleanCopies(LoginClient login, OpenObjects objects)
+{
+    private readonly HashSet<ServerCollection> _changed = [];
+
+    /// <summary>Schedules the mark of a loaded collection. The delay saves commits while the user types.</summary>
+    public void MarkSoon(ServerCollection collection)
+    {
+        if (_changed.Add(collection) && _changed.Count == 1) objects.Loop.Schedule(MarkDelay, MarkChanged);
+    }
+
+    /// <summary>Stores the scheduled marks now.</summary>
+    public void MarkChanged()
+    {
+        ServerCollection[] changed = [.. _changed];
+        _changed.Clear();
+        foreach (var collection in changed) TryMark(collection);
+    }
+
+    /// <summary>Prepares the unloading of an object. Returns false if it is a collection that has to stay loaded.</summary>
+    public bool TryRelease(ContentHash id)
+    {
+        if (!login.Collections.TryGetValue(id, out var collection)) return true;
+        if (login.States.IsRefreshing(collection) || !TryMark(collection)) return false;
+        login.States.OnUnloading(collection);
+        return true;
+    }
+
+    private bool TryMark(ServerCollection collection)
+    {
+        if (login.IsSignedOut || collection is not { IsRemoved: false, IncomingId: null, Keys.ReplacedCount: 0 }) return false;
+        if (objects.FindOpen(collection.Id!.Value) is not { } driver || !login.States.IsDownloaded(collection)) return false;
+        if (login.States.ComputeState(collection) is not { Unsaved: 0, Rejected: [], Refused: [] } state) return false;
+        return state.Access == collection.Access && collection.Tally.RejectedFiles.Count == 0 && collection.TryMarkClean(driver);
+    }
+
+    private static readonly TimeSpan MarkDelay = TimeSpan.FromSeconds(5);
+}
