@@ -4,8 +4,11 @@ namespace Hhs.Actors.Journal;
 internal static class DataFolder
 {
     /// <summary>Creates the folder and a .gitignore in it, if they do not exist.</summary>
+    /// <exception cref="JournalException">The folder belongs to a device.</exception>
     public static void Prepare(string folder)
     {
+        if (new DeviceFiles(folder).IsOnlyStore)
+            throw new JournalException(JournalFault.ForeignSchema, $"{folder} is the folder of an app's HhsPeer: give the node a folder of its own.");
         try
         {
             // Only the owner may access a new folder, because most objects in a store are not encrypted.

@@ -37,6 +37,7 @@ internal static class GuardedFiles
         if (WithoutSuffix(path, LogSuffixes) is { } database && (HasStoreLock(database) || ApplicationIdOf(database) is not null))
             return $"a part of the database {database}";
         if (WithoutSuffix(path, StoreSuffixes) is { } store && IsStore(store)) return $"a file that belongs to {store}";
+        if (IsDeviceFile(path)) return "a file of an app's HhsPeer";
         if (IsStore(path)) return "the store of a node, or a backup of one";
         if (IsIdentity(path)) return "the identity of a node";
         bool isDataFolderName = DataFolderFileNames.Contains(Path.GetFileName(path), StringComparer.OrdinalIgnoreCase);
@@ -45,6 +46,9 @@ internal static class GuardedFiles
 
     private static string? WithoutSuffix(string path, string[] suffixes) =>
         Array.Find(suffixes, suffix => path.EndsWith(suffix, StringComparison.OrdinalIgnoreCase)) is { } found ? path[..^found.Length] : null;
+
+    private static bool IsDeviceFile(string path) =>
+        DeviceFileNames.Contains(Path.GetFileName(path), StringComparer.OrdinalIgnoreCase) && new DeviceFiles(Path.GetDirectoryName(path)!).IsOnlyStore;
 
     private static bool IsDataFolder(string folder) => IsStore(Path.Join(folder, JournalStore.FileName)) || IsIdentity(Path.Join(folder, IdentityName));
 
@@ -92,6 +96,7 @@ internal static class GuardedFiles
     private static readonly string[] StoreSuffixes = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key",
         EmptyStoreGuard.NewSuffix, SqliteBackup.RestoringSuffix];
     private static readonly string[] DataFolderFileNames = [IdentityName, KeyFile.FileName, "control.sock"];
+    private static readonly string[] DeviceFileNames = [DeviceFiles.DatabaseName, DeviceFiles.MarkerName, DeviceFiles.OldPiecesName, KeyFile.FileName];
 
     private const string IdentityName = "identity.json";
     private const int DatabaseBytesMin = 512;

@@ -10,7 +10,6 @@ using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
-using Hhs.Peer.App;
 
 namespace Hhs.Node.Commands;
 
@@ -23,7 +22,9 @@ internal sealed class CommandContext
     private readonly bool _verbose;
     private SecretKey? _identity;
 
-    public CommandContext(ParseResult parsed)
+    /// <param name="parsed">The command line.</param>
+    /// <param name="acceptsDevice">Whether the command handles <see cref="Device"/>. Otherwise a device's folder is refused.</param>
+    public CommandContext(ParseResult parsed, bool acceptsDevice = false)
     {
         Report = new(parsed.GetValue(GlobalOptions.Json));
         _verbose = parsed.GetValue(GlobalOptions.Verbose);
@@ -34,6 +35,18 @@ internal sealed class CommandContext
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
         Settings = Settings with { DataDirectory = DataDirectory, Types = TypeNames.Types, IsCommandLine = true };
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
+        if (new DeviceFiles(DataDirectory) is { IsOnlyStore: true } files) Device = acceptsDevice ? new(files) : throw NotForDevices(parsed);
+    }
+
+    private CommandException NotForDevices(ParseResult parsed) => CommandException.NotFound(
+        $"{DataDirectory} is the folder of an app's HhsPeer, where '{parsed.CommandResult.Command.Name}' does not work. "
+        + "Only 'hhs list', 'show', 'verify' and 'backup' do. In the app, HhsPeer.Connections lists its peers");
+
+    /// <summary>Points the command at a temporary copy of a device's store, which is laid out like a node's folder.</summary>
+    public void UseCopy(string folder, SecretKey key)
+    {
+        (DataDirectory, Device) = (folder, null);
+        Settings = Settings with { DataDirectory = folder, Identity = key, IdentityPath = null, Journal = new() };
     }
 
     // Returns the settings for a command that runs on a temporary copy of a store.
@@ -54,7 +67,7 @@ internal sealed class CommandContext
     public static string DataDirectoryOf(ParseResult parsed) =>
         parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } || parsed.GetValue(GlobalOptions.Config) is null
             ? DataDirectoryOf(parsed, new())
-            : new CommandContext(parsed).DataDirectory;
+            : new CommandContext(parsed, acceptsDevice: true).DataDirectory;
 
     private static string DataDirectoryOf(ParseResult parsed, HhsSettings settings) => StoreCopy.Folder ?? Path.GetFullPath(FolderOf(parsed, settings));
 
@@ -71,9 +84,12 @@ internal sealed class CommandContext
 
     public Report Report { get; }
 
-    public string DataDirectory { get; }
+    public string DataDirectory { get; private set; }
 
-    public HhsSettings Settings { get; }
+    /// <summary>Gets the data folder if it belongs to an app's <c>HhsPeer</c>; otherwise null.</summary>
+    public DeviceFolder? Device { get; private set; }
+
+    public HhsSettings Settings { get; private set; }
 
     public PassphraseInput Passphrase { get; }
 
@@ -122,11 +138,6 @@ internal sealed class CommandContext
     /// <exception cref="StoreServedException">A node has started in the meantime, and the command can now be forwarded to it.</exception>
     public async Task<CommandException> NoNodeErrorAsync()
     {
-        if (!HasStore && File.Exists(Path.Combine(DataDirectory, StoreFolder.RecordsName)))
-        {
-            return CommandException.NotFound(
-                $"{DataDirectory} is the folder of an app's HhsPeer, which takes no commands: in the app, HhsPeer.Connections lists its peers");
-        }
         // Wait for the store's lock, because its holder may be a node that is still starting.
         // Skip this if there is no lock file, because locking would create that file and leave it behind.
         using var storeLock = File.Exists(StorePath + StoreLock.Suffix) ? await StoreAccess.ReserveWithoutAppAsync(DataDirectory) : null;

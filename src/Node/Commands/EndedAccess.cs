@@ -116,6 +116,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     private string ExportAdvice => End.OnlyHere == 0 ? "" : ". Export it first: after that it shows what the others have";
 
     private static KeyId? DeviceKeyOf(CommandContext context) => CommandIo.Current?.Node.KeyId
+        ?? context.Settings.Identity?.KeyId
         ?? (IdentityFile.PathOf(context.Settings) is { } file ? IdentityFile.PublicKeyOf(file)?.KeyId : null);
 
     private const string LastVersionText = "You have the last version to which this device had access";

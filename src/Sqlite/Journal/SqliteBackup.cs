@@ -180,7 +180,7 @@ internal static class SqliteBackup
     {
         using var session = new SqliteSession(draft, SessionMode.ReadWrite, CacheKibibytes);
         if (ReadPersonSetting(session) is not { } person || UserSetting.ForBackup(person) is not { } half) return;
-        session["UPDATE setting SET value = ? WHERE name = ?"].Bind(half).Bind(StoreKeys.Person).Run();
+        new SqliteSettings(session).Put(session, StoreKeys.Person, half);
         session.Execute("VACUUM");
     }
 

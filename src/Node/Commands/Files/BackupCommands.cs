@@ -13,11 +13,11 @@ internal static class BackupCommands
 {
     public static Command Backup()
     {
-        var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet", CustomParser = Paths.Parse! };
+        var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet (for a device, a folder)", CustomParser = Paths.Parse! };
         var accept = DamageCheck.AcceptOption();
         var command = new Command("backup", "Back up the store into one file, also while a node runs") { file, accept };
         command.SetAction((parsed, cancel) =>
-            Task.Run(() => BackupAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(accept), cancel)));
+            Task.Run(() => BackupAsync(new(parsed, acceptsDevice: true), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(accept), cancel)));
         return command;
     }
 
@@ -34,11 +34,10 @@ internal static class BackupCommands
 
     private static async Task<int> BackupAsync(CommandContext context, string file, bool acceptsLoss, CancellationToken cancel)
     {
+        if (context.Device is { } device) return await BackupDeviceAsync(context, device, Path.TrimEndingDirectorySeparator(file), acceptsLoss, cancel);
         string store = StoreOf(context);
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
-        if (Path.Exists(file)) throw CommandException.BadInput($"{file} exists already: give another name");
-        AtomicFile.RequireFolder(file);
-        GuardedFiles.RequireNoNodeFile(file);
+        RequireNewPath(file);
         var report = SqliteBackup.Write(store, file, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(
@@ -49,6 +48,25 @@ internal static class BackupCommands
         return ExitCode.Ok;
     }
 
+    private static async Task<int> BackupDeviceAsync(CommandContext context, DeviceFolder device, string folder, bool acceptsLoss, CancellationToken cancel)
+    {
+        RequireNewPath(folder);
+        var report = device.BackUp(folder, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
+        context.Report.Write(
+            () => new JsonObject { ["folder"] = folder, ["objects"] = report.Objects, ["entries"] = report.Entries },
+            () => $"{Summarize(report)} are in the folder {folder}. It has the device's private key: keep it in a safe place.");
+        if (report.IsPhraseUnwritten) context.Report.Warn("the backup has no recovery phrase, and you have not saved yours. Write it down from the app");
+        if (report.HasAttachmentReferences) await WarnOfAttachmentsAsync(context, new DeviceFiles(folder).Database, cancel);
+        return ExitCode.Ok;
+    }
+
+    private static void RequireNewPath(string path)
+    {
+        if (Path.Exists(path)) throw CommandException.BadInput($"{path} exists already: give another name");
+        AtomicFile.RequireFolder(path);
+        GuardedFiles.RequireNoNodeFile(path);
+    }
+
     // Warns if the backup lacks attachments that its objects refer to.
     // It reads the backup file, because a running node may have locked the store.
     // The backup is already written, so this check must neither fail the command nor prompt for a passphrase.
@@ -56,19 +74,25 @@ internal static class BackupCommands
     {
         try
         {
-            string path = IdentityFile.PathOf(context.Settings)!;
-            string? passphrase = IdentityFile.HasPassphrase(path) ? context.Passphrase.ReadSupplied() : "";
-            var identity = (passphrase is null ? null : IdentityFile.TryLoad(path, () => passphrase)) ?? SecretKey.Generate(SystemRandom.Instance);
-            await using var copy = new StoredObjects(SqliteJournal.OpenCopy(file), identity, context.Settings, isSerial: false);
+            using var journal = SqliteJournal.OpenCopy(file);
+            var identity = context.Device is null ? IdentityWithoutPrompt(context) : DeviceFolder.KeyIn(journal);
+            await using var copy = new StoredObjects(journal, identity, context.Settings, isSerial: false);
             var (lacking, unread) = await copy.AttachmentManager.CountMissingAsync(cancel);
-            if (lacking > 0)
-                context.Report.Warn($"the backup lacks {AttachmentNames.CountText(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+            string advice = context.Device is null ? "run 'hhs fetch OBJECT --all'" : "open the attachments in the app";
+            if (lacking > 0) context.Report.Warn($"the backup lacks {AttachmentNames.CountText(lacking)}, wholly or in part: {advice} first");
             if (unread > 0) context.Report.Warn("the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             context.Report.Warn($"the backup may lack attachments, which could not be checked: {failure.Message}");
         }
+    }
+
+    private static SecretKey IdentityWithoutPrompt(CommandContext context)
+    {
+        string path = IdentityFile.PathOf(context.Settings)!;
+        string? passphrase = IdentityFile.HasPassphrase(path) ? context.Passphrase.ReadSupplied() : "";
+        return (passphrase is null ? null : IdentityFile.TryLoad(path, () => passphrase)) ?? SecretKey.Generate(SystemRandom.Instance);
     }
 
     private static async Task<int> RestoreAsync(CommandContext context, string file, bool replace, bool acceptsLoss, CancellationToken cancel)

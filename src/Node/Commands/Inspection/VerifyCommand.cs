@@ -15,8 +15,8 @@ internal static class VerifyCommand
         var salvage = Options.Path("--salvage", "FOLDER", "Copy the readable entries of a corrupt store into a new store in this folder");
         var command = new Command("verify", "Check every stored entry again, and list the damaged ones") { forget, salvage };
         command.SetAction((parsed, cancel) => parsed.GetValue(salvage) is { } folder
-            ? Task.FromResult(Salvage(new(parsed), folder))
-            : RunAsync(new(parsed), parsed.GetValue(forget), cancel));
+            ? Task.FromResult(Salvage(new(parsed, acceptsDevice: true), folder))
+            : RunAsync(new(parsed, acceptsDevice: true), parsed.GetValue(forget), cancel));
         return command;
     }
 
@@ -24,6 +24,7 @@ internal static class VerifyCommand
     // The identity file is deliberately not copied: the user must decide whether two folders share one identity.
     private static int Salvage(CommandContext context, string folder)
     {
+        if (context.Device is not null) throw CommandException.BadInput("--salvage is for a node's store: an app's HhsPeer salvages its store by itself");
         if (context.Settings.Journal.Provider != JournalProvider.Sqlite)
             throw CommandException.BadInput("--salvage is for a corrupt SQLite file: restore a database with its own tools");
         if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
@@ -42,7 +43,7 @@ internal static class VerifyCommand
 
     private static async Task<int> RunAsync(CommandContext context, bool forget, CancellationToken cancel)
     {
-        using var journal = context.OpenJournal();
+        using var journal = context.Device?.Open() ?? context.OpenJournal();
         long total = journal.Objects.Sum(o => o.EntryCount);
         var verified = await VerifyAsync(context.Report, journal, total).WaitAsync(cancel);
         var damaged = journal.Quarantine;
@@ -65,8 +66,8 @@ internal static class VerifyCommand
         {
             var rows = damaged.Select(q => (string[])[q.ObjectId.ToString(), q.Entry?.ToString() ?? "?", q.Reason]);
             context.Report.Table(["object", "entry", "reason"], [.. rows]);
-            Console.Out.WriteLine(
-                "Peers supply these entries again: serve the store, or 'hhs join ID --peer ...'. 'hhs verify --forget' empties the quarantine.");
+            string advice = context.Device is null ? "serve the store, or 'hhs join ID --peer ...'" : "let the app sync";
+            Console.Out.WriteLine($"Peers supply these entries again: {advice}. 'hhs verify --forget' empties the quarantine.");
         }
         return ExitCode.Failed;
     }

@@ -14,7 +14,7 @@ internal static class ListCommand
     public static Command Make()
     {
         var command = new Command("list", "List your objects");
-        command.SetAction((parsed, _) => RunAsync(new(parsed)));
+        command.SetAction((parsed, cancel) => DeviceFolder.ReadAsync(parsed, RunAsync, cancel));
         return command;
     }
 

@@ -13,8 +13,8 @@ internal static class ShowCommand
         var child = ObjectCommand.ChildOption();
         var at = Options.Repeated("--at", "ENTRY", "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries");
         var command = new Command("show", "Show the contents of an object") { target, child, at };
-        command.SetAction((parsed, _) =>
-            RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.ParseVersion(parsed.GetValue(at)!)));
+        command.SetAction((parsed, cancel) => DeviceFolder.ReadAsync(
+            parsed, context => RunAsync(context, parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.ParseVersion(parsed.GetValue(at)!)), cancel));
         return command;
     }
 
