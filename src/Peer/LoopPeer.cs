@@ -46,6 +46,7 @@ namespace Hhs.Peer;
 /// </para>
 /// <para>
 /// <see cref="OpenObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
+/// <see cref="LoadScheduler"/> unloads the objects that the app does not use, and <see cref="UnloadedObject"/> answers peers for them.
 /// <see cref="Connections"/> holds the sessions, and <see cref="LoginClient"/> talks to an app's server.
 /// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
 /// </para>
@@ -92,6 +93,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!environment.IsOffline) StartAttachments();
         _objects.Refused += error => _connections.Pause(error);
         if (environment.IsOffline) return;
+        if (journal is IReportsLostEntries store) store.EntriesLost += id => Loop.Post(() => OnEntriesLost(id));
+        _objects.Recovery.Reloaded += _connections.RestartSync;
         // If the user has logged in to an app's server before, create the login client now. That client chooses the key that signs writes.
         // It must exist before the app's first write, which may come before the next login.
         if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
@@ -362,7 +365,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         await Loop.InvokeAsync(() =>
         {
             _objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
-            if (_objects.FindAndPin(Resolve(id)) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
+            if (_objects.FindAndPin(Resolve(id)) is { } found) _objects.Recovery.Submit(found, new ObjectProtocol.Subscribe(delta), reader);
             else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
         try
@@ -534,6 +537,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         _objects.PiecesRefused += Attachments.OnWriteRefused;
         if (Journal is FileJournal file) file.AttachmentTruncated += id => Loop.Post(() => OnAttachmentTruncated(id));
         Attachments.Start();
+    }
+
+    private void OnEntriesLost(ContentHash id)
+    {
+        if (_objects.IsQuiet(id)) OnAttachmentTruncated(id);
+        else if (_objects.Unloaded.Find(id) is not null) _objects.GetOrOpen(id);   // Loading replaces the outdated heads, and fetches the entries.
+        else _objects.Recovery.ReloadIfDamaged(id);
     }
 
     private void OnAttachmentTruncated(ContentHash id)

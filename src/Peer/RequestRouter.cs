@@ -12,7 +12,7 @@ internal static class RequestRouter
     {
         var id = objects.Redirects.Resolve(handleId);
         if (StoredReferences.TryHandle(objects, id, request, response)) return;
-        if ((UsesContents(request) ? objects.FindAndPin(id) : objects.Find(id)) is { } driver) driver.Handle(request, response);
+        if ((UsesContents(request) ? objects.FindAndPin(id) : objects.Find(id)) is { } driver) objects.Recovery.Submit(driver, request, response);
         else response.TrySetResult(ObjectProtocol.NotHere(handleId));
     }
 

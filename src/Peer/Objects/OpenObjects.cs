@@ -66,6 +66,8 @@ internal sealed class OpenObjects(
 
     public StoredResults Results => field ??= new(this);
 
+    public DamageRecovery Recovery => field ??= new(this);
+
     /// <summary>
     /// The memory budget for received entries that cannot be applied yet, for example because a predecessor is missing. All objects share it.
     /// </summary>
@@ -140,7 +142,7 @@ internal sealed class OpenObjects(
             known.WasUsed = true;
             return known;
         }
-        ObjectDriver opened = new StoredPart(journal, id).Terms is { } terms ? new PartialCopyDriver(id, terms, this) : new FullCopyDriver(id, this);
+        ObjectDriver opened = new StoredPart(journal, id).Terms is { } terms ? new PartialCopyDriver(id, terms, this) : DamageRecovery.Load(id, this);
         _open.Add(id, opened);
         Loading.OnLoaded(id);
         Unloaded.OnLoaded(opened);
