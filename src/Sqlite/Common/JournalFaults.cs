@@ -85,7 +85,9 @@ internal static class JournalFaults
     {
         try
         {
-            return new DriveInfo(MountPointOf(path)).AvailableFreeSpace;
+            // Prefer the folder, because listing the mount points is slow, and a phone's sandbox hides some of them.
+            string? folder = Path.GetDirectoryName(Path.GetFullPath(path));
+            return new DriveInfo(Directory.Exists(folder) ? folder : MountPointOf(path)).AvailableFreeSpace;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

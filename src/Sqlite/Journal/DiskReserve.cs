@@ -50,17 +50,7 @@ internal sealed class DiskReserve(SqliteConnections connections)
         if (isTooLarge || _bytes < BytesToKeep(appendedBytes)) throw JournalFaults.Of(JournalFault.Full, connections.Path, "the disk is full");
     }
 
-    private long? FreeDiskBytes()
-    {
-        try
-        {
-            return new DriveInfo(Path.GetDirectoryName(connections.Path)!).AvailableFreeSpace;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null;
-        }
-    }
+    private long? FreeDiskBytes() => JournalFaults.FreeDiskBytes(connections.Path);
 
     // Grows the file as far as the disk allows. If it fails for another reason than a full disk, the store works without a reserve.
     private void Fill(long bytes)

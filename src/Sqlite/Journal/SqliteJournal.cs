@@ -461,7 +461,9 @@ public sealed class SqliteJournal
         get
         {
             if (JournalFaults.FreeDiskBytes(_connections.Path) is not { } onDisk) return null;
-            lock (_writeLock) return onDisk + _diskSpace.UnusedBytes();
+            using var locked = _writeLock.EnterScope();
+            _connections.ThrowIfClosed();
+            return onDisk + _diskSpace.UnusedBytes();
         }
     }
 
