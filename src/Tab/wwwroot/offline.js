@@ -3,7 +3,8 @@
 // It keeps the app, and never a user's answers, which would outlast the logout: see keepFile.
 const store = 'hhs offline';
 const hasVersion = url => /\/_framework\/.+\.\w{10}\.\w+$/.test(url);
-const unversioned = ['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js'];   // of the runtime; the last one names all others
+const indexedDbFiles = ['indexeddb.js', 'indexeddb-database.js', 'indexeddb-file.js', 'indexeddb-quota.js', 'indexeddb-store.js'];
+const unversioned = ['worker.js', 'store.js', 'noble.js', ...indexedDbFiles, '_framework/dotnet.js'];   // of the runtime; the last one names all others
 const ofRuntime = url => unversioned.find(file => url.endsWith(`/${file}`));
 const isCode = ({ headers }) => /^[^;]*(javascript|css|font|wasm)/i.test(headers.get('content-type'));
 const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));

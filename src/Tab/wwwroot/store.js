@@ -3,6 +3,31 @@
 let file = null, folder, name, locks, proof, key, keyName;
 let pieces = null, piecesBytes = 0, whyNoPieces;
 
+export const DatabasePrefix = 'hhs store ';
+export const hasSyncHandles = () => !!globalThis.FileSystemFileHandle?.prototype.createSyncAccessHandle;
+export const usesIndexedDb = async () => (await globalThis.indexedDB?.databases?.() ?? []).some(({ name }) => name.startsWith(DatabasePrefix));
+
+/** Whether OPFS has the store. A failed first start leaves an empty file, which does not count. */
+export async function hasFiles(root, store) {
+  const start = encodeURIComponent(store);
+  for await (const [one, found] of root) {
+    if (one === `${start}.made` || (one.startsWith(`${start}.hhs`) && (await found.getFile()).size > 0)) return true;
+  }
+  return false;
+}
+
+/** Whether the store certainly belongs in OPFS. Otherwise indexeddb.js decides. */
+export async function isPlainChoice(store) {
+  try {
+    return hasSyncHandles() && (await hasFiles(await navigator.storage.getDirectory(), store) || !await usesIndexedDb());
+  } catch {
+    return false;
+  }
+}
+
+/** Output need not wait, because a write to OPFS is durable when it returns. */
+export const afterCommit = send => send();
+
 /**
  * Opens a store; answers why nothing can be kept, or nothing. Memory takes the place of a file only where the browser has none for this page: in that of a store
  * that does not open, it would hide all data. `isKept`: there was a file a moment ago. `locks`: they have the same holder until another tab takes over.

@@ -1,9 +1,12 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
 import { chacha20poly1305, sha256 } from './noble.js';
-import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
+import * as opfs from './store.js';
 
 const ports = new Map(), listeners = new Map();
+const pendingCalls = new Set();
+let storage = opfs;   // or an IndexedDbStore
+let idempotent;   // the names of the calls that may be repeated; set when the peer has started
 let page, started, login, serverAddress, onLogin, last = 0;
 let lastCheck = 'unanswered';   // the result of the page's last request to the app's server: a key of LoginTroubles
 let nextDialAt = 0;   // set while that server redirects to a login page
@@ -24,9 +27,12 @@ onmessage = async ({ data }) => {
       postMessage({ tab, n, answer: '+{}' });
     }
     else if (data.call) {
-      const before = erasure, answer = await page.Call(data.call, data.args);
-      if (erasure !== before) await erasure;
-      postMessage(await isOurs() ? { tab, n, answer } : { lost: true });
+      const pending = { tab, n, call: data.call, firstCommit: storage.nextCommit };
+      pendingCalls.add(pending);
+      const before = opfs.erasure, answer = await page.Call(data.call, data.args);
+      if (opfs.erasure !== before) await opfs.erasure;
+      postMessage(await storage.isOurs() ? { tab, n, answer } : { lost: true });
+      pendingCalls.delete(pending);
     }
     else if (data.listen) {
       listeners.set(++last, { tab, n, blob: data.blob });
@@ -37,7 +43,7 @@ onmessage = async ({ data }) => {
     else if (data.connect) connect(data.connect);
     else if (data.close) {
       await page.Close();
-      postMessage({ closed: true });
+      storage.afterCommit(() => postMessage({ closed: true }));
     }
   } catch (failure) {
     const why = String(failure?.message ?? failure);
@@ -94,7 +100,7 @@ function ignore(isMeant) {
 function tell(number, change, blob) {
   const its = listeners.get(number);
   if (number === 0) postMessage({ n: 0 });   // connections
-  else if (its) postMessage({ tab: its.tab, n: its.n, change, blob });
+  else if (its) storage.afterCommit(() => postMessage({ tab: its.tab, n: its.n, change, blob }));
 }
 
 // Transfers of attachments, by the numbers of their listeners.
@@ -117,10 +123,10 @@ const blobCalls = {
     return new Promise(next => { port1.onmessage = () => next(port1.close()); });
   },
   finish: async (number, answer) => {
-    if (!await isOurs()) return postMessage({ lost: true });
+    if (!await storage.isOurs()) return postMessage({ lost: true });
     const its = listeners.get(number);
     tell(number, answer, new Blob(answer[0] === '+' && its?.parts || []));
-    ignore(other => other === its);
+    storage.afterCommit(() => ignore(other => other === its));
   },
 };
 
@@ -130,6 +136,33 @@ async function load() {
   dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetwasm' ? whole(url, integrity) : null);
   dotnet.withOnConfigLoaded(({ resources }) => { for (const { name } of [...resources.jsModuleNative, ...resources.jsModuleRuntime]) modules.push(import(`./_framework/${name}`)); });
   await Promise.race([dotnet.download().then(() => Promise.all(modules)), broken]);
+  if (await opfs.usesIndexedDb().catch(() => false)) await importIndexedDb();
+}
+
+// The names of these files have no version, so the browser's cache may have those of an earlier release.
+async function importIndexedDb() {
+  const refresh = file => fetch(file, { cache: 'no-cache', signal: AbortSignal.timeout(RefreshMs) }).then(answer => answer.blob());
+  await Promise.allSettled(IndexedDbFiles.map(refresh));
+  return import('./indexeddb.js');
+}
+
+/** Returns why nothing can be kept, or the empty string. */
+async function openStore(store, how) {
+  if (!await opfs.isPlainChoice(store)) storage = await (await importIndexedDb()).open(store, how, onCommitFailed) ?? opfs;
+  return storage === opfs ? opfs.open(store, how) : '';
+}
+
+// Fails the pending writes, and has the page start a new worker. The page sends idempotent calls again by itself.
+function onCommitFailed({ reason, firstLost, isRepeated }) {
+  console.info(`hhs: ${reason}`);
+  if (isRepeated && !idempotent) return postMessage({ failed: reason });
+  const refusals = [];
+  for (const { tab, n, call, firstCommit } of pendingCalls) {
+    const answer = firstCommit >= firstLost ? `-NotStored ${reason}` : `-Unknown ${reason}. This write may be stored: read before you write again`;
+    if (isRepeated || !idempotent.includes(call)) refusals.push({ tab, n, answer });
+  }
+  for (const { tab, n, blob } of listeners.values()) if (blob) refusals.push({ tab, n, change: `-NotStored ${reason}` });
+  postMessage({ lost: true, hasCommitFailed: true, refusals });   // one message, so that a retry cannot reach this worker
 }
 
 async function whole(url, integrity) {
@@ -149,20 +182,21 @@ async function start({ store, notKept, isWatched, ...how }) {
   if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
-  const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? open(store, how)]), broken]);
+  const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStore(store, how)]), broken]);
   runtime.setModuleImports('worker', { tell, note: what => console.info(`hhs: ${what}`) });
-  runtime.setModuleImports('file', fileCalls);
+  runtime.setModuleImports('file', storage.calls);
   const hashAt = (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to);
   runtime.setModuleImports('crypto', { verify, hashAt, ...longInputs });
   runtime.setModuleImports('blobs', blobCalls);
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
-  const hasKeyFile = why === '' && await openKey(store, page.Load());
-  const idempotent = page.Open(hasKeyFile).split(' '), identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
-  if (why === '') await markAsMade(store);
+  const hasKeyFile = why === '' && await storage.openKey(store, page.Load());
+  const names = page.Open(hasKeyFile), identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
+  if (why === '') await storage.markAsMade(store);
+  idempotent = names.split(' ');
   postMessage({ ready: true, notKept: why, idempotent, identity });
   // A browser does not tell a page that the data of its site were deleted.
-  if (why === '') setInterval(async () => { if (!await isThere()) postMessage({ lost: true }); }, LookMs);
+  if (why === '') setInterval(async () => { if (!await storage.isThere()) postMessage({ lost: true }); }, LookMs);
 }
 
 async function verify(keys, signatures, messages, lengths) {
@@ -222,9 +256,21 @@ const portCalls = {
     socket.onmessage = ({ data }) => page.Arrived(n, new Uint8Array(data));
     socket.onclose = () => { ports.delete(n); if (!isOpen) done(whyDialFailed(address)); page.Arrived(n, null); };
   }),
-  send: (n, frame) => ports.get(n)?.postMessage(frame),
-  unsent: n => ports.get(n)?.unsent?.() ?? 0,
-  hang: (n, isTimedOut) => { ports.get(n)?.postMessage(null); ports.get(n)?.close(isTimedOut); ports.delete(n); },
+  send: (n, frame) => {
+    const port = ports.get(n);
+    if (!port) return;
+    port.heldBytes = (port.heldBytes ?? 0) + frame.length;
+    storage.afterCommit(() => {
+      port.heldBytes -= frame.length;
+      port.postMessage(frame);
+    });
+  },
+  unsent: n => (ports.get(n)?.unsent?.() ?? 0) + (ports.get(n)?.heldBytes ?? 0),
+  hang: (n, isTimedOut) => {
+    const port = ports.get(n);
+    ports.delete(n);
+    storage.afterCommit(() => { port?.postMessage(null); port?.close(isTimedOut); });
+  },
 };
 
 function connect({ port, dialled, ending }) {
@@ -247,5 +293,6 @@ const LoginTroubles = {
   refused: 'the server does not accept your login: log in again',
   unanswered: 'you are offline, or the server does not answer',
 };
-const LookMs = 2000, TokenMs = 3000, RedirectedDialMs = 300_000;
+const IndexedDbFiles = ['indexeddb.js', 'indexeddb-database.js', 'indexeddb-file.js', 'indexeddb-quota.js', 'indexeddb-store.js'];
+const LookMs = 2000, RefreshMs = 5000, TokenMs = 3000, RedirectedDialMs = 300_000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

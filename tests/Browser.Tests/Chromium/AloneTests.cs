@@ -35,7 +35,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     [Fact(Timeout = Hang.Test)]
     public async Task Where_a_browser_has_no_files_the_page_says_so_and_all_else_works()
     {
-        await using var site = await Site.StartAsync(workerBegins: "delete StorageManager.prototype.getDirectory;\n");
+        await using var site = await Site.StartAsync("delete StorageManager.prototype.getDirectory; delete WorkerGlobalScope.prototype.indexedDB;\n");
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await page.GoToAsync($"{site.Address}blank.html");
         Assert.Equal(["this browser has no files for pages (OPFS)", "written"],

@@ -49,9 +49,9 @@ public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<Chromi
             """, key);
     }
 
-    // Unlike Safari, WebKitGTK 2.50 has no origin private file system.
+    // Unlike Safari, WebKitGTK 2.50 has no origin private file system, so its store is in IndexedDB.
     [Fact(Timeout = Hang.Test)]
-    public async Task WebKit_syncs_from_memory_and_types_beside_Chromium()
+    public async Task WebKit_keeps_its_store_syncs_and_types_beside_Chromium()
     {
         await using var tab = new WebKit();
         TestContext.Current.TestOutputHelper!.WriteLine(await tab.StartAsync());
@@ -59,12 +59,12 @@ public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<Chromi
         await using var node = await StartNodeAsync();
 
         await tab.GoToAsync(Page);
-        string keyId = await OpenAsync(tab), notKept = await tab.RunAsync("() => h.notKept ?? ''");
-        TestContext.Current.TestOutputHelper.WriteLine(notKept);
+        string keyId = await OpenAsync(tab);
+        await tab.RunAsync("async () => { await (await h.set('drafts')).add('on no peer'); }");
         string invitation = await SyncAsync(tab, node);
         await tab.ReloadAsync();
-        // The page was told the truth, also by a later WebKitGTK that has files.
-        Assert.Equal(notKept == "", keyId == await OpenAsync(tab));
+        Assert.Equal(keyId, await OpenAsync(tab));
+        Assert.Equal("on no peer", await tab.RunAsync("async () => (await (await h.set('drafts')).all()).join()"));
 
         await ReadAsync(tab, invitation);
         await TypeAsync(tab, other, node);

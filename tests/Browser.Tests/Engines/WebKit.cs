@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -15,25 +16,26 @@ internal sealed class WebKit : WebDriver
     /// <summary>Starts the browser, and returns its version.</summary>
     public async Task<string> StartAsync()
     {
-        Assert.SkipUnless(File.Exists(Driver) && File.Exists(Screen), "Debian's packages webkit2gtk-driver and xvfb are not installed");
-        // Its abstract socket is enough, and leaves no file behind.
-        var screen = Start(new(Screen, "-displayfd 1 -nolisten tcp -nolisten unix -screen 0 640x480x24") { RedirectStandardOutput = true });
-        string display = await screen.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("Xvfb has ended");
+        string display = await StartScreenAsync();
         int port = FreePort();
-        var driver = Start(new(Driver, $"--host=127.0.0.1 --port={port}")
-        {
-            Environment =
-            {
-                ["DISPLAY"] = $":{display}", ["GDK_BACKEND"] = "x11", ["GIO_USE_PROXY_RESOLVER"] = "dummy", ["NO_AT_BRIDGE"] = "1",
-                ["WEBKIT_DISABLE_COMPOSITING_MODE"] = "1",   // there is no graphics card
-            },
-        });
+        var driver = StartOn(display, Driver, $"--host=127.0.0.1 --port={port}");
         _driver.BaseAddress = new($"http://127.0.0.1:{port}");
         await Eventually.Holds(async () => driver.HasExited || await IsListeningAsync(), "WebKitWebDriver listens");
         Assert.False(driver.HasExited, "WebKitWebDriver has ended");
         var session = await SendAsync("NewSession", "", new { capabilities = new { alwaysMatch = new { timeouts = Timeouts } } });
         _session += $"/{session.GetProperty("sessionId")}";
         return $"{session.GetProperty("capabilities").GetProperty("browserVersion")}";
+    }
+
+    /// <summary>Opens a page as a user does. The browser then stores data in its home folder, but takes no commands.</summary>
+    public async Task StartWithoutDriverAsync(Uri page)
+    {
+        string display = await StartScreenAsync();
+        string browser = Directory.GetDirectories("/usr/lib", "*-linux-*")
+            .SelectMany(libraries => Directory.GetDirectories(libraries, "webkit*gtk-*"))
+            .Select(folder => Path.Combine(folder, "MiniBrowser"))
+            .First(File.Exists);
+        StartOn(display, browser, page.AbsoluteUri);
     }
 
     public override ValueTask DisposeAsync()
@@ -50,6 +52,23 @@ internal sealed class WebKit : WebDriver
         Assert.True(response.IsSuccessStatusCode, answer);
         return JsonElement.Parse(answer).GetProperty("value");
     }
+
+    private async Task<string> StartScreenAsync()
+    {
+        Assert.SkipUnless(File.Exists(Driver) && File.Exists(Screen), "Debian's packages webkit2gtk-driver and xvfb are not installed");
+        // Its abstract socket is enough, and leaves no file behind.
+        var screen = Start(new(Screen, "-displayfd 1 -nolisten tcp -nolisten unix -screen 0 640x480x24") { RedirectStandardOutput = true });
+        return await screen.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("Xvfb has ended");
+    }
+
+    private Process StartOn(string display, string program, string arguments) => Start(new(program, arguments)
+    {
+        Environment =
+        {
+            ["DISPLAY"] = $":{display}", ["GDK_BACKEND"] = "x11", ["GIO_USE_PROXY_RESOLVER"] = "dummy", ["NO_AT_BRIDGE"] = "1",
+            ["WEBKIT_DISABLE_COMPOSITING_MODE"] = "1",   // there is no graphics card
+        },
+    });
 
     private async Task<bool> IsListeningAsync()
     {
