@@ -4,10 +4,28 @@ namespace Hhs.Peer.App;
 internal sealed class AppWarnings(Action<string> callback)
 {
     private readonly Lock _lock = new();
+    private List<string>? _held = [];
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Invokes the callback on the current thread. If the callback throws, the warning is written to standard error.</summary>
-    public void Send(string warning)
+    /// <summary>Invokes the callback on the thread pool, in the order of the calls. Before <see cref="Release"/>, the warning is held back.</summary>
+    public void Post(string warning)
+    {
+        lock (_lock)
+        {
+            if (_held is not null) _held.Add(warning);
+            else _last = _last.ContinueWith(_ => Send(warning), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        }
+    }
+
+    /// <summary>Invokes the callback on the current thread for the warnings that were held back.</summary>
+    public void Release()
+    {
+        List<string>? held;
+        lock (_lock) (held, _held) = (_held, null);
+        held?.ForEach(Send);
+    }
+
+    private void Send(string warning)
     {
         try
         {
@@ -17,11 +35,5 @@ internal sealed class AppWarnings(Action<string> callback)
         {
             Console.Error.WriteLine($"{warning} (HhsPeer.Warn has failed: {failure.Message})");
         }
-    }
-
-    /// <summary>Invokes the callback on the thread pool, after all warnings that were posted earlier.</summary>
-    public void Post(string warning)
-    {
-        lock (_lock) _last = _last.ContinueWith(_ => Send(warning), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 }

@@ -1,14 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.LocalDevice;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -23,7 +19,6 @@ using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer;
 
@@ -35,7 +30,7 @@ namespace Hhs.Peer;
 /// Reads and writes use the local copy, so they work offline. A collection of the server needs a connection the first time that it is opened.
 /// </para>
 /// <para>
-/// The first call that needs the store opens it, and throws a <see cref="Actors.Journal.JournalException"/> if that fails.
+/// The first call that needs the store opens it on the thread pool, and throws a <see cref="Actors.Journal.JournalException"/> if that fails.
 /// The next call tries again. Only one peer at a time can use a folder.
 /// A write returns when it is on the disk, so a crash loses no write that has returned.
 /// </para>
@@ -50,18 +45,8 @@ namespace Hhs.Peer;
 /// </para>
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
-public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
+public sealed class HhsPeer : IAsyncDisposable, IDisposable
 {
-    private readonly Lock _lock = new();
-    private Task<LoopPeer>? _opening;
-    // The running peer, once the store is open. The field is set before warnings about the store go to the app's Warn callback.
-    // If that callback calls this HhsPeer, the call then does not wait for the opening to finish.
-    private LoopPeer? _opened;
-    private Task? _closing;
-    private Task _erasing = Task.CompletedTask;
-    private AppServerClient? _server;
-    private LoginGuard? _guard;
-
     // The following properties configure the peer.
 
     /// <summary>
@@ -106,28 +91,36 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// </summary>
     public Action<string> Warn { get; init; } = Console.Error.WriteLine;
 
-    // The following properties give access to this device's identity, its connections and the peer's features.
+    /// <summary>Receives the finished share, from 0 to 1, while the store of an earlier release is migrated at its first start.</summary>
+    /// <remarks>The migration waits for each report. Pass a <see cref="Progress{T}"/>, which forwards the reports to your UI thread.</remarks>
+    public IProgress<double>? MigrationProgress { get; init; }
+
+    // The following members give access to this device's identity, its connections and the peer's features.
+
+    /// <summary>Opens the store now instead of on its first use, and starts to sync. Await it to show a start screen, or to catch errors early.</summary>
+    /// <param name="cancel">Cancels the wait. The opening continues until the peer is disposed of.</param>
+    /// <exception cref="Actors.Journal.JournalException">The store cannot be opened. The next call tries again.</exception>
+    public async Task OpenAsync(CancellationToken cancel = default) => await Lifetime.OpenAsync(cancel);
 
     /// <summary>The id of this device's key.</summary>
-    public KeyId KeyId => Opened.Identity.KeyId;
+    /// <remarks>The key is in the store, so the first read waits for the disk. On a UI thread, await <see cref="OpenAsync"/> first.</remarks>
+    public KeyId KeyId => PublicKey.KeyId;
 
     /// <summary>This device's public key.</summary>
-    public PublicKey PublicKey => Opened.Identity.PublicKey;
+    /// <inheritdoc cref="KeyId" path="/remarks"/>
+    public PublicKey PublicKey => Lifetime.WaitForKey();
 
-    /// <summary>The state of the connection to each peer and to the server, with the reason if a connection fails.</summary>
-    public IReadOnlyList<PeerState> Connections =>
-        Opened.Peers is var peers && _server is not null ? _server.WithServer(peers) : peers;
+    /// <summary>The state of the connection to each peer and to the server, with the reason if a connection fails or the store is not open.</summary>
+    public IReadOnlyList<PeerState> Connections => Lifetime.OpenInBackground()?.Connections ?? new AppAddresses(this).Disconnected(Lifetime.WhyNotOpen);
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
-    public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, () => new(Opened));
+    public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, Objects.CreateAttachments);
 
     /// <summary>Manages your devices and the recovery phrase.</summary>
-    public UserDevices Devices =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.PrivateIndex, ThrowIfUnusable));
+    public UserDevices Devices => LazyInitializer.EnsureInitialized(ref field, Objects.CreateDevices);
 
     /// <summary>Manages the members of your private (end-to-end encrypted) objects.</summary>
-    public PrivateMembers Members =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened, ThrowIfUnusable));
+    public PrivateMembers Members => LazyInitializer.EnsureInitialized(ref field, Objects.CreateMembers);
 
     // Typed collections. The methods for maps, lists and logs are synchronous, because an app's startup code cannot await.
     // The collection is opened later, on its first use.
@@ -140,7 +133,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// Whether the collection is end-to-end encrypted, so that only its members can read it. Your other devices find it by name.
     /// </param>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedMap<T>(name, FindServer(name, "map", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
+        new ReplicatedMap<T>(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
 
     /// <summary>Returns the maps of a family that the <see cref="Server"/> keeps on this device. Source: docs/many-collections.md.</summary>
     /// <param name="family">The prefix of the maps' names, such as <c>jobs</c> for <c>jobs/42</c>.</param>
@@ -154,12 +147,12 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedList<T>(name, FindServer(name, "list", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
+        new ReplicatedList<T>(name, ServerCollections.Find(name, "list", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
 
     /// <summary>Returns the log with the given name. The log is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedLog<T>(name, FindServer(name, "log", isPrivate) ?? this, CreateSerializer(type, isPrivate), isPrivate);
+        new ReplicatedLog<T>(name, ServerCollections.Find(name, "log", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
@@ -168,7 +161,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        var space = new ReplicatedSpace<T>(name, await GetDeviceAsync(cancel).ConfigureAwait(false), _ => Task.FromResult(PublicKey), new(types));
+        var space = new ReplicatedSpace<T>(name, (await Lifetime.OpenForUserAsync(cancel)).Device, _ => Task.FromResult(PublicKey), new(types));
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
@@ -180,7 +173,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// If <see cref="Server"/> is set, the server hosts the text, unless <paramref name="isPrivate"/> makes it end-to-end encrypted.
     /// </summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        FindServer(name, "text", isPrivate) is { } server
+        ServerCollections.Find(name, "text", isPrivate) is { } server
             ? TypedHandles.NamedAsync<TextHandle>(server, name, TextPayloads.Create, isPrivate, null, cancel)
             : OpenNamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
 
@@ -224,7 +217,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
     public async Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
     {
-        var device = await GetDeviceAsync(cancel).ConfigureAwait(false);
+        var device = (await Lifetime.OpenForUserAsync(cancel)).Device;
         return await device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
@@ -233,7 +226,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// </summary>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
-        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
+        var peer = await Lifetime.OpenForUserAsync(cancel);
         var handle = await peer.FollowAsync(id).ConfigureAwait(false);
         if (handle.TypeId.Length > 0) ObjectHandle.RequireType(id, handle.TypeId, TypedHandles.TypeIdOf<THandle>());
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
@@ -242,7 +235,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/deleting.md.</summary>
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
-        await (await GetDeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
+        await (await Lifetime.OpenForUserAsync(cancel)).Device.DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
 
     // The following methods sync on demand, report the sync state, and sign out at the server.
 
@@ -254,53 +247,38 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <remarks>It also waits until your attachments are uploaded. It does not wait for the attachments of other users.</remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        Lifetime.ThrowIfClosed();
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel, Lifetime.Closing);
         timeout.CancelAfter(within);
-        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
-        using var closing = peer.Closing.Register(() => _ = timeout.CancelAsync());
-        _guard?.ExemptCurrentTask();
         try
         {
-            var sync = new OnDemandSync(this, peer, _server);
-            return await sync.RunAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
+            return await RunAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
         {
             return false;
         }
+
+        async Task<bool> RunAsync(CancellationToken endOfWait)
+        {
+            var running = await Lifetime.OpenAsync(cancel);
+            running.Guard?.ExemptCurrentTask();
+            return await new OnDemandSync(this, running.Peer, running.Server).RunAsync(endOfWait).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
-    public async IAsyncEnumerable<SyncState> SyncStatesAsync(string name, [EnumeratorCancellation] CancellationToken cancel = default)
-    {
-        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
-        await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
-            yield return _guard?.Refusal is null ? state : state with { Refused = [] };   // The items are not for another user's eyes.
-    }
+    public IAsyncEnumerable<SyncState> SyncStatesAsync(string name, CancellationToken cancel = default) => SyncStates.OfCollectionAsync(name, cancel);
 
     /// <summary>Returns the current state of the sync of all collections with the <see cref="Server"/>, and then each new state.</summary>
     /// <exception cref="HhsException">The peer has no server.</exception>
-    public async IAsyncEnumerable<StoreSyncState> StoreSyncStatesAsync([EnumeratorCancellation] CancellationToken cancel = default)
-    {
-        RequireServer();
-        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
-        await _server!.WaitForLoginAsync(peer, LoginTimeout, cancel).ConfigureAwait(false);
-        await foreach (var state in peer.Login.States.Store.StatesAsync(cancel).ConfigureAwait(false))
-            yield return _guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
-    }
+    public IAsyncEnumerable<StoreSyncState> StoreSyncStatesAsync(CancellationToken cancel = default) => SyncStates.OfStoreAsync(cancel);
 
     /// <summary>Deletes this device's copy of a collection of the <see cref="Server"/>, and frees its place among the open collections.</summary>
     /// <remarks>The next use of a map, list or log downloads it again. A name that is not open is ignored.</remarks>
     /// <exception cref="HhsException">The server keeps the collection on this device, or it has unsaved or rejected writes.</exception>
-    public async Task CloseCollectionAsync(string name, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        var peer = await OpenAtServerAsync(cancel).ConfigureAwait(false);
-        await peer.Login.Closer.CloseAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
-        ServerCollections.RemovePending(name);
-    }
+    public Task CloseCollectionAsync(string name, CancellationToken cancel = default) => ServerCollections.CloseAsync(name, cancel);
 
     /// <summary>Returns the writes to a collection that the <see cref="Server"/> did not accept, with the reasons. Source: docs/rejected-writes.md.</summary>
     /// <remarks>They stay on the device until <see cref="DismissRejectedAsync"/>. <see cref="SyncStatesAsync"/> reports when there are new ones.</remarks>
@@ -308,24 +286,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <param name="type">The source-generated JSON metadata of an item. For a text, pass that of <see cref="string"/>.</param>
     /// <param name="cancel">Cancels the call.</param>
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
-    public async Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancel = default)
-        where T : notnull
-    {
-        ArgumentNullException.ThrowIfNull(type);
-        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
-        var writes = await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
-        var serializer = new ItemSerializer<T>(ItemOptions.ForWeb(type));
-        return [.. writes.Select(write => write.Read(serializer))];
-    }
+    public Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : notnull => SyncStates.RejectedAsync(name, type, cancel);
 
     /// <summary>Clears the lists <see cref="SyncState.Rejected"/> and <see cref="SyncState.Refused"/> of a collection.</summary>
-    public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
-    {
-        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        var id = await OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
-        await peer.Loop.InvokeAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
-    }
+    public Task DismissRejectedAsync(string name, CancellationToken cancel = default) => SyncStates.DismissRejectedAsync(name, cancel);
 
     /// <summary>Deletes the store and its key, and disposes of this peer. This also works offline. Create a new peer for the next user.</summary>
     /// <param name="lose">Whether to discard data that may exist only on this device.</param>
@@ -335,19 +300,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
-        var peer = await EnsureOpenAsync(default).ConfigureAwait(false);
-        _guard!.ExemptCurrentTask();
-        await peer.Login.SignOutAsync(lose).ConfigureAwait(false);
+        var running = await Lifetime.OpenAsync(CancellationToken.None);
+        running.Guard!.ExemptCurrentTask();
+        await running.Peer.Login.SignOutAsync(lose).ConfigureAwait(false);
         await DisposeAsync().ConfigureAwait(false);
-        await _erasing.ConfigureAwait(false);
+        await running.Erased.ConfigureAwait(false);
     }
 
     /// <summary>Closes the connections and the store. If the app is killed without this call, no write that has returned is lost.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        lock (_lock) _closing ??= Task.Run(CloseAsync);
-        await _closing.ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => new(Lifetime.CloseAsync());
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -357,48 +318,22 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Opens connections to all peers except the server. Tests replace it to simulate network failures.</summary>
     internal Connect Connect { get; init; } = WebSocketFrames.ConnectAsync;
 
-    /// <summary>
-    /// The maximum size of the store in bytes. A limit is needed because the store file is read into one array, and compacting the store
-    /// takes up to three times this size.
-    /// </summary>
-    internal long StoreBytesMax { get; init; } = 512 << 20;
-
     /// <summary>The maximum time that opening a collection waits for the server to report the logged-in user.</summary>
     internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    internal LoopPeer Opened => EnsureOpenAsync(default).GetAwaiter().GetResult();
+    /// <summary>Blocks until the store is open, and returns the internal peer. Only tests use it.</summary>
+    internal LoopPeer Opened => Lifetime.OpenAsync(CancellationToken.None).GetAwaiter().GetResult().Peer;
+
+    internal AppLifetime Lifetime => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
     internal AppCollections ServerCollections => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
-    /// <summary>Opens the store for a call that needs the server.</summary>
-    internal Task<LoopPeer> OpenAtServerAsync(CancellationToken cancel)
-    {
-        RequireServer();
-        return EnsureOpenForUserAsync(cancel);
-    }
+    internal Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, string? expectedKind, CancellationToken cancel) =>
+        ServerCollections.OpenAsync(name, expectedKind, cancel);
 
-    // Opens a collection of the server, and returns its id. A collection that is already stored opens without the network.
-    internal async Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, string? expectedKind, CancellationToken cancel)
-    {
-        RequireServer();
-        bool isStored = new LocalNames(peer.Journal).TryFind(name, out _);
-        if (!isStored) await _server!.CheckLoginAsync(peer, cancel).ConfigureAwait(false);
-        var (id, kind) = await peer.Login.OpenAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
-        ServerCollections.OnOpened(name, kind, expectedKind);
-        return id;
-    }
+    private AppObjects Objects => new(this);
 
-    async Task<NameBinding> INamedObjects.OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
-    {
-        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
-        return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
-    }
-
-    Task<ObjectHandle> INamedObjects.JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
-        Opened.Device.JoinAsync(invitation, RequireLocalName(name), part, cancel);
-
-    Task INamedObjects.JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
-        Opened.Device.JoinWithItemsAsync(invitation, RequireLocalName(name)!, cancel);
+    private AppSyncStates SyncStates => new(this);
 
     private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T> type, bool isPrivate) where T : notnull
     {
@@ -406,150 +341,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return new(Server is not null && !isPrivate ? ItemOptions.ForWeb(type) : type);
     }
 
-    // Returns the resolver of a collection that the app's server hosts, or null for any other collection.
-    // It also records the name, so that SyncAsync fetches the collection even before its first use.
-    internal INamedObjects? FindServer(string name, string kind, bool isPrivate)
-    {
-        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
-        if (Server is null || isPrivate) return null;
-        ServerCollections.AddPending(name, kind);
-        return ServerCollections.Of(kind);
-    }
-
-    private void RequireServer()
-    {
-        if (Server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
-    }
-
-    // A name that is already open needs no check here, because a private collection refuses to open an unencrypted object.
-    private string? RequireLocalName(string? name) => ServerCollections.Pending.Contains(name) ? throw AppCollections.TakesNoInvitation(name) : name;
-
-    private async Task<Device> GetDeviceAsync(CancellationToken cancel) =>
-        (await EnsureOpenForUserAsync(cancel).ConfigureAwait(false)).Device;
-
     private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var device = await GetDeviceAsync(cancel).ConfigureAwait(false);
-        return await TypedHandles.NamedAsync<THandle>(device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
+        var peer = await Lifetime.OpenForUserAsync(cancel);
+        return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
     }
-
-    // The store is opened on the thread pool, because the caller may be a UI thread, whose synchronization context the event loop must not capture.
-    private Task<LoopPeer> EnsureOpenAsync(CancellationToken cancel)
-    {
-        lock (_lock)
-        {
-            ThrowIfClosed();
-            cancel.ThrowIfCancellationRequested();
-            if (_opened is not null) return Task.FromResult(_opened);
-            if (_opening is null or { IsFaulted: true }) _opening = Task.Run(OpenAndWarn, CancellationToken.None);
-            return _opening.WaitAsync(cancel);
-        }
-    }
-
-    private LoopPeer OpenAndWarn()
-    {
-        var (warnings, storeWarnings) = (new AppWarnings(Warn), new List<string>());
-        LoopPeer peer;
-        try
-        {
-            peer = Open(storeWarnings.Add, warnings.Post);
-        }
-        catch
-        {
-            storeWarnings.ForEach(warnings.Post);
-            throw;
-        }
-        lock (_lock) _opened = peer;
-        storeWarnings.ForEach(warnings.Send);
-        return peer;
-    }
-
-    private LoopPeer Open(Action<string> onStoreWarning, Action<string> onLoopWarning)
-    {
-        ArgumentException.ThrowIfNullOrWhiteSpace(Folder);
-        ArgumentOutOfRangeException.ThrowIfNegative(FetchMax);
-        var (peers, relays, folder) = (ParseAddresses(Peers), ParseAddresses(Via), new StoreFolder(Folder));
-        _server ??= Server is null ? null : new(Server, Token);
-        var environment = PeerEnvironment.Default with
-        {
-            Stamps = new(Name, includesTime: true),
-            Attachments = new() { FetchMax = FetchMax },
-            FreeBytes = folder.FreeBytes,
-            WakeUp = new(),
-            DisposedName = typeof(HhsPeer).FullName,
-        };
-        var store = folder.Open(StoreBytesMax, onStoreWarning);
-        try
-        {
-            _guard = _server is null ? null : new(store, RequireLogin);
-            // Exempt the current task from the login check.
-            // The event loop and the background work start below and inherit the exemption, so they can use the store even while the app's
-            // calls are refused.
-            _guard?.ExemptCurrentTask();
-            var peer = new LoopPeer(store, ConnectAsync, environment: environment)
-            {
-                NoPeerMessage = NoPeerMessage,
-                CheckCaller = () => _guard?.ThrowIfRefused(),
-            };
-            peer.Logged += onLoopWarning;
-            // The Login property creates the login client on first access. Access it now, so that two threads cannot race to create the client later.
-            if (_server is not null) _ = peer.Login;
-            peers.ForEach(peer.AddPeer);
-            relays.ForEach(peer.AddBlindRelay);
-            _server?.Start(peer, _guard!);
-            return peer;
-        }
-        catch
-        {
-            store.Dispose();
-            throw;
-        }
-    }
-
-    // Opens the store, and waits until the server has reported who is logged in.
-    // Without the wait, a user who does not own the store could write to it before the login check refuses that user.
-    private async Task<LoopPeer> EnsureOpenForUserAsync(CancellationToken cancel)
-    {
-        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
-        if (_server is not null) await _server.WaitForLoginAsync(peer, LoginTimeout, cancel).ConfigureAwait(false);
-        _guard?.ThrowIfRefused();
-        return peer;
-    }
-
-    private async Task<IFrameTransport> ConnectAsync(Uri address) => address == _server?.SocketAddress
-        ? await _server.ConnectAsync(await _opening!.ConfigureAwait(false)).ConfigureAwait(false)
-        : await Connect(address).ConfigureAwait(false);
-
-    private async Task CloseAsync()
-    {
-        if (_opened is null && _opening is not null) await ((Task)_opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_opened is not null) await _opened.DisposeAsync().ConfigureAwait(false);
-        _server?.Dispose();
-        if (_server is null || _opened?.Login.IsSignedOut != true) return;
-        // Erase the store's files after a sign-out. This is done only here, because this method runs exactly once.
-        // A repeated erase after the disposal could delete the store that the next user has created in the same folder.
-        _erasing = Task.Run(() => new StoreFolder(Folder).Erase());
-        // An erase error is suppressed here, because SignOutAsync awaits the same task and throws the error to the app.
-        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closing is not null, this);
-
-    private void ThrowIfUnusable()
-    {
-        ThrowIfClosed();
-        _guard?.ThrowIfRefused();
-    }
-
-    private static List<PeerAddress> ParseAddresses(IReadOnlyList<string> texts) => [.. texts.Select(ParseAddress)];
-
-    private static PeerAddress ParseAddress(string text)
-    {
-        if (!PeerAddress.TryParse(text.Trim(), out var address, out string error)) throw new ArgumentException(error);
-        if (address.Endpoint.Scheme is "ws" or "wss") return address;
-        throw new ArgumentException($"'{text}' cannot be dialled: an app supports only ws:// and wss://");
-    }
-
-    private const string NoPeerMessage =
-        "an invitation would not work: no connected peer has the object. Name a relay in Peers or Via, and look at Connections";
 }

@@ -29,7 +29,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     private RecordFraming _format = null!;
     private Tombstones _tombstones = new();
     private long _end, _garbageBytes;
-    private bool _isDisposed, _hasSecondHeader;
+    private bool _hasSecondHeader;
 
     /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
@@ -46,12 +46,6 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         TranslateIoErrors(_pieces.ReserveSlots);
         Opening = new(Version, null, Quarantine);
     }
-
-    /// <summary>
-    /// The size limit of the store in bytes, not counting deleted data that is still in the file.
-    /// Above the limit, new entries are refused, but objects can still be deleted.
-    /// </summary>
-    public long BytesMax { get; init; } = long.MaxValue;
 
     /// <inheritdoc cref="PieceStore.Truncated"/>
     public event Action<ContentHash>? AttachmentTruncated
@@ -94,7 +88,6 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         using var locked = _lock.EnterScope();
-        if (_end - _garbageBytes > BytesMax) throw new JournalException(JournalFault.Full, $"it has {BytesMax >> 20} MiB, the most for an app: drop an object");
         long before = _end;
         var runs = new List<PieceRun>();
         try
@@ -121,7 +114,6 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     }
 
     /// <inheritdoc/>
-    /// <remarks><see cref="BytesMax"/> does not apply, because a store at its limit must still get its unsaved writes to the server.</remarks>
     public void Replace(LogReplacement replacement)
     {
         using var locked = _lock.EnterScope();
@@ -245,20 +237,10 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
 
-    /// <summary>Runs an action on a file next to the store, and prevents the store from closing meanwhile.</summary>
-    /// <exception cref="ObjectDisposedException">The store is closed.</exception>
-    public void WhileOpen(Action work)
-    {
-        using var locked = _lock.EnterScope();
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
-        work();
-    }
-
     /// <inheritdoc/>
     public void Dispose()
     {
         using var locked = _lock.EnterScope();
-        _isDisposed = true;
         _file.Dispose();
         _pieces.Dispose();
     }

@@ -11,11 +11,12 @@ namespace Hhs.Actors.Attachments;
 /// <remarks>Files are always encrypted, and are never in memory as a whole. Safe for use by many threads. Source: docs/attachments.md.</remarks>
 public sealed class AttachmentStore
 {
-    private readonly IAttachmentHost _host;
-    private readonly AttachmentWriter _writer;
-    private readonly AttachmentReader _reader;
+    private readonly Func<CancellationToken, Task<IAttachmentHost>> _openHost;
 
-    internal AttachmentStore(IAttachmentHost host) => (_host, _writer, _reader) = (host, new(host, SystemRandom.Instance), new(host));
+    internal AttachmentStore(IAttachmentHost host) => _openHost = _ => Task.FromResult(host);
+
+    /// <summary>Creates the attachments of a host whose store may still be opening.</summary>
+    internal AttachmentStore(Func<CancellationToken, Task<IAttachmentHost>> openHost) => _openHost = openHost;
 
     /// <summary>Adds a file, and returns its reference once the file is stored.</summary>
     /// <remarks>Put the reference into an item, because a file that no object refers to is eventually deleted.</remarks>
@@ -48,9 +49,10 @@ public sealed class AttachmentStore
     {
         ArgumentNullException.ThrowIfNull(content);
         (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
+        var writer = new AttachmentWriter(await _openHost(cancel).ConfigureAwait(false), SystemRandom.Instance);
         // Run on the thread pool. Reads from a memory stream complete synchronously, so encrypting the file would otherwise block the
         // caller, which may be a UI thread.
-        if (content.CanSeek) return await Task.Run(() => _writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
+        if (content.CanSeek) return await Task.Run(() => writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
         var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
         await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
     }
@@ -60,7 +62,11 @@ public sealed class AttachmentStore
     /// No peer has sent a piece within <c>hhs.objects.fetch-timeout</c> (<see cref="RejectCode.TimedOut"/>), or the reference does not match the file
     /// (<see cref="RejectCode.BadCiphertext"/>). Reading the stream can throw the same exceptions.
     /// </exception>
-    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default) => _reader.OpenAsync(ArgumentChecks.NotNull(attachment), cancel);
+    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(attachment);
+        return WithHostAsync(host => new AttachmentReader(host).OpenAsync(attachment, cancel), cancel);
+    }
 
     /// <summary>
     /// Saves a file in a folder under its <see cref="Attachment.SafeName"/>, and returns the path. A partly written file never has that name.
@@ -98,18 +104,24 @@ public sealed class AttachmentStore
 
     /// <summary>Returns how much of a file is on this device, and whether another device has all of it. It fetches nothing.</summary>
     /// <exception cref="HhsException">The reference does not match the file.</exception>
-    public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
-        _reader.StatusAsync(ArgumentChecks.NotNull(attachment), cancel);
+    public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(attachment);
+        return WithHostAsync(host => new AttachmentReader(host).StatusAsync(attachment, cancel), cancel);
+    }
 
     /// <summary>
     /// Deletes the files that no object on this device refers to, without the usual wait of 30 days. Undo does not restore them, and peers keep their copies.
     /// </summary>
     /// <remarks>It reads the whole store. A file that was added within the last hour stays if its reference was never stored.</remarks>
-    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _host.Manager.FreeForAppAsync(cancel);
+    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => WithHostAsync(host => host.Manager.FreeForAppAsync(cancel), cancel);
 
     /// <summary>Returns the path for the n-th file with the same name: <c>fern.jpg</c>, <c>fern (2).jpg</c>, and so on.</summary>
     internal static string PathIn(string folder, string name, int number) =>
         Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
+
+    private async Task<T> WithHostAsync<T>(Func<IAttachmentHost, Task<T>> work, CancellationToken cancel) =>
+        await work(await _openHost(cancel).ConfigureAwait(false)).ConfigureAwait(false);
 
     private static string ResolvePath(string path) =>
         HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");

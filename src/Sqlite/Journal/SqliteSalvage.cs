@@ -33,11 +33,41 @@ namespace Hhs.Actors.Journal;
         bool hasBlocks = old.QueryNumber("PRAGMA user_version") >= SqliteSchema.BlocksSince;
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(freshPath))!);
         TempFiles.CreateForOwner(freshPath);
-        using var fresh = SqliteJournal.Open(freshPath);
+        using var fresh = SqliteJournal.Open(freshPath, old.IsDeviceStore ? SqliteOptions.Device : new());
         long lost = CountQuarantined(old);
         foreach (var (id, hash, counted) in objects) lost += Math.Max(0, counted - CopyObject(old, id, hash, hasBlocks, fresh));
-        CopySettings(old, fresh);
+        fresh.Import(SettingsOf(old), old.IsDeviceStore ? LossesOf(old, fresh) : []);
         return new(fresh.Objects.Count, fresh.Objects.Sum(o => o.EntryCount), lost);
+    }
+
+    // A device's new store lists the losses, so that the app is warned until they are back, and keeps the attachments that they refer to.
+    private static List<QuarantinedRecord> LossesOf(SqliteSession old, SqliteJournal fresh)
+    {
+        var losses = new List<QuarantinedRecord>();
+        TryRead(() => losses.AddRange(SqliteRepair.ReadQuarantine(old)));
+        var rows = old["SELECT hash, entries, frontier FROM object"];
+        while (rows.Step())
+        {
+            if (rows.Blob(0) is not { Length: ContentHash.SizeBytes } hash) continue;
+            var id = ContentHash.FromDigest(hash);
+            if (!FrontierCodec.TryRead(id, rows.Integer(1), rows.Blob(2), out var heads) || heads is null) continue;
+            losses.AddRange(heads.Where(head => !fresh.Contains(id, head)).Select(head => new QuarantinedRecord(id, head, LostHead)));
+        }
+        return losses;
+    }
+
+    // Returns false if the read meets a corrupt page.
+    private static bool TryRead(Action read)
+    {
+        try
+        {
+            read();
+            return true;
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
+        {
+            return false;
+        }
     }
 
     private static List<(long Id, ContentHash Hash, long Counted)> ObjectsOf(SqliteSession old)
@@ -54,14 +84,9 @@ namespace Hhs.Actors.Journal;
     // Counts the entries that the old store had already quarantined as damaged. They count as lost too, but are no longer part of any object's entry count.
     private static long CountQuarantined(SqliteSession old)
     {
-        try
-        {
-            return old.QueryNumber("SELECT COUNT(*) FROM quarantine");
-        }
-        catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
-        {
-            return 0;
-        }
+        long count = 0;
+        TryRead(() => count = old.QueryNumber("SELECT COUNT(*) FROM quarantine"));
+        return count;
     }
 
     private static long CopyObject(SqliteSession old, long id, ContentHash hash, bool hasBlocks, SqliteJournal fresh)
@@ -69,6 +94,7 @@ namespace Hhs.Actors.Journal;
         var index = new SqliteIndex(old, id, hash);
         var scan = index.SalvageScan();
         var batch = new List<JournalEntry>();
+        long batchBytes = 0;
         foreach (var (place, entry) in scan.Scan(index.RowsSkippingBadPages(hasBlocks)))
         {
             if ((index.LastPayload?.ToArray() ?? PayloadAt(old, place, entry.Header.Hash)) is not { } payload)
@@ -77,9 +103,11 @@ namespace Hhs.Actors.Journal;
                 continue;
             }
             batch.Add(new(entry.Header, payload, entry.Tags));
-            if (batch.Count < EntriesPerCommit) continue;
+            batchBytes += payload.Length;
+            if (batch.Count < EntriesPerCommit && batchBytes < BytesPerCommit) continue;
             fresh.Append([new(hash, batch)]);
             batch.Clear();
+            batchBytes = 0;
         }
         fresh.Append([new(hash, batch)]);
         return scan.Intact;
@@ -100,19 +128,35 @@ namespace Hhs.Actors.Journal;
         return RecordCodec.PayloadChecksum(place, entry.ToBytes(), body) == row.Integer(1) ? body.ToArray() : null;
     }
 
-    private static void CopySettings(SqliteSession old, SqliteJournal fresh)
+    // Lost settings, such as the names of objects, must not fail the salvage, because the entries matter more.
+    private static Dictionary<string, ReadOnlyMemory<byte>> SettingsOf(SqliteSession old)
     {
-        try
+        var (table, found) = (new SqliteSettings(old), new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal));
+        if (!TryRead(Scan)) TryRead(LookUpEachName);
+        return found;
+
+        void Scan()
         {
-            var rows = old["SELECT name, value FROM setting"];
-            while (rows.Step()) fresh.PutSetting(rows.Text(0), rows.Blob(1).ToArray());
+            foreach (var (name, value) in table.ReadIntact(old, prefix: "")) found[name] = value;
         }
-        catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
+
+        // A device's store has the names in a separate index, which leads to the settings behind a corrupt page.
+        void LookUpEachName()
         {
-            // Lost settings, such as the names of objects, must not fail the salvage, because the entries matter more.
+            var names = old["SELECT name FROM setting ORDER BY name"];
+            while (names.Step()) TryRead(() => LookUp(names.Text(0)));
+        }
+
+        void LookUp(string name)
+        {
+            if (table.Read(old, name, out _) is { } value) found[name] = value;
         }
     }
 
+    /// <summary>The reason of a record that stands for an object's newest entry, and for an unknown number of entries before it.</summary>
+    internal const string LostHead = "the entry was lost with a corrupt part of the database, and earlier entries may be lost too";
+
     private const int CacheKibibytes = 32 << 10;
     private const int EntriesPerCommit = 1000;
+    private const int BytesPerCommit = 4 << 20;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -42,14 +43,19 @@ public sealed class AppProcessTests : Apps
     {
         using var needs = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Join(AppContext.BaseDirectory, "Hhs.DeviceProgram.deps.json"), Cancel));
         string[] libraries = [.. needs.RootElement.GetProperty("libraries").EnumerateObject().Select(library => library.Name.Split('/')[0])];
-        Assert.Equal(
-            ["ADRaffy.ENSNormalize", "BouncyCastle.Cryptography", "Hhs.DeviceProgram", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "libsodium"],
-            libraries.Order(StringComparer.Ordinal));
+        string[] managed =
+        [
+            "ADRaffy.ENSNormalize", "BouncyCastle.Cryptography", "Hhs.DeviceProgram", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sqlite",
+        ];
+        Assert.Equal([.. managed, "libsodium"], libraries.Where(name => !name.StartsWith("SQLite", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 
         // Without the list of its libraries, the program takes those of its folder.
         string copy = Directory.CreateDirectory(FolderOf("program")).FullName;
-        string[] files = [AppProcess.FileName, "Hhs.DeviceProgram.runtimeconfig.json", .. libraries.Except(["libsodium"]).Select(name => $"{name}.dll")];
+        string[] files = [AppProcess.FileName, "Hhs.DeviceProgram.runtimeconfig.json", .. managed.Select(name => $"{name}.dll")];
         foreach (string file in files) File.Copy(Path.Join(AppContext.BaseDirectory, file), Path.Join(copy, file));
+        string native = Path.Join(AppContext.BaseDirectory, "runtimes", PortableRuntime, "native");
+        foreach (string file in Directory.GetFiles(AppContext.BaseDirectory, "SQLitePCLRaw.*.dll").Concat(Directory.GetFiles(native, "*e_sqlite3*")))
+            File.Copy(file, Path.Join(copy, Path.GetFileName(file)));
         await QueryAndSyncAsync(Path.Join(copy, AppProcess.FileName), "BouncyCastle", "a");
     }
 
@@ -103,6 +109,9 @@ public sealed class AppProcessTests : Apps
     }
 
     private AppProcess Run(string program, params string[] relays) => Ended(new AppProcess(program, FolderOf("app"), relays));
+
+    private static string PortableRuntime =>
+        $"{(OperatingSystem.IsWindows() ? "win" : OperatingSystem.IsMacOS() ? "osx" : "linux")}-{RuntimeInformation.RuntimeIdentifier.Split('-')[^1]}";
 
     private static string Sync => $"sync {(int)Hang.Wait.TotalSeconds}";
 }

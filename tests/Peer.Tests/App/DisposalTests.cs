@@ -55,15 +55,13 @@ public sealed class DisposalTests : Apps
     [Fact(Timeout = Hang.Test)]
     public async Task A_warning_callback_may_use_the_peer_while_the_store_opens_and_may_throw()
     {
-        var first = Start("ann");
-        var key = first.KeyId;
-        await first.DisposeAsync();
-        await File.AppendAllTextAsync(FolderOf("ann/store.hhs"), "a write that was cut off", Cancel);
+        await using (var first = Start("ann")) await first.OpenAsync(Cancel);
+        File.Delete(FolderOf("ann/device.db"));
         HhsPeer app = null!;
         app = new() { Folder = FolderOf("ann"), Warn = Warn };
 
         Assert.Equal(0, await Ended(app).Map("todos", TodoJson.Default.Todo).CountAsync());
-        Assert.StartsWith($"{key}: The end of", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.StartsWith($"{app.KeyId}: {FolderOf("ann")}", Assert.Single(Warnings), StringComparison.Ordinal);
 
         void Warn(string warning)
         {

@@ -76,23 +76,36 @@ public sealed class ReturnedWriteTests : Apps
     public async Task A_write_fails_once_the_store_was_deleted_or_replaced(bool isReplaced)
     {
         Platform.NeedsLinux("other systems lock the file, or are not checked");
+        await using (var other = Start("other")) await other.OpenAsync(Cancel);
         var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
         await todos.AddAsync(new("before"));
 
-        string path = FolderOf("ann/store.hhs");
-        if (isReplaced)
-        {
-            Assert.Equal(0, (await AppProcess.RunAsync("cp", "-p", path, path + ".new")).Code);
-            File.Move(path + ".new", path, overwrite: true);
-        }
-        else
-        {
-            File.Delete(path);
-        }
+        Directory.Delete(FolderOf("ann"), recursive: true);
+        if (isReplaced) Directory.Move(FolderOf("other"), FolderOf("ann"));
 
         var refused = await Assert.ThrowsAsync<HhsException>(() => todos.AddAsync(new("after")));
         Assert.Equal(RejectCode.NotStored, refused.Why.Code);
-        Assert.Contains("deleted, moved or replaced", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(isReplaced ? "replaced" : "deleted", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("device.db")]
+    [InlineData("device.db-wal")]
+    [InlineData("store.hhs")]
+    public async Task No_returned_write_is_lost_when_a_cloud_drive_replaces_a_file_with_its_copy(string name)
+    {
+        Platform.NeedsLinux("other systems lock the file, or are not checked");
+        var app = Start("ann");
+        var todos = app.Map("todos", TodoJson.Default.Todo);
+        List<string> returned = [await todos.AddAsync(new("before"))];
+
+        Assert.Equal(0, (await AppProcess.RunAsync("cp", "-p", FolderOf($"ann/{name}"), FolderOf("copy"))).Code);
+        File.Move(FolderOf("copy"), FolderOf($"ann/{name}"), overwrite: true);
+        var failure = await Record.ExceptionAsync(async () => returned.Add(await todos.AddAsync(new("after"))));
+        await app.DisposeAsync();
+
+        Assert.True(failure is null or HhsException { Why.Code: RejectCode.NotStored }, $"{failure}");
+        await AssertStoredAsync("ann", "todos", returned);
     }
 
     private async Task AssertStoredAsync(string folder, string name, IEnumerable<string> keys, bool isPrivate = false)

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
@@ -5,66 +6,30 @@ using Hhs.Model;
 
 namespace Hhs.Peer.Tests.App;
 
-/// <summary>An app whose store is damaged, full or read-only.</summary>
+/// <summary>An app whose store is full, read-only or missing.</summary>
 public sealed class StoreTroubleTests : Apps
 {
-    [Theory(Timeout = Hang.Test)]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Damage_is_told_and_the_lost_items_come_again_from_a_relay(bool isPrivate)
-    {
-        var relay = await RelayAsync();
-        var app = Start("ann", relay);
-        var todos = app.Map("todos", TodoJson.Default.Todo, isPrivate);
-        await todos.PutAsync("bread", new("bread"));
-        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
-        await todos.PutAsync("long", new(new('a', 30_000)));   // most of the file, so its middle lies here
-        await todos.PutAsync("tea", new("tea"));
-        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
-        await app.DisposeAsync();
-        await DamageAsync(bytes => bytes.Length / 2);
-
-        Assert.Equal(1, await CountAsync("ann", isPrivate));
-        Assert.Contains(Warnings, told => told.Contains("store.hhs is damaged", StringComparison.Ordinal));
-        Assert.Contains(Warnings, warning => warning.Contains("Missing changes: 2.", StringComparison.Ordinal));
-        await using (var offline = Start("ann")) Assert.Equal(2, await MissingAsync(offline));
-        app = Start("ann", relay);
-        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
-        Assert.Equal(0, await MissingAsync(app));
-        await app.DisposeAsync();
-        Warnings.Clear();
-        Assert.Equal(3, await CountAsync("ann", isPrivate));
-        Assert.DoesNotContain(Warnings, warning => warning.Contains("damaged", StringComparison.Ordinal));
-
-        async Task<int> MissingAsync(HhsPeer peer) =>
-            (await (await peer.Map("todos", TodoJson.Default.Todo, isPrivate).RecordAsync()).Object.StatusAsync(Cancel)).MissingEntries;
-    }
-
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_key_is_told_and_open_items_stay()
-    {
-        await using (var app = Start("ann")) await app.Map("todos", TodoJson.Default.Todo).PutAsync("bread", new("bread"));
-        await DamageAsync(bytes => bytes.AsSpan().IndexOf("identity"u8));
-        Assert.Equal(1, await CountAsync("ann"));
-        Assert.Contains(Warnings, told => told.Contains("key is lost", StringComparison.Ordinal));
-    }
-
     [Fact(Timeout = Hang.Test)]
     public async Task A_full_and_a_read_only_disk_are_named_and_lose_no_write_that_has_returned()
     {
         string disk = Directory.CreateDirectory(FolderOf("disk")).FullName;
-        Assert.SkipUnless(OperatingSystem.IsLinux() && await MountAsync("-t", "tmpfs", "-o", "size=256k", "tmpfs", disk), "no right to mount a disk");
+        Assert.SkipUnless(OperatingSystem.IsLinux() && await MountAsync("-t", "tmpfs", "-o", "size=4m", "tmpfs", disk), "no right to mount a disk");
         var (app, later) = (Start("disk/ann"), Start("disk/ann"));
         try
         {
+            var noRoom = await Assert.ThrowsAsync<HhsException>(() => app.Attachments.AddAsync(new MemoryStream(new byte[5_000_000]), "photo.bin"));
+            Assert.Contains("disk is full", noRoom.Message, StringComparison.Ordinal);
             var (stored, why) = await FillAsync(app);
-            Assert.Contains("No space left on device", why, StringComparison.Ordinal);
+            Assert.Contains("disk is full", why, StringComparison.Ordinal);
             await app.DisposeAsync();
             Assert.Equal(stored, await CountAsync("disk/ann"));
 
             var todos = later.Map("todos", TodoJson.Default.Todo);
-            await Assert.ThrowsAsync<HhsException>(() => todos.PutAsync("more", Long));
-            Assert.True(await MountAsync("-o", "remount,size=1m", disk));
+            await Assert.ThrowsAsync<HhsException>(async () =>
+            {
+                for (; stored < 200; stored++) await todos.PutAsync($"{stored}", Long);
+            });
+            Assert.True(await MountAsync("-o", "remount,size=12m", disk));
             await todos.PutAsync("more", Long);
             await later.DisposeAsync();
             Assert.Equal(stored + 1, await CountAsync("disk/ann"));
@@ -86,21 +51,24 @@ public sealed class StoreTroubleTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_at_its_limit_says_so_and_a_drop_makes_room_that_stays_after_a_restart()
+    public async Task A_deleted_database_is_reported()
     {
-        var app = Limited();
-        var old = app.Map("old", TodoJson.Default.Todo);
-        foreach (string key in (string[])["a", "b", "c", "d"]) await old.PutAsync(key, Long);
-        var (stored, why) = await FillAsync(app);
-        Assert.Contains("it has 1 MiB, the most for an app", why, StringComparison.Ordinal);
-        await app.Opened.Device.DropAsync((await old.RecordAsync()).Object.Id, Cancel);
-        await app.DisposeAsync();
+        await CountAsync("ann");
+        Assert.Empty(Warnings);
+        File.Delete(FolderOf("ann/device.db"));
 
-        var todos = Limited().Map("todos", TodoJson.Default.Todo);
-        Assert.Equal(stored, await todos.CountAsync());
-        await todos.PutAsync("more", Long);
+        Assert.Equal(0, await CountAsync("ann"));
+        Assert.Contains("device.db is missing", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
 
-        HhsPeer Limited() => Ended(new HhsPeer { Folder = FolderOf("ann"), StoreBytesMax = 1 << 20 });
+    [Fact(Timeout = Hang.Test)]
+    public async Task Only_the_owner_can_read_the_files_with_keys_and_data()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no file modes");
+        await Start("ann").Devices.WordsAsync(Cancel);
+
+        foreach (string name in (string[])["device.db", "device.db-wal", "device.db-shm", "recovery.key"])
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(FolderOf($"ann/{name}")).UnixFileMode);
     }
 
     // Writes until it is refused. The refused item must not be shown.
@@ -117,18 +85,11 @@ public sealed class StoreTroubleTests : Apps
         return (stored, refused.Message);
     }
 
-    private async Task DamageAsync(Func<byte[], int> where)
-    {
-        byte[] bytes = await File.ReadAllBytesAsync(FolderOf("ann/store.hhs"), Cancel);
-        bytes[where(bytes)] ^= 1;
-        await File.WriteAllBytesAsync(FolderOf("ann/store.hhs"), bytes, Cancel);
-    }
-
-    private async Task<int> CountAsync(string folder, bool isPrivate = false)
+    private async Task<int> CountAsync(string folder)
     {
         await using var app = Start(folder);
-        return await app.Map("todos", TodoJson.Default.Todo, isPrivate).CountAsync();
+        return await app.Map("todos", TodoJson.Default.Todo).CountAsync();
     }
 
-    private static readonly Todo Long = new(new('a', 30_000));
+    private static Todo Long => new(RandomNumberGenerator.GetHexString(60_000));
 }

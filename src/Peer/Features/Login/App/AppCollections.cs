@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Peer.Login;
 using Hhs.Protocols.Invitation;
@@ -20,31 +22,74 @@ internal sealed class AppCollections(HhsPeer app)
     public IEnumerable<string> Pending => _pending.Keys;
 
     /// <summary>Returns the resolver for one kind of collection, such as "map".</summary>
-    public INamedObjects Of(string kind) => new Resolver(app, kind);
+    public INamedObjects Of(string kind) => new Resolver(this, kind);
 
-    public void AddPending(string name, string kind) => _pending[NameNormalizer.Composed(name)] = kind;
-
-    public void RemovePending(string name) => _pending.TryRemove(NameNormalizer.Composed(name), out _);
-
-    /// <summary>Records that a name is open, and throws if the app expects another kind of collection than the server has.</summary>
-    public void OnOpened(string name, string kind, string? expected)
+    /// <summary>Returns the resolver of a collection that the server hosts, or null for any other collection.</summary>
+    /// <remarks>It adds the name to <see cref="Pending"/>.</remarks>
+    public INamedObjects? Find(string name, string kind, bool isPrivate)
     {
-        expected ??= _pending.GetValueOrDefault(NameNormalizer.Composed(name), kind);
-        if (expected != kind) throw HhsException.Invalid($"'{name}' is a {kind} at the server, and not a {expected}");
+        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
+        if (app.Server is null || isPrivate) return null;
+        _pending[NameNormalizer.Composed(name)] = kind;
+        return Of(kind);
+    }
+
+    /// <summary>Opens the store for a call that needs the server.</summary>
+    public ConfiguredTaskAwaitable<LoopPeer> OpenStoreAsync(CancellationToken cancel)
+    {
+        RequireServer();
+        return app.Lifetime.OpenForUserAsync(cancel);
+    }
+
+    /// <summary>Opens a collection, and returns its id. A collection that is already stored opens without the network.</summary>
+    /// <exception cref="HhsException">The server refuses the name, or has another kind of collection than the app expects.</exception>
+    public async Task<ContentHash> OpenAsync(string name, string? expectedKind, CancellationToken cancel)
+    {
+        RequireServer();
+        var running = await app.Lifetime.OpenAsync(cancel);
+        bool isStored = new LocalNames(running.Peer.Journal).TryFind(name, out _);
+        if (!isStored) await running.Server!.CheckLoginAsync(running.Peer, cancel).ConfigureAwait(false);
+        var (id, kind) = await running.Peer.Login.OpenAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
+        expectedKind ??= _pending.GetValueOrDefault(NameNormalizer.Composed(name), kind);
+        if (expectedKind != kind) throw HhsException.Invalid($"'{name}' is a {kind} at the server, and not a {expectedKind}");
+        RemovePending(name);
+        return id;
+    }
+
+    /// <inheritdoc cref="HhsPeer.CloseCollectionAsync"/>
+    public async Task CloseAsync(string name, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var peer = await OpenStoreAsync(cancel);
+        await peer.Login.Closer.CloseAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
         RemovePending(name);
     }
 
-    public static HhsException TakesNoInvitation(string? name) =>
+    public void RequireServer()
+    {
+        if (app.Server is null) throw HhsException.Invalid("this peer has no Server");
+    }
+
+    /// <summary>Throws if a name that is about to take an invitation belongs to the server.</summary>
+    /// <remarks>A name that is already open needs no check, because a private collection refuses to open an unencrypted object.</remarks>
+    public void RequireLocal(string? name)
+    {
+        if (Pending.Contains(name)) throw TakesNoInvitation(name);
+    }
+
+    private void RemovePending(string name) => _pending.TryRemove(NameNormalizer.Composed(name), out _);
+
+    private static HhsException TakesNoInvitation(string? name) =>
         HhsException.Invalid($"'{name}' belongs to the server, and takes no invitation: join with a private collection");
 
-    private sealed class Resolver(HhsPeer app, string kind) : INamedObjects
+    private sealed class Resolver(AppCollections collections, string kind) : INamedObjects
     {
         public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
         {
-            var peer = await app.OpenAtServerAsync(cancel).ConfigureAwait(false);
+            var peer = await collections.OpenStoreAsync(cancel);
             while (true)
             {
-                await app.OpenServerCollectionAsync(peer, name, kind, cancel).ConfigureAwait(false);
+                await collections.OpenAsync(name, kind, cancel).ConfigureAwait(false);
                 var bound = await peer.Loop.GetAsync(() => BindAsync(peer, peer.Login.Find(NameNormalizer.Composed(name)))).ConfigureAwait(false);
                 if (await bound.ConfigureAwait(false) is { } binding) return binding;
             }

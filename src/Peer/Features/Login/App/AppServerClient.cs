@@ -28,9 +28,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     // All callers share this task and its timeout, so that an unresponsive network delays the app's start only once.
     private Task? _firstLoginWait;
 
-    public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
-        ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
-        : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
+    public Uri SocketAddress { get; } = AppAddresses.SocketOf(endpoint);
 
     /// <summary>Attaches this client to a peer that has just opened, and asks the server who is logged in.</summary>
     public void Start(LoopPeer peer, LoginGuard guard)

@@ -19,7 +19,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
 
     public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
     {
-        var peer = await app.OpenAtServerAsync(cancel).ConfigureAwait(false);
+        var peer = await app.ServerCollections.OpenStoreAsync(cancel);
         var maps = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () => ReadItems(peer), cancel).ConfigureAwait(false);
         var matches = new List<QueryMatch<T>>();
         foreach (var (map, items) in maps)
@@ -38,7 +38,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
 
     public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        var peer = await app.OpenAtServerAsync(cancel).ConfigureAwait(false);
+        var peer = await app.ServerCollections.OpenStoreAsync(cancel);
         List<MapVersion>? last = null;
         while (true) yield return last = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, IfChanged, cancel).ConfigureAwait(false);
 
@@ -73,7 +73,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
         foreach (var (name, id, kind) in names.Ready)
         {
             if (kind != "map") throw HhsException.Invalid($"'{name}' is a {kind} at the server, and not a map");
-            if (peer.Replicas.Find(id) is { } driver && ServerCollection.ReadableObjectOf(driver) is { } map)
+            if (peer.Replicas.FindAndPin(id) is { } driver && ServerCollection.ReadableObjectOf(driver) is { } map)
                 versions.Add(new(name, map, map.Scope.Log.FrontierVersion));
         }
         return versions;

@@ -35,10 +35,12 @@ public static class HhsPeerSpaceExtensions
     {
         var shape = new SpaceShape<T>(types, isServed: true);
         var space = new ReplicatedSpace<T>(name, ServerOf(peer, name), _ => Task.FromResult(peer.PublicKey), shape);
+        await peer.Lifetime.OpenAsync(cancel);   // Reading the public key would otherwise block.
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
 
-    private static INamedObjects ServerOf(HhsPeer peer, string name) => ArgumentChecks.NotNull(peer).FindServer(name, ServedSpace.Kind, isPrivate: false)
+    private static INamedObjects ServerOf(HhsPeer peer, string name) =>
+        ArgumentChecks.NotNull(peer).ServerCollections.Find(name, ServedSpace.Kind, isPrivate: false)
         ?? throw HhsException.Invalid("this peer has no Server: open a local space with SpaceAsync");
 }

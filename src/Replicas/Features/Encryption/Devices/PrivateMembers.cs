@@ -9,12 +9,16 @@ namespace Hhs.Actors.Node;
 /// <remarks>Source: docs/sharing.md.</remarks>
 public sealed class PrivateMembers
 {
-    private readonly IPersonHost _host;
-    private readonly IObjectHost _objects;
-    private readonly Action _throwIfStopped;
+    private readonly Func<CancellationToken, Task<(IPersonHost Host, IObjectHost Objects)>> _openHost;
 
-    internal PrivateMembers(IPersonHost host, IObjectHost objects, Action throwIfStopped) =>
-        (_host, _objects, _throwIfStopped) = (host, objects, throwIfStopped);
+    internal PrivateMembers(IPersonHost host, IObjectHost objects, Action throwIfStopped) => _openHost = _ =>
+    {
+        throwIfStopped();
+        return Task.FromResult((host, objects));
+    };
+
+    /// <summary>Creates an instance for a host whose store may still be opening.</summary>
+    internal PrivateMembers(Func<CancellationToken, Task<(IPersonHost, IObjectHost)>> openHost) => _openHost = openHost;
 
     /// <summary>Gives a person a name that only your devices see. It appears as <see cref="ObjectMember.Name"/> in every private object.</summary>
     /// <param name="person">The person's key id, from <see cref="ObjectMember.Person"/>.</param>
@@ -24,8 +28,7 @@ public sealed class PrivateMembers
     public Task NameAsync(KeyId person, string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        _throwIfStopped();
-        return Task.Run(() => ((OwnNotes)_objects.Notes).NameAsync(person, name), cancel).WaitAsync(cancel);
+        return WithHostAsync((_, objects) => ((OwnNotes)objects.Notes).NameAsync(person, name), cancel).WaitAsync(cancel);
     }
 
     /// <summary>The outcome that <see cref="RestoreTextsAsync"/> would have. Changes nothing.</summary>
@@ -68,10 +71,17 @@ public sealed class PrivateMembers
     public Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
         RunUndoAsync(id, undoer => undoer.UndoAsync(undoer.EntriesOf(who), commit: true, cancel: cancel), cancel);
 
-    // Runs on the thread pool, because the operation reads the object's whole log from the store.
-    private Task<MemberUndo> RunUndoAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel)
+    private Task<MemberUndo> RunUndoAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel) =>
+        WithHostAsync((host, objects) => undo(new(host.Journal, host.Identity, new(objects, id))), cancel);
+
+    // Runs on the thread pool, because reading the store may block.
+    private Task<T> WithHostAsync<T>(Func<IPersonHost, IObjectHost, Task<T>> work, CancellationToken cancel)
     {
-        _throwIfStopped();
-        return Task.Run(() => undo(new(_host.Journal, _host.Identity, new(_objects, id))), cancel);
+        var opening = _openHost(cancel);
+        return Task.Run(async () =>
+        {
+            var (host, objects) = await opening.ConfigureAwait(false);
+            return await work(host, objects).ConfigureAwait(false);
+        }, cancel);
     }
 }

@@ -7,11 +7,16 @@ namespace Hhs.Actors.Node;
 /// <remarks>Source: docs/recovery.md.</remarks>
 public sealed class UserDevices
 {
-    private readonly IPersonHost _host;
-    private readonly PrivateIndexSync _index;
-    private readonly Action _throwIfStopped;
+    private readonly Func<CancellationToken, Task<(IPersonHost Host, PrivateIndexSync Index)>> _openHost;
 
-    internal UserDevices(IPersonHost host, PrivateIndexSync index, Action throwIfStopped) => (_host, _index, _throwIfStopped) = (host, index, throwIfStopped);
+    internal UserDevices(IPersonHost host, PrivateIndexSync index, Action throwIfStopped) => _openHost = _ =>
+    {
+        throwIfStopped();
+        return Task.FromResult((host, index));
+    };
+
+    /// <summary>Creates an instance for a host whose store may still be opening.</summary>
+    internal UserDevices(Func<CancellationToken, Task<(IPersonHost, PrivateIndexSync)>> openHost) => _openHost = openHost;
 
     /// <summary>
     /// Returns this device's card, a text with its public keys and the proof that it is yours.
@@ -45,7 +50,7 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the device has objects of another recovery phrase that would be lost.</exception>
     public Task<IReadOnlyList<ContentHash>> AddAsync(string words, CancellationToken cancel = default) =>
-        WithHomeAsync(home => OwnDevices.SucceededIdsAsync(new OwnDevices(_host, home).AddAsync(OwnDevices.ParsePhrase(words)), cancel), cancel);
+        WithHostAsync((host, index) => OwnDevices.SucceededIdsAsync(new OwnDevices(host, index.Home).AddAsync(OwnDevices.ParsePhrase(words)), cancel), cancel);
 
     /// <summary>
     /// Revokes one of your devices, such as a lost one, so that it cannot read future changes. Returns the ids of the objects that it was removed from.
@@ -59,13 +64,13 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation before anything is revoked.</param>
     /// <exception cref="HhsException">A word is mistyped, the key is not one of your devices, or the device can still read an object afterwards.</exception>
     public Task<IReadOnlyList<ContentHash>> RemoveAsync(string words, KeyId device, CancellationToken cancel = default) =>
-        WithHomeAsync(home => new DeviceRemoval(_host, home, OwnDevices.ParsePhrase(words)).RunOrThrowAsync(device, cancel), cancel);
+        WithHostAsync((host, index) => new DeviceRemoval(host, index.Home, OwnDevices.ParsePhrase(words)).RunOrThrowAsync(device, cancel), cancel);
 
     /// <summary>Returns your devices, as far as this device knows them. This device comes first, and revoked devices come last.</summary>
-    public Task<IReadOnlyList<OwnDevice>> ListAsync(CancellationToken cancel = default) => WithHomeAsync(async home =>
+    public Task<IReadOnlyList<OwnDevice>> ListAsync(CancellationToken cancel = default) => WithHostAsync(async (host, index) =>
     {
-        await _index.UpdateAsync().ConfigureAwait(false);
-        return await new OwnDevices(_host, home).ListAsync().ConfigureAwait(false);
+        await index.UpdateAsync().ConfigureAwait(false);
+        return await new OwnDevices(host, index.Home).ListAsync().ConfigureAwait(false);
     }, cancel);
 
     /// <summary>Gives one of your devices a name that only your devices see.</summary>
@@ -76,7 +81,7 @@ public sealed class UserDevices
     public Task NameAsync(KeyId device, string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return WithHomeAsync(home => new OwnDevices(_host, home).NameAsync(device, name), cancel);
+        return WithHostAsync((host, index) => new OwnDevices(host, index.Home).NameAsync(device, name), cancel);
     }
 
     /// <summary>Generates a new recovery phrase for the user to write down. Nothing changes until you pass it to <see cref="UseNewWordsAsync"/>.</summary>
@@ -99,22 +104,23 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the phrase is not new.</exception>
     public Task<IReadOnlyList<NewWordsOutcome>> UseNewWordsAsync(
-        string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => WithHomeAsync(home =>
+        string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => WithHostAsync((host, index) =>
     {
-        var change = new PhraseChange(_host, home) { ShouldAddMember = (member, _) => members?.Contains(member.Person) == true };
+        var change = new PhraseChange(host, index.Home) { ShouldAddMember = (member, _) => members?.Contains(member.Person) == true };
         return change.RunAsync(OwnDevices.ParsePhrase(words), move, cancel);
     }, cancel);
 
-    // Runs on the thread pool, because reading the store may block.
-    private Task<T> WithPersonAsync<T>(Func<DeviceUser, T> work, CancellationToken cancel)
-    {
-        _throwIfStopped();
-        return Task.Run(() => work(new(_host.Journal, _host.Identity)), cancel);
-    }
+    private Task<T> WithPersonAsync<T>(Func<DeviceUser, T> work, CancellationToken cancel) =>
+        WithHostAsync((host, _) => Task.FromResult(work(new(host.Journal, host.Identity))), cancel);
 
-    private Task<T> WithHomeAsync<T>(Func<PersonHome, Task<T>> work, CancellationToken cancel)
+    // Runs on the thread pool, because reading the store may block.
+    private Task<T> WithHostAsync<T>(Func<IPersonHost, PrivateIndexSync, Task<T>> work, CancellationToken cancel)
     {
-        _throwIfStopped();
-        return Task.Run(() => work(_index.Home), cancel);
+        var opening = _openHost(cancel);
+        return Task.Run(async () =>
+        {
+            var (host, index) = await opening.ConfigureAwait(false);
+            return await work(host, index).ConfigureAwait(false);
+        }, cancel);
     }
 }

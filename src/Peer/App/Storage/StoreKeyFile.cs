@@ -1,11 +1,13 @@
+using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 
-namespace Hhs.Peer.Store;
+namespace Hhs.Peer.App;
 
 /// <summary>
 /// Allows access to a store's key file only while the store is open, because afterwards the folder may be erased or belong to another peer.
 /// </summary>
-internal sealed class StoreKeyFile(IKeyFile file, FileJournal store) : IKeyFile
+[UnsupportedOSPlatform("browser")]
+internal sealed class StoreKeyFile(IKeyFile file, DeviceJournal store) : IKeyFile
 {
     public string Name => file.Name;
 

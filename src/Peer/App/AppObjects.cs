@@ -1,0 +1,59 @@
+using System.Runtime.Versioning;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Peer.App;
+
+/// <summary>Connects an app's local collections, attachments, devices and members to its peer. Each of their calls awaits the opening of the store.</summary>
+[UnsupportedOSPlatform("browser")]
+internal sealed class AppObjects(HhsPeer app) : INamedObjects
+{
+    public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    {
+        var peer = await app.Lifetime.OpenForUserAsync(cancel);
+        return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel)
+    {
+        app.ServerCollections.RequireLocal(name);
+        var running = await app.Lifetime.OpenAsync(cancel);
+        return await running.Peer.Device.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
+    }
+
+    public async Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel)
+    {
+        app.ServerCollections.RequireLocal(name);
+        var running = await app.Lifetime.OpenAsync(cancel);
+        await running.Peer.Device.JoinWithItemsAsync(invitation, name, cancel).ConfigureAwait(false);
+    }
+
+    public AttachmentStore CreateAttachments()
+    {
+        app.Lifetime.OpenInBackground();
+        return new(async cancel => (await app.Lifetime.OpenAsync(cancel)).Peer);
+    }
+
+    public UserDevices CreateDevices()
+    {
+        app.Lifetime.OpenInBackground();
+        return new(async cancel =>
+        {
+            var peer = await app.Lifetime.OpenForUserAsync(cancel);
+            return (peer, peer.PrivateIndex);
+        });
+    }
+
+    public PrivateMembers CreateMembers()
+    {
+        app.Lifetime.OpenInBackground();
+        return new(async cancel =>
+        {
+            var peer = await app.Lifetime.OpenForUserAsync(cancel);
+            return (peer, peer);
+        });
+    }
+}

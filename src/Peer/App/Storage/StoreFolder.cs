@@ -1,0 +1,108 @@
+using System.Runtime.Versioning;
+using Hhs.Actors.Configuration;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
+using Hhs.Model.Identity;
+
+namespace Hhs.Peer.App;
+
+/// <summary>Locks an app's folder, and opens or erases the store in it. <see cref="DeviceFiles"/> lists the files.</summary>
+/// <remarks>The lock outlasts the open store, so that the next user's peer cannot enter the folder while it is being erased.</remarks>
+/// <param name="folder">The folder as the app has named it.</param>
+/// <param name="warn">Receives warnings, also after the opening. It must not block.</param>
+[UnsupportedOSPlatform("browser")]
+internal sealed class StoreFolder(string folder, Action<string> warn)
+{
+    private IDisposable? _folderLock;
+
+    public DeviceFiles Files { get; } = new(Path.GetFullPath(HomeFolder.Resolve(folder)
+        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {folder}: give an absolute path.")));
+
+    /// <inheritdoc cref="StoreMigration.Progress"/>
+    public required Action<double> Progress { get; init; }
+
+    /// <summary>Receives the device's key before a migration begins.</summary>
+    public required Action<PublicKey> OldKeyRead { get; init; }
+
+    /// <inheritdoc cref="StoreMigration.Cancel"/>
+    public CancellationToken Cancel { get; init; }
+
+    /// <summary>Opens the store, and passes it to its owner. The store is first created, migrated or repaired if necessary.</summary>
+    /// <param name="start">Creates the owner. If its first reads meet a corrupt database, it is called again after the repair.</param>
+    /// <exception cref="JournalException">The store cannot be opened. The message names the cause, and the folder is unlocked.</exception>
+    public T Open<T>(Func<DeviceJournal, T> start)
+    {
+        try
+        {
+            LockAndPrepare();
+            return StartOrRepair(start);
+        }
+        catch (Exception failure)
+        {
+            Unlock();
+            if (failure is IOException or UnauthorizedAccessException) throw StoreErrors.OfFolder(Files, failure);
+            if (failure is JournalException { Cause: not null } refused) throw StoreErrors.OfDatabase(Files, refused);
+            throw;
+        }
+    }
+
+    /// <summary>Deletes all files of the closed store. Other files in the folder stay.</summary>
+    public void Erase()
+    {
+        KeyFile.In(Files.Folder)!.Erase();
+        new StoreRepair(Files, warn).DeleteDamagedCopies();
+        File.Delete(Files.OldPieces);
+        // The database goes before its write-ahead log, because a crash in between would otherwise bring back an earlier state.
+        File.Delete(Files.Database);
+        foreach (string pattern in (string[])["-*", ".*"])
+            Array.ForEach(Directory.GetFiles(Files.Folder, DeviceFiles.DatabaseName + pattern), File.Delete);
+        if (OperatingSystem.IsWindows()) Unlock();   // Windows cannot delete an open file.
+        File.Delete(Files.Marker);
+        FolderFlush.Flush(Files.Folder);
+    }
+
+    public void Unlock() => _folderLock?.Dispose();
+
+    private void LockAndPrepare()
+    {
+        bool wasUsed = new FileInfo(Files.Marker) is { Exists: true, Length: > 0 };
+        bool hasDatabase = File.Exists(Files.Database);
+        if (File.Exists(Path.Join(Files.Folder, KeyFile.NodeStore)) && !wasUsed && !hasDatabase)
+            throw new JournalException(JournalFault.ForeignSchema, $"{Files.Folder} is the folder of a node: choose another one, and sync with the node.");
+        Directory.CreateDirectory(Files.Folder);
+        if (wasUsed && !hasDatabase && OldStoreKey.Read(Files.Marker) is { } key) OldKeyRead(key);
+        _folderLock = new StoreMigration(Files) { Warn = warn, Progress = Progress, Cancel = Cancel }.LockAndRun();
+        new StoreRepair(Files, warn).RunIfRequested();
+        if (wasUsed && !File.Exists(Files.Database))
+            warn($"{Files.Database} is missing, so the app starts with an empty store and a new key. A backup must include the whole folder.");
+    }
+
+    private T StartOrRepair<T>(Func<DeviceJournal, T> start)
+    {
+        try
+        {
+            return Start(start);
+        }
+        catch (JournalException failure) when (failure.Fault == JournalFault.Corrupt)
+        {
+            new StoreRepair(Files, warn).Run();
+            return Start(start);
+        }
+    }
+
+    private T Start<T>(Func<DeviceJournal, T> start)
+    {
+        var store = new DeviceJournal(this, warn);
+        try
+        {
+            store.WarnOfKnownDamage();
+            new UserSetting(store).Recover(warn);
+            return start(store);
+        }
+        catch
+        {
+            store.Dispose();
+            throw;
+        }
+    }
+}

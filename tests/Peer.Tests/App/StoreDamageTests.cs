@@ -1,0 +1,192 @@
+using System.Security.Cryptography;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Peer.Tests.App;
+
+/// <summary>An app whose database has wrong bytes.</summary>
+public sealed class StoreDamageTests : Apps
+{
+    private string Database => FolderOf("ann/device.db");
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Damage_is_reported_and_the_lost_items_come_again_from_a_relay(bool isPrivate)
+    {
+        var relay = await FillAsync(isPrivate);
+        DamageLongestPayload();
+
+        await using (var offline = Start("ann"))
+        {
+            var todos = Todos(offline, isPrivate);
+            Assert.Equal(["bread"], (await todos.ToDictionaryAsync()).Keys);
+            Assert.Equal(2, (await (await todos.RecordAsync()).Object.StatusAsync(Cancel)).MissingEntries);
+            await WarnedAsync("device.db is damaged. Missing changes: 2.");
+            await todos.PutAsync("milk", new("milk"));
+        }
+
+        await AssertHealsAsync(relay, 4, isPrivate);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_live_list_that_meets_damage_while_connected_gets_all_items_without_a_restart()
+    {
+        var relay = await FillAsync();
+        DamageLongestPayload();
+        var app = Start("ann", relay);
+        await Todos(app).RecordAsync();
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+
+        await UiThread.RunAsync(async () =>
+        {
+            using var rows = Todos(app).Live();
+            await rows.Loaded;
+            await Eventually.Holds(() => rows.Count == 3 || rows.Error is not null, "the items are back");
+            Assert.Null(rows.Error);
+        });
+        await WarnedAsync("Missing changes: 2.");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_whose_first_entry_is_damaged_comes_again()
+    {
+        var relay = await FillAsync();
+        Sql("UPDATE payload SET checksum = checksum + 1 WHERE place = (SELECT MIN(place) FROM payload)");
+
+        await using (var offline = Start("ann")) Assert.Empty(await Todos(offline).ToDictionaryAsync());
+
+        await AssertHealsAsync(relay, 3);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_damaged_attachment_comes_again_without_a_restart()
+    {
+        var (relay, bytes) = (await RelayAsync(), RandomNumberGenerator.GetBytes(1_000_000));
+        var app = Start("ann", relay);
+        var photo = await app.Attachments.AddAsync(new MemoryStream(bytes), "fern.jpg");
+        await Todos(app).PutAsync("fern", new("fern", Photo: photo));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await app.DisposeAsync();
+        Sql("UPDATE block SET texts = zeroblob(length(texts)) WHERE place = (SELECT MAX(place) FROM block)");
+
+        app = Start("ann", relay);
+        // The read that finds the damage fails, unless the background work has found it first.
+        var failure = await Record.ExceptionAsync(() => app.Attachments.SaveAsync(photo, FolderOf("")));
+        Assert.True(failure is null or JournalException { Fault: JournalFault.DamagedRecord }, $"{failure}");
+        string saved = await app.Attachments.SaveAsync(photo, FolderOf(""));
+
+        Assert.Equal(bytes, await File.ReadAllBytesAsync(saved, Cancel));
+        await WarnedAsync("is damaged");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_lost_key_is_reported_and_unencrypted_items_stay()
+    {
+        await FillAsync();
+        Sql($"UPDATE setting SET value = zeroblob(length(value)) WHERE name = '{StoreKeys.Identity}'");
+
+        Assert.Equal(3, await Todos(Start("ann")).CountAsync());
+        await WarnedAsync("key is lost");
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("payload")]
+    [InlineData("entry")]
+    [InlineData("entry_name")]
+    [InlineData("quarantine")]
+    public async Task A_corrupt_page_is_repaired_by_the_next_start_and_the_key_stays(string table)
+    {
+        var relay = await FillAsync();
+        var app = Start("ann");
+        var key = app.KeyId;
+        await app.DisposeAsync();
+        DestroyFirstPageOf(table);
+
+        await using (app = Start("ann"))
+        {
+            // The start itself may read the page, and then repairs it at once.
+            if (await Record.ExceptionAsync(() => Todos(app).ToDictionaryAsync()) is { } failure)
+                Assert.Contains("repaired when the app starts again", failure.Message, StringComparison.Ordinal);
+        }
+        await using (app = Start("ann")) Assert.Equal(table is "payload" or "entry", app.Opened.Journal.Quarantine.Count > 0);
+        await WarnedAsync("was rebuilt");
+        await AssertHealsAsync(relay, 3);
+
+        app = Start("ann");
+        Assert.Equal(key, app.KeyId);
+        Assert.True(File.Exists(Database + ".damaged"));
+        ((IReplacingJournal)app.Opened.Journal).Scrub();
+        Assert.Empty(Directory.GetFiles(FolderOf("ann"), "*.damaged*"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_repair_that_crashed_between_its_renames_is_finished()
+    {
+        await FillAsync();
+        File.Copy(Database, Database + ".repaired");
+        File.Move(Database, Database + ".damaged");
+
+        Assert.Equal(3, await Todos(Start("ann")).CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_database_beyond_repair_is_refused_and_left_as_it_is()
+    {
+        await FillAsync();
+        DestroyFirstPageOf("object");
+        byte[] before = await File.ReadAllBytesAsync(Database, Cancel);
+
+        var refused = await Assert.ThrowsAsync<JournalException>(() => Start("ann").OpenAsync(Cancel));
+
+        Assert.Contains("device.db is damaged, and cannot be repaired", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(before, await File.ReadAllBytesAsync(Database, Cancel));
+    }
+
+    private static IReplicatedMap<Todo> Todos(HhsPeer app, bool isPrivate = false) => app.Map("todos", TodoJson.Default.Todo, isPrivate);
+
+    private Task WarnedAsync(string text) => Eventually.Holds(() => Warnings.Any(warning => warning.Contains(text, StringComparison.Ordinal)), text);
+
+    private async Task<HhsNode> FillAsync(bool isPrivate = false)
+    {
+        var relay = await RelayAsync();
+        await using var app = Start("ann", relay);
+        var todos = Todos(app, isPrivate);
+        await todos.PutAsync("bread", new("bread"));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await todos.PutAsync("long", new(RandomNumberGenerator.GetHexString(8_000)));
+        await todos.PutAsync("tea", new("tea"));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        return relay;
+    }
+
+    private async Task AssertHealsAsync(HhsNode relay, int count, bool isPrivate = false)
+    {
+        await using (var online = Start("ann", relay)) Assert.True(await online.SyncAsync(Hang.Wait, Cancel));
+        var warnings = new List<string>();
+        await using var offline = new HhsPeer { Folder = FolderOf("ann"), Warn = warnings.Add };
+        Assert.Equal(count, (await Todos(offline, isPrivate).ToDictionaryAsync()).Count);
+        Assert.Empty(warnings);
+    }
+
+    private void DamageLongestPayload() =>
+        Sql("UPDATE payload SET body = zeroblob(length(body)) WHERE length(body) = (SELECT MAX(length(body)) FROM payload)");
+
+    private void DestroyFirstPageOf(string table)
+    {
+        long offset = (long)Sql($"SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = '{table}'")!;
+        using var file = File.OpenHandle(Database, FileMode.Open, FileAccess.Write);
+        RandomAccess.Write(file, new byte[512], offset);
+    }
+
+    private object? Sql(string statement)
+    {
+        using var connection = new SqliteConnection($"Data Source={Database};Pooling=False");
+        connection.Open();
+        using var command = new SqliteCommand(statement, connection);
+        return command.ExecuteScalar();
+    }
+}
