@@ -86,10 +86,12 @@ export class Link {
 
   // Turns the open batch into an ordinary pending call, and returns its message.
   #registerBatch() {
-    const batch = this.#batch, { message, answered } = this.#register('map.addBatch', batch.args, true);
+    const batch = this.#batch, its = this.#register('map.addBatch', batch.args, true), { done: finish } = its;
     this.#batch = null;
-    answered.then(results => batch.resolve(results, errorOf), error => batch.reject(error));
-    return message;
+    // The callers are told at once. Through a further promise, later calls would fail first, and so be repeated first in a new store.
+    its.done = results => finish(batch.resolve(results, errorOf));
+    its.failed = error => finish(batch.reject(error));
+    return its.message;
   }
 
   /** Says how something is to be from now on, also to whoever takes over. */

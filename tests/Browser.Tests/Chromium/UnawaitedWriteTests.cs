@@ -89,22 +89,25 @@ public sealed class UnawaitedWriteTests(ChromiumFixture chromium) : IClassFixtur
         var browser = await chromium.StartAsync();
         var (leader, other) = (await OpenAsync(browser), await OpenAsync(browser));
         await RunAsync(other, "same(await addAll('ab'), ['done', 'done']);");
-        // The leader stores the second batch, but its answer is lost. The third batch never reaches it.
+        // The leader stores the next writes, but only its answer to count() arrives. The last batch never reaches it.
         await RunAsync(leader, """
             const post = BroadcastChannel.prototype.postMessage;
-            BroadcastChannel.prototype.postMessage = function (data) { if (!data.message?.answer?.startsWith('+[')) post.call(this, data); };
+            BroadcastChannel.prototype.postMessage = function (data) { if (!data.message?.answer || data.message.answer === '+5') post.call(this, data); };
             """);
         await RunAsync(other, """
-            window.unanswered = addAll('cd');
-            same(await map.count(), 4);
+            window.failures = [];
+            const calls = { c: map.add({ title: 'c' }), d: map.add({ title: 'd' }), put: map.put('key', { title: 'put' }) };
+            for (const [name, call] of Object.entries(calls)) call.catch(({ code }) => failures.push(`${name} ${code}`));
+            same(await map.count(), 5);
             const post = BroadcastChannel.prototype.postMessage;
             BroadcastChannel.prototype.postMessage = function (data) { if (!data.message) post.call(this, data); };
             window.unheard = addAll('ef');
             """);
         await leader.CloseAsync();
         await RunAsync(other, """
-            same([await unanswered, await unheard], [['Unknown', 'Unknown'], ['done', 'done']]);
-            same(titles(await map.all()), 'a,b,c,d,e,f');
+            same(await unheard, ['done', 'done']);
+            same(failures, ['c Unknown', 'd Unknown', 'put Unknown']);
+            same(titles(await map.all()), 'a,b,c,d,put,e,f');
             """);
     }
 
