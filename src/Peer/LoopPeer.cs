@@ -348,7 +348,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
-        void Send(TaskCompletionSource<object> response) => _objects.Request(Resolve(id)).Handle(ObjectProtocol.Open.Instance, response);
+        void Send(TaskCompletionSource<object> response) => _objects.Recovery.Submit(_objects.Request(Resolve(id)), ObjectProtocol.Open.Instance, response);
         return RunIfAllowedAsync(() => _calls.RequestAsync<ObjectProtocol.Status>(id, Send, Timeout.InfiniteTimeSpan, cancel));
     }
 
@@ -555,7 +555,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     private async Task<ObjectHandle> OpenHandleAsync(ContentHash id, Func<ContentHash, ObjectDriver> open)
     {
-        object status = await Loop.GetAsync(() => open(Resolve(id)).Machine.Status).ConfigureAwait(false);
+        object status = await Loop.GetAsync(() => _objects.Recovery.StatusOf(open(Resolve(id)))).ConfigureAwait(false);
         return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 

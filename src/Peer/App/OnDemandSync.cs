@@ -56,7 +56,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             try
             {
                 if (await NeedsOpeningAsync(name).ConfigureAwait(false))
-                    await app.OpenServerCollectionAsync(peer, name, expectedKind: null, cancel).ConfigureAwait(false);
+                    await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
                 while (!await peer.Loop.GetAsync(() => IsSyncedOrClosed(name)).ConfigureAwait(false))
                     await Task.Delay(RetryInterval / 20, cancel).ConfigureAwait(false);
                 return;

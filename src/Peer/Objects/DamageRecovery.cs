@@ -41,11 +41,27 @@ internal sealed class DamageRecovery(OpenObjects objects)
                 driver.Handle(request, sender);
                 return;
             }
-            // A payload is missing ("unreachable") if another thread has found the damage just before.
-            catch (Exception failure) when (failure is JournalException { Fault: JournalFault.DamagedRecord } or UnreachableException)
+            catch (Exception failure) when (IsDamage(failure))
             {
                 if (driver.Local?.Replica.Log.Count != entriesBefore || objects.IsQuiet(driver.Id)) throw;
                 driver.Machine.RemoveCaller(sender);
+                if (!ReloadIfDamaged(driver.Id)) throw;
+                driver = objects.GetOrOpen(driver.Id);
+            }
+        }
+    }
+
+    /// <summary>Returns an object's status. For a private object, that reads all entries.</summary>
+    public object StatusOf(ObjectDriver driver)
+    {
+        while (true)
+        {
+            try
+            {
+                return driver.Machine.Status;
+            }
+            catch (Exception failure) when (IsDamage(failure))
+            {
                 if (!ReloadIfDamaged(driver.Id)) throw;
                 driver = objects.GetOrOpen(driver.Id);
             }
@@ -66,6 +82,9 @@ internal sealed class DamageRecovery(OpenObjects objects)
         Reloaded?.Invoke(id);
         return true;
     }
+
+    // A payload is missing ("unreachable") if another thread has found the damage just before.
+    private static bool IsDamage(Exception failure) => failure is JournalException { Fault: JournalFault.DamagedRecord } or UnreachableException;
 
     private static readonly Reject Damaged = new(RejectCode.NotStored, "the store is damaged, and has lost changes of this object: read it again");
 }

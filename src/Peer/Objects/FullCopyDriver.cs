@@ -135,7 +135,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     private bool TryHold(object request, object sender) => sender is not ChangeSubscription && Objects.TryHoldRequest?.Invoke(Id, () =>
     {
         if (Objects.Setup.HasStoppedWaiting!(sender)) return;
-        if (Objects.Find(Objects.Redirects.Resolve(Id)) is { } current) current.Handle(request, sender);
+        if (Objects.Find(Objects.Redirects.Resolve(Id)) is { } current) Objects.Recovery.Submit(current, request, sender);
         else Respond(sender, ObjectProtocol.NotHere(Id));
     }) == true;
 
