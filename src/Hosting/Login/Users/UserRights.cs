@@ -206,7 +206,9 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
             bool mayWrite = other is not null && await served.Callback!.GetAccessAsync(other.Claims, name).ConfigureAwait(false) == Access.Write;
             if (mayWrite && (!isNewlyLowered || other!.Issued > device.Issued)) continue;
             await RevokeWritersAsync(right, mayReplay: mayWrite).ConfigureAwait(false);
-            _records.Put(user, right with { Writer = null, FormerWriter = null });
+            // Read the right again, because a deletion or a forgetting may have removed or moved it meanwhile.
+            var current = _records.RightsOf(user, name).FirstOrDefault(held => held.Device == right.Device);
+            if (current is not null) _records.Put(user, current with { Writer = null, FormerWriter = null });
         }
         if (access == Access.None)
             await RemoveAsync(_records.RightsOf(user, name).Where(right => right.Device == device.Key), mayReplay: false).ConfigureAwait(false);

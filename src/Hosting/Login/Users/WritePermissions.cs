@@ -11,10 +11,13 @@ namespace Hhs.Hosting;
 internal sealed class WritePermissions(HhsNode node, ContentHash collection, CapabilitiesHandle permissions)
 {
     /// <summary>Opens the permissions. Returns null if the collection does not exist, or was made without permissions.</summary>
-    public static async Task<WritePermissions?> OpenAsync(HhsNode node, ServedCollection collection) =>
-        collection is { Id: { } id, Permissions: { } permissions } && node.Journal.Contains(id, id)
-            ? new(node, id, new(await node.OpenAsync(permissions).ConfigureAwait(false)))
-            : null;
+    /// <exception cref="HhsException">A deletion or a forgetting has dropped the object. Call it inside <see cref="RetryIfReplacedAsync"/>.</exception>
+    public static async Task<WritePermissions?> OpenAsync(HhsNode node, ServedCollection collection)
+    {
+        if (collection is not { Id: { } id, Permissions: { } permissions }) return null;
+        if (node.Journal.Contains(id, id)) return new(node, id, new(await node.OpenAsync(permissions).ConfigureAwait(false)));
+        return FrozenObjects.Contains(node.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
+    }
 
     /// <summary>Runs work on a collection, and repeats it if a deletion or a forgetting has frozen the collection's object meanwhile.</summary>
     public static async Task RetryIfReplacedAsync(Func<Task> work)
