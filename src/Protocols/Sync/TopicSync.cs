@@ -167,6 +167,9 @@ namespace Hhs.Protocols.Sync;
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
 
+    /// <summary>Like <see cref="AnnouncedBy"/>, for an object that syncs with only one key.</summary>
+    internal Position? AnnouncedByLastPeer => _context.Peers.Values.LastOrDefault()?.Announced;
+
     /// <summary>Returns the machine's memory to the shared budget. Call it when the machine is no longer used.</summary>
     internal void Release() => _pending.Release();
 

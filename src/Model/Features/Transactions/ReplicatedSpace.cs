@@ -166,6 +166,19 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return Scope.Log.EntriesWith(new Tag(ReplacesKey, transaction)) is [var first, ..] ? Scope.Log.HashOf(first) : transaction;
     }
 
+    /// <summary>Returns the entry in which a transaction counts: its first entry, or one that replaces it. Null if there is none.</summary>
+    internal ContentHash? LiveEntryOf(ContentHash transaction)
+    {
+        var log = Scope.Log;
+        IEnumerable<int> entries = log.EntriesWith(new Tag(ReplacesKey, transaction));
+        if (log.TryIndex(transaction, out int first)) entries = entries.Prepend(first);
+        foreach (int entry in entries)
+        {
+            if (!Settle(log.FrontierVersion).State.Open.ContainsKey(entry)) return log.HashOf(entry);
+        }
+        return null;
+    }
+
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => _authority?.Capabilities.TagsOfCreate() ?? [];
 

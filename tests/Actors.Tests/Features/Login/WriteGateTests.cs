@@ -169,6 +169,7 @@ public sealed class WriteGateTests : IDisposable
         Assert.Empty(_log.Sent);
         Assert.Equal([chain[0].Hash], Postponed);
 
+        _log.Journal.LosesSettingResponses = false;
         _log.Offer(Ann, chain);
         Assert.Single(_log.Sent);
         Assert.Single(_log.Asked);

@@ -56,8 +56,8 @@ internal sealed class OutcomeCheck(ServerWorld world)
     {
         // A rejected move reports the unchanged item, which looks like the item's last write.
         if (world.Workload is ListWorkload) return true;
-        // A device's backup can propose a write again with another key or in another generation, where it is judged anew.
-        if (write.Device.WasRestored && (write.Device.WasRetired || write.ObjectId != world.Server.Id)) return true;
+        // A device's backup can propose a write again in another generation, where it is judged anew.
+        if (write.Device.WasRestored && write.ObjectId != world.Server.Id) return true;
         // A wipe reports all unconfirmed writes, because a device without access cannot ask which of them were saved.
         return write.Device.WasDemoted && world.Server.WipesOnLostAccess && rejected.Reason is ServerSocket.ErasedReason or LogReplay.RightLost;
     }

@@ -29,6 +29,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private readonly List<EntryRefusal> _openRound = [];
     private readonly HashSet<EntryRefusal> _refusals = [];
     private readonly List<Action> _heldRequests = [];
+    private Position? _awaitedHeads;   // The server's heads when the first replay of this connection became due.
     private bool _isPaused, _isConnected;
 
     /// <summary>The reason why the last replay could not be stored; null if it was stored.</summary>
@@ -51,7 +52,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     {
         _openRound.Clear();
         _refusals.Clear();
-        (Error, _isConnected) = (null, false);
+        (Error, _isConnected, _awaitedHeads) = (null, false, null);
     }
 
     /// <summary>Holds a request back while the old key's revocation has arrived, and the new key's grant is on its way. Returns false otherwise.</summary>
@@ -69,7 +70,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     public void RunIfDue()
     {
         bool isDue = !_isPaused && collection.IncomingId is null && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
-        if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver)) Run(driver);
+        if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver) && HasEarlierReplays(driver)) Run(driver);
         if (IsAwaitingGrant) return;
         Action[] held = [.. _heldRequests];
         _heldRequests.Clear();
@@ -84,6 +85,18 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     // A user who may write must not lose writes only because the log does not show the grant of her key yet.
     private bool IsKeySettled(FullCopyDriver driver) =>
         collection.Access != Access.Write || ServerCollection.MayWrite(driver.Object!, collection.Keys.Current);
+
+    // This store may be a restored backup whose writes were replayed and saved before. The replay recognizes them only if they have arrived.
+    private bool HasEarlierReplays(FullCopyDriver driver)
+    {
+        if (!_isConnected || collection.Access == Access.None) return true;   // Nothing can arrive, and the user must be able to go on.
+        var log = driver.Local.Replica.Log;
+        if (_refusals.Any(refusal => AlreadySaved.EntryIn(refusal.Reason) is { } saved && !log.Contains(saved))) return false;
+        var announced = driver.Sync?.AnnouncedByLastPeer;   // The server is the only peer of its collections.
+        // Later heads are not awaited, because a busy collection always has newer ones.
+        _awaitedHeads ??= announced;
+        return _awaitedHeads?.All(log.Contains) == true || announced?.All(log.Contains) == true;
+    }
 
     private void Run(FullCopyDriver driver)
     {

@@ -17,7 +17,8 @@ namespace Hhs.Actors.Objects;
 /// <param name="offer">The entry. It is the first in its device's queue.</param>
 /// <param name="author">The key that has signed the entry.</param>
 /// <param name="queue">The queue, in which the descendants are found.</param>
-internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, OfferedEntry offer, KeyId author, OfferQueue queue)
+/// <param name="earlier">The earlier verdicts, which take the place of the app's answer.</param>
+internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, OfferedEntry offer, KeyId author, OfferQueue queue, EarlierVerdicts earlier)
 {
     private readonly List<Entry> _refusedEntries = [];
     private readonly List<EntryRefusal> _refusals = [];
@@ -38,6 +39,9 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
 
     /// <summary>The result of a finished review: the refusals, or null if the entry is approved.</summary>
     public RefusalRound? Round => _refusals.Count == 0 ? null : new(_refusals, _isKeyRetired);
+
+    /// <summary>The entries that were reviewed, by their hashes.</summary>
+    public IReadOnlyDictionary<ContentHash, Entry> Entries => _refusedEntries.Append(_entry).DistinctBy(entry => entry.Hash).ToDictionary(entry => entry.Hash);
 
     private DagLog Log => target.Scope.Log;
 
@@ -83,7 +87,8 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
         bool isDescendant = _refusedEntries.Count > 0;
         if (!isDescendant) _isKeyRetired = !MayWrite();
         if (_isKeyRetired) return OfRetiredKey;
-        return isDescendant ? check.Preview.OfDescendant(target, _entry, _refusedEntries) : check.Preview.Of(target, _entry);
+        var proposal = isDescendant ? check.Preview.OfDescendant(target, _entry, _refusedEntries) : check.Preview.Of(target, _entry);
+        return proposal is null ? null : earlier.ApplyTo(proposal, _entry, offer.Device);
     }
 
     private bool MayWrite() => MayWriteAt == Log.Count || (bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion);

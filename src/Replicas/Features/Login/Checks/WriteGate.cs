@@ -25,7 +25,7 @@ namespace Hhs.Actors.Objects;
 /// <para>Threading: not thread-safe. It never waits, and asks the driver to call it again with <see cref="ObjectEffect.Await"/>.</para>
 /// <para>
 /// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, <see cref="RefusalStore"/> remembers refusals,
-/// and <see cref="AcceptedHistory"/> evaluates receipts.
+/// <see cref="EarlierVerdicts"/> recognizes repeated writes, and <see cref="AcceptedHistory"/> evaluates receipts.
 /// </para>
 /// </remarks>
 /// <param name="local">The object.</param>
@@ -37,6 +37,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 {
     private readonly OfferQueue _queue = new(local.Replica.Log);
     private readonly RefusalStore _refusals = new(local.Journal, local.Replica.Id);
+    private readonly EarlierVerdicts _verdicts = new(local);
     private readonly AcceptedHistory _history = new(local);
     private EntryReview? _review;
     private (KeyId Author, int LogLength) _lastApproved;
@@ -137,7 +138,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         try
         {
             if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, earlier);
-            else _review = new(Target, check, offer, author, _queue) { MayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0 };
+            else _review = new(Target, check, offer, author, _queue, _verdicts) { MayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0 };
         }
         catch (JournalException failure)
         {
@@ -201,6 +202,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         if (_history.Contains(round.Root) || local.Replica.Log.Contains(round.Root) || TryRequestProof(offer.Device)) return;
         try
         {
+            // The round is stored last, because a stored round is sent again without another review.
+            _verdicts.Add(offer.Device, round, review.Entries);
             _refusals.Add(review.Author, round);
             SendRefusal(offer, round);
         }

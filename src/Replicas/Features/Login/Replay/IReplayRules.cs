@@ -30,4 +30,9 @@ internal interface IReplayRules
 
     /// <summary>Writes one or more intents of one entry. An intent that cannot be written goes to <see cref="ReplayWriter.Reject"/>.</summary>
     void Write(IReadOnlyList<WriteIntent> intents, ReplayWriter writer);
+
+    /// <summary>Called with the intents of an entry whose replay is already in the log, because a copy or backup of this store has written it.</summary>
+    void OnAdopted(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
+    {
+    }
 }

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Replay;
 /// </para>
 /// <para>
 /// A new entry keeps the original's time, author name and predecessors, so it conflicts with the same writes of other users.
-/// A refused entry always loses at least one intent, so the rounds of refusal and replay come to an end.
+/// A refused entry always loses at least one intent, or gives way to its saved replay. So the rounds of refusal and replay come to an end.
 /// </para>
 /// <para>The class is not thread-safe, and each instance runs once.</para>
 /// </remarks>
@@ -39,7 +39,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
         foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
         {
-            if (plan.RoleOf(entry) is KeyRole.Replaced or KeyRole.Current) ReplaysOf(entry).Add(OldLog.HashOf(entry));
+            if (IsOwnAndCounts(entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
         }
         foreach (int entry in plan.Originals)
         {
@@ -61,6 +61,16 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         ? [.. authority.Advances(NewLog.FrontierVersion)]
         : [];
 
+    private Func<int, bool> IsIgnored => field ??= rules.FindIgnored(plan.Source);
+
+    // A write that was saved before its user lost the right still counts, so a restored device must not report it as rejected.
+    private bool IsOwnAndCounts(int entry) => plan.RoleOf(entry) switch
+    {
+        KeyRole.Foreign => false,
+        KeyRole.Former => plan.IsAccepted(entry) && !IsIgnored(entry),
+        _ => true,
+    };
+
     private void Replay(int entry)
     {
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
@@ -70,6 +80,9 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         var replays = ReplaysOf(entry);
         var doneKeys = replays.SelectMany(replay => rules.Read(writer.Target, NewIndexOf(replay))).Select(intent => intent.Key).ToHashSet();
         replays.ForEach(writer.Adopt);
+        if (replays.Count > 0) rules.OnAdopted(intents, writer);
+        // The saved entry may have only some of the write's items. The others are not refused, and are written after it.
+        refusals.RemoveAll(refusal => AlreadySaved.EntryIn(refusal.Reason) is { } saved && replays.Contains(saved));
 
         // A refusal that names none of the entry's items applies to all of them.
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;

@@ -21,7 +21,7 @@ internal sealed class SpaceReplayRules : IReplayRules
     public string? AuthorOf(ReplicatedObject source, int entry) => source.Scope.PayloadOf(entry).Text(SignedPayload.Author);
 
     public string WriteIdOf(ReplicatedObject source, int entry) =>
-        $"{SpacePayloads.OriginalOf(source.Scope.PayloadOf(entry)) ?? source.Scope.Log.HashOf(entry)}";
+        WriteIds.OfTransaction(source.Scope.PayloadOf(entry), source.Scope.Log.HashOf(entry));
 
     // The server seals each transaction that it stores, so a later revocation cannot affect it.
     public Func<int, bool> FindIgnored(ReplicatedObject source) => _ => false;
@@ -32,7 +32,9 @@ internal sealed class SpaceReplayRules : IReplayRules
         var now = space.Settle(space.Scope.Log.FrontierVersion);
         return from entry in now.State.Open.Keys.Order()
                where now.IsFinal(entry) && keys.Contains(AuthorOf(space, entry))
-               select (entry, IntentOf(space, entry).ToRejected(Restored));
+               let intent = IntentOf(space, entry)
+               where space.LiveEntryOf(intent.Original) is null   // A teammate can bring back the original of a replayed transaction.
+               select (entry, intent.ToRejected(Restored));
     }
 
     public IReadOnlyList<WriteIntent> Read(ReplicatedObject source, int entry) =>
@@ -47,6 +49,13 @@ internal sealed class SpaceReplayRules : IReplayRules
             if (writer.TryWrite(new SpaceMessages.Write(payload)) is { } refused) writer.Reject(intent, ReasonOf(refused, writer));
             else ids.Add(payload, intent.Entry, writer.Replayed[intent.Entry][^1]);
         }
+    }
+
+    // Later transactions can refer to the list elements that this one has inserted.
+    public void OnAdopted(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
+    {
+        var ids = _ids.GetValue(writer, _ => new());
+        foreach (var intent in intents.Cast<TransactionIntent>()) ids.Add(intent.Payload, intent.Entry, writer.Replayed[intent.Entry][^1]);
     }
 
     // A failed precondition is worded as on the server, because either side may be the first to notice it.

@@ -1,0 +1,100 @@
+using System.Text;
+using Hhs.Actors.Replay;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Recognizes a write that the server has already judged in another entry, so that its verdict stays the same.</summary>
+/// <remarks>
+/// <para>
+/// A device that is restored from a backup replays its unsaved writes a second time. The new entries can have other predecessors
+/// or another signing key, and so other hashes. But each keeps the id of its write: see <see cref="WriteIds"/>.
+/// </para>
+/// <para>
+/// Refusals are stored by the device's key, which stays the same when a signing key is retired. There is one setting for each round
+/// of the <see cref="RefusalStore"/>, whose limit therefore bounds them too. Accepted writes need no record, because the log has them.
+/// </para>
+/// </remarks>
+/// <param name="local">The object.</param>
+internal sealed class EarlierVerdicts(LocalObject local)
+{
+    // For each device, the reasons by write id and item key.
+    private readonly Dictionary<KeyId, Dictionary<(string WriteId, string Key), string>> _reasons = [];
+
+    /// <summary>Returns the proposal with the refusals that follow from earlier verdicts, or unchanged if there are none.</summary>
+    /// <exception cref="InvalidOperationException">The entry repeats a write that is admitted, but not stored yet.</exception>
+    public ProposedWrite ApplyTo(ProposedWrite proposal, Entry entry, KeyId device)
+    {
+        if (FindSaved(entry) is { } saved) return new([], [new("", AlreadySaved.ReasonFor(saved))]);
+        var reasons = ReasonsOf(device);
+        if (reasons.Count == 0) return proposal;
+        string writeId = WriteIdOf(entry);
+        var refusals = new List<ItemRefusal>();
+        foreach (string key in HasItemKeys ? proposal.Changes.Select(change => change.Key) : [""])
+        {
+            if (reasons.TryGetValue((writeId, key), out string? reason)) refusals.Add(new(key, reason));
+        }
+        return proposal with { Refusals = [.. refusals, .. proposal.Refusals] };
+    }
+
+    /// <summary>Stores the refusals of a round by the ids of their writes. They are durable when the call returns.</summary>
+    /// <param name="device">The device that has offered the entries.</param>
+    /// <param name="round">The round.</param>
+    /// <param name="entries">The entries that the round names, by their hashes.</param>
+    public void Add(KeyId device, RefusalRound round, IReadOnlyDictionary<ContentHash, Entry> entries)
+    {
+        if (round.IsKeyRetired) return;   // The device may repeat these writes with its next key.
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes, Encoding.UTF8);
+        foreach (var (entry, key, reason) in round.Refusals)
+        {
+            writer.Write(WriteIdOf(entries[entry]));
+            writer.Write(HasItemKeys ? key : "");
+            writer.Write(reason);
+        }
+        byte[] stored = bytes.ToArray();
+        // Memory comes first, because a write that throws may have been stored all the same.
+        ReadInto(ReasonsOf(device), stored);
+        local.Journal.PutSetting(PrefixOf(device) + round.Root, stored);
+    }
+
+    // In a map or list, the other items of a partly refused write come again under the same id. Any other write is refused whole.
+    private bool HasItemKeys => local.Replica.Object is ReplicatedRecord;
+
+    private AcceptedReplays Accepted => field ??= new(local.Replica.Object!);
+
+    private ContentHash? FindSaved(Entry entry)
+    {
+        if (Accepted.Find(entry) is not { } saved) return null;
+        // A refusal is permanent, so it must not rely on an entry that a crash could still lose.
+        return local.Durable.Contains(saved) ? saved : throw new InvalidOperationException("another copy of the write is being stored");
+    }
+
+    private string WriteIdOf(Entry entry) => local.Replica.Object is ReplicatedSpace
+        ? WriteIds.OfTransaction((Literal.Map)entry.Payload, entry.Hash)
+        : WriteIds.Of((Literal.Map)entry.Payload, entry.Hash);
+
+    private Dictionary<(string, string), string> ReasonsOf(KeyId device)
+    {
+        if (_reasons.TryGetValue(device, out var reasons)) return reasons;
+        reasons = [];
+        foreach (var (_, stored) in local.Journal.Settings(PrefixOf(device))) ReadInto(reasons, stored.ToArray());
+        return _reasons[device] = reasons;
+    }
+
+    private static void ReadInto(Dictionary<(string, string), string> reasons, byte[] stored)
+    {
+        using var reader = new BinaryReader(new MemoryStream(stored), Encoding.UTF8);
+        while (reader.BaseStream.Position < stored.Length)
+        {
+            var (writeId, key, reason) = (reader.ReadString(), reader.ReadString(), reader.ReadString());
+            reasons.TryAdd((writeId, key), reason);
+        }
+    }
+
+    private string PrefixOf(KeyId device) => $"{CheckKeys.RefusedWrites(local.Replica.Id)}{device}/";
+}

@@ -1,0 +1,33 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Gives a write an id that all its replays share: the beginning of the hash of its first entry. A replay carries the id in its nonce.</summary>
+/// <remarks>
+/// The server and a restored backup of a device recognize by the id that a write has been replayed before.
+/// The id also keeps a replay from getting the hash of a refused entry, when two equal writes were made within one millisecond.
+/// </remarks>
+internal static class WriteIds
+{
+    public static string Of(ReplicatedObject source, int entry) => Of(source.Scope.PayloadOf(entry), source.Scope.Log.HashOf(entry));
+
+    public static string Of(Literal.Map payload, ContentHash entry) => InReplay(payload) ?? Marker + entry.ToString()[..HashUnits];
+
+    /// <summary>Returns the id that a replay carries, or null for the first entry of a write.</summary>
+    public static string? InReplay(Literal.Map payload) => Stamp.In(payload)?.Prefix is [Marker, ..] id ? id : null;
+
+    /// <summary>Returns the id of a transaction in a space, which is the whole hash of its first entry.</summary>
+    public static string OfTransaction(Literal.Map payload, ContentHash entry) => $"{SpacePayloads.OriginalOf(payload) ?? entry}";
+
+    /// <summary>Returns the nonce for the replay of an entry, with the entry's time and author name.</summary>
+    public static string NonceFor(ReplicatedObject source, int entry)
+    {
+        var stamp = Stamp.In(source.Scope.PayloadOf(entry)) ?? new(Time: 0, Mark: "replayed", Name: null);
+        return (stamp with { Prefix = Of(source, entry) }).ToNonce();
+    }
+
+    private const char Marker = '^';
+    private const int HashUnits = 10;
+}
