@@ -148,8 +148,12 @@ async function importIndexedDb() {
 
 /** Returns why nothing can be kept, or the empty string. */
 async function openStore(store, how) {
-  if (!await opfs.isPlainChoice(store)) storage = await (await importIndexedDb()).open(store, how, onCommitFailed) ?? opfs;
-  return storage === opfs ? opfs.open(store, how) : '';
+  if (await opfs.isPlainChoice(store)) return opfs.open(store, how);
+  const opened = await (await importIndexedDb()).open(store, how, onCommitFailed);
+  if (opened === null) return opfs.open(store, how);
+  if (typeof opened === 'string') return opened;
+  storage = opened;
+  return '';
 }
 
 // Fails the pending writes, and has the page start a new worker. The page sends idempotent calls again by itself.

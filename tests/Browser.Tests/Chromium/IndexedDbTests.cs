@@ -9,6 +9,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
 {
     private readonly Stack<IAsyncDisposable> _started = [];
     private volatile string _workerPrefix = NoSyncHandles;
+    private volatile bool _isFallbackDownloaded;
 
     public async ValueTask DisposeAsync()
     {
@@ -121,6 +122,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
         _workerPrefix = "";
         var page = await StartAsync();
         await RunAsync(page, "await begin(); await notes.put('in OPFS', {}); await h.close();");
+        Assert.False(_isFallbackDownloaded);
         _workerPrefix = FailingOpfs;
         await RunAsync(page, """
             await begin();
@@ -206,17 +208,26 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Beyond_the_quota_a_file_is_refused_and_maps_go_on()
+    public async Task Beyond_the_quota_a_file_is_refused_and_no_item_is_lost()
     {
         var page = await StartAsync();
         await page.Client.SendAsync("Storage.overrideQuotaForOrigin", new { origin = OriginOf(page), quotaSize = 8 << 20 });
         await RunAsync(page, """
             await begin();
+            await notes.put('before', {});
             const { code, message } = await h.attach(new Blob([new Uint8Array(12 << 20)])).catch(error => error);
             same([code, message?.includes('QuotaExceededError')], ['NotStored', true]);
-            await notes.put('later', {});
-            same(await keys(), ['later']);
+            // Chromium returns the space of deleted data at a time of its own choice, so the next write may be refused too.
+            const later = await notes.put('later', {}).then(() => ['later'], error => error.code === 'NotStored' ? [] : Promise.reject(error));
+            same(await keys(), ['before', ...later]);
             """);
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task An_older_page_gets_no_database_because_it_could_not_delete_it()
+    {
+        _workerPrefix += "addEventListener('message', ({ data }) => delete data.start?.hasCommitFailed);";
+        await RunAsync(await StartAsync(), "await begin(); same([h.notKept?.includes('too old'), await databases()], [true, []]);");
     }
 
     private async Task<IPage> StartAsync()
@@ -237,6 +248,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
 
     private async Task<bool> ServeWorkerAsync(HttpContext http)
     {
+        if (http.Request.Path == "/indexeddb.js") _isFallbackDownloaded = true;
         if (Path.GetFileName(http.Request.Path.Value) != "worker.js") return false;
         http.Response.ContentType = "text/javascript";
         await http.Response.WriteAsync($"{{ {_workerPrefix} }}\n{await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "worker.js"))}");
