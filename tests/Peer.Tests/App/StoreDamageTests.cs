@@ -57,7 +57,7 @@ public sealed class StoreDamageTests : Apps
         var relay = await FillAsync();
         Sql("UPDATE payload SET checksum = checksum + 1 WHERE place = (SELECT MIN(place) FROM payload)");
 
-        await using (var offline = Start("ann")) Assert.Empty(await Todos(offline).ToDictionaryAsync());
+        await using (var offline = Start("ann")) await Assert.ThrowsAsync<ObjectNotHereException>(() => Todos(offline).ToDictionaryAsync());
 
         await AssertHealsAsync(relay, 3);
     }

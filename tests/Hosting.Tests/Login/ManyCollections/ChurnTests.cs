@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
@@ -36,10 +37,21 @@ public sealed class ChurnTests
         Assert.True(await app.SyncAsync(Hang.Wait));   // A new connection starts the scrubbing.
         Assert.Empty(journal.Objects);
         await Eventually.Holds(() => journal.Settings("").Count < 10, "only the settings of the device remain");
-        await Eventually.Holds(() => Directory.GetFiles(folder.Path).Sum(file => new FileInfo(file).Length) < 20_000, "the files have shrunk");
+        await Eventually.Holds(() => !journal.TryGetSetting(StoreKeys.Login + "scrub-later", out _), "the store is scrubbed");
         await Eventually.Holds(() => CountAlive(objects) <= OpenMax, "the objects are freed");
         Assert.Equal(["done"], await server.TitlesAsync($"{count - 1}"));
+        await app.DisposeAsync();   // This moves the write-ahead log into the database.
+        Assert.InRange(DatabaseBytes(folder), 0, await EmptyDatabaseBytesAsync() + 20_000);
     }
+
+    private static async Task<long> EmptyDatabaseBytesAsync()
+    {
+        using var folder = new DataFolder();
+        await using (var app = new HhsPeer { Folder = folder.Path }) await app.OpenAsync();
+        return DatabaseBytes(folder);
+    }
+
+    private static long DatabaseBytes(DataFolder folder) => new FileInfo(Path.Join(folder.Path, "device.db")).Length;
 
     private static async Task<WeakReference> UseAsync(HhsPeer app, string name)
     {
