@@ -124,6 +124,43 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_repair_saves_the_settings_behind_a_corrupt_page()
+    {
+        await using (var app = Start("ann"))
+        {
+            foreach (char name in "abcdefghijklmnopqrstuvwxyz") app.Opened.Journal.PutSetting($"test/{name}", Enumerable.Repeat((byte)name, 900).ToArray());
+        }
+        Sql("VACUUM");   // This leaves one copy of each value in the file.
+        long offset = (await File.ReadAllBytesAsync(Database, Cancel)).AsSpan().IndexOf("test/mmmm"u8);
+        DestroyPageAt(offset - (offset % (long)Sql("PRAGMA page_size")!));
+
+        await using (var app = Start("ann")) _ = Record.Exception(() => app.Opened.Journal.Settings("test/"));
+
+        string[] names = [.. Start("ann").Opened.Journal.Settings("test/").Select(setting => setting.Key)];
+        Assert.DoesNotContain("test/m", names);
+        Assert.Equal(("test/a", "test/z"), (names[0], names[^1]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stream_that_has_shown_lost_changes_ends_with_the_cause()
+    {
+        await FillAsync();
+        var app = Start("ann");
+        await using var changes = Todos(app).ChangesAsync(withAll: true, Cancel).GetAsyncEnumerator(Cancel);
+        Assert.True(await changes.MoveNextAsync());
+
+        DamageLongestPayload();
+        app.Opened.Journal.VerifyAll();
+
+        var ended = await Assert.ThrowsAsync<HhsException>(async () =>
+        {
+            while (true) Assert.True(await changes.MoveNextAsync());
+        });
+        Assert.Contains("the store is damaged", ended.Message, StringComparison.Ordinal);
+        Assert.Equal(1, await Todos(app).CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_repair_that_crashed_between_its_renames_is_finished()
     {
         await FillAsync();
@@ -175,9 +212,11 @@ public sealed class StoreDamageTests : Apps
     private void DamageLongestPayload() =>
         Sql("UPDATE payload SET body = zeroblob(length(body)) WHERE length(body) = (SELECT MAX(length(body)) FROM payload)");
 
-    private void DestroyFirstPageOf(string table)
+    private void DestroyFirstPageOf(string table) =>
+        DestroyPageAt((long)Sql($"SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = '{table}'")!);
+
+    private void DestroyPageAt(long offset)
     {
-        long offset = (long)Sql($"SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = '{table}'")!;
         using var file = File.OpenHandle(Database, FileMode.Open, FileAccess.Write);
         RandomAccess.Write(file, new byte[512], offset);
     }
