@@ -328,9 +328,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     internal AppCollections ServerCollections => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
-    internal Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, string? expectedKind, CancellationToken cancel) =>
-        ServerCollections.OpenAsync(name, expectedKind, cancel);
-
     private AppObjects Objects => new(this);
 
     private AppSyncStates SyncStates => new(this);

@@ -121,6 +121,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         Token = _ => Task.FromResult<string?>(TeamServer.TokenOf("ann")),
         Name = "Ann",
         FetchMax = 1 << 20,
+        MigrationProgress = new Progress<double>(),
         RequireLogin = true,
         Warn = warning =>
         {

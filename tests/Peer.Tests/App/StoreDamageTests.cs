@@ -161,6 +161,17 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_damaged_index_of_entries_is_rebuilt_without_a_loss()
+    {
+        await FillAsync();
+        Sql("UPDATE entry_name SET prefix = prefix + 1 WHERE place = (SELECT MAX(place) FROM entry_name)");
+
+        await using (var app = Start("ann")) await Assert.ThrowsAsync<JournalException>(() => Todos(app).ToDictionaryAsync());
+
+        Assert.Equal(3, (await Todos(Start("ann")).ToDictionaryAsync()).Count);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_repair_that_crashed_between_its_renames_is_finished()
     {
         await FillAsync();

@@ -89,6 +89,7 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
         (bool isFound, payload) = Use(() => (_database.TryReadPayload(objectId, entry, number, out var read), read));
+        if (!isFound) Use(() => ThrowIfHidden(objectId, entry));
         return isFound;
     }
 
@@ -119,6 +120,13 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
     {
         lock (_closeLock) _isClosed = true;
         _database.Dispose();
+    }
+
+    // The index of hashes has no checksum. If it is damaged, an entry of the log cannot be found, and only a rebuild helps.
+    private void ThrowIfHidden(ContentHash objectId, ContentHash entry)
+    {
+        if (_database.ReadIndex(objectId).Any(stored => stored.Header.Hash == entry))
+            throw new JournalException(JournalFault.Corrupt, $"entry {entry} is missing from the index");
     }
 
     private void Erase(Action eraseInDatabase)
