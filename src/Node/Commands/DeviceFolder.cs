@@ -39,6 +39,9 @@ internal sealed class DeviceFolder(DeviceFiles files)
         }
     }
 
+    /// <summary>Has the app's next start rebuild the database from its intact parts.</summary>
+    public void RequestRepair() => new StoreRepair(files, warn: _ => { }).Request();
+
     /// <summary>Runs a command that only reads. In a device's folder, it runs on a temporary copy of the store.</summary>
     /// <remarks>So it works while the app runs, and the device gets none of the entries and settings that opening an object can write.</remarks>
     public static async Task<int> ReadAsync(ParseResult parsed, Func<CommandContext, Task<int>> command, CancellationToken cancel)

@@ -18,7 +18,7 @@ internal sealed record ReleasedCard(string Title, bool Done, Attachment? Photo =
 [JsonSerializable(typeof(ReleasedCard))]
 internal sealed partial class ReleasedJson : JsonSerializerContext;
 
-/// <summary>The folders of a server and three devices, as release 0bc3fe50 wrote them, show what they showed then.</summary>
+/// <summary>The folders of servers and devices, as earlier releases wrote them, show what they showed then.</summary>
 /// <remarks>They hold an unsaved write, a rejected write, a file and a private map. Their keys protect nothing.</remarks>
 public sealed class ReleasedAppTests : IDisposable
 {
@@ -49,6 +49,41 @@ public sealed class ReleasedAppTests : IDisposable
         await app.StopAsync(Cancel);
 
         Assert.Equal(await File.ReadAllLinesAsync(Path.Join(_folder, "expected.txt"), Cancel), _shown);
+        foreach (string name in (string[])["ann", "eve", "alone"]) AssertMigrated(name);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_of_91a925b3_keeps_its_keys_its_unsaved_and_refused_writes_and_its_partly_fetched_file()
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "Released", "91a925b3.zip"), _folder, Cancel);
+        await using var app = await StartServerAsync();
+        var sync = new Uri($"{app.Urls.Single()}/sync");
+        Attachment photo;
+        await using (var offline = Device("ann", "ann", new(sync, "/nowhere")))
+        {
+            photo = (await Board(offline).GetAsync("fern"))!.Photo!;
+            var state = await offline.SyncStatesAsync("boards/a", Cancel).FirstAsync(Cancel);
+            string[] shown = [$"{offline.KeyId}", $"{state.Unsaved} unsaved", $"{await offline.Attachments.StatusAsync(photo, Cancel)}"];
+            Assert.Equal(await File.ReadAllLinesAsync(Path.Join(_folder, "expected.txt"), Cancel), shown);
+            var refused = Assert.Single(await offline.RejectedAsync("boards/a", ReleasedJson.Default.ReleasedCard, Cancel));
+            Assert.Equal(("rude", "Be polite."), (refused.Item!.Title, refused.Reason));
+            Assert.Equal(new("Bike", true), await offline.Map("gifts", ReleasedJson.Default.ReleasedCard, isPrivate: true).GetAsync("bike"));
+            Assert.NotNull(await offline.Devices.WordsAsync(Cancel));
+        }
+        AssertMigrated("ann");
+
+        await using var ann = Device("ann", "ann", sync);
+        await ann.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 }, Cancel);
+        var saved = await app.Services.GetRequiredService<IReplicatedMaps<ReleasedCard>>()["a"].ToDictionaryAsync();
+        Assert.Equal(["after", "fern", "unsaved"], saved.Keys.Order());
+        Assert.Equal(new byte[70_000], await File.ReadAllBytesAsync(await ann.Attachments.SaveAsync(photo, _folder, cancel: Cancel), Cancel));
+        await app.StopAsync(Cancel);
+    }
+
+    private void AssertMigrated(string name)
+    {
+        Assert.True(File.Exists(Path.Join(_folder, name, "device.db")));
+        Assert.False(File.Exists(Path.Join(_folder, name, "attachments.hhs")));
     }
 
     private async Task<WebApplication> StartServerAsync()

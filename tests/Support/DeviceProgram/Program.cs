@@ -8,7 +8,8 @@ using Hhs.Model.Identity;
 using Hhs.Peer;
 
 // An app with one map. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
-await using var hhs = new HhsPeer { Folder = args[0], Peers = args[1..] };
+var pause = new MigrationPause();
+await using var hhs = new HhsPeer { Folder = args[0], Peers = args[1..], MigrationProgress = pause };
 var todos = hhs.Map("todos", AppJson.Default.Todo);
 while (Console.ReadLine() is { } line)
 {
@@ -20,6 +21,7 @@ while (Console.ReadLine() is { } line)
             ["curves"] => Ed25519.Library,
             ["fill", var prefix, var count] => $"{await todos.PutAsync(Items(prefix, int.Parse(count, CultureInfo.InvariantCulture)))}",
             ["invite"] => await todos.InviteAsync(),
+            ["migrate", var step] => await MigrateAsync(int.Parse(step, CultureInfo.InvariantCulture)),
             ["query"] => await QueryAsync(),
             ["show"] => await ShowAsync(),
             ["sync", var seconds] => $"{await hhs.SyncAsync(TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture)))}",
@@ -35,6 +37,13 @@ while (Console.ReadLine() is { } line)
 
 static IEnumerable<KeyValuePair<string, Todo>> Items(string prefix, int count) => Enumerable.Range(0, count).Select(number =>
     KeyValuePair.Create($"{prefix}{number}", new Todo($"{prefix}{number}", number % 2 == 1, (Urgency)(number % 3), DateTime.UnixEpoch.AddDays(number))));
+
+async Task<string> MigrateAsync(int step)
+{
+    pause.StepsLeft = step;
+    await hhs.OpenAsync();
+    return "migrated";
+}
 
 async Task<string> ShowAsync()
 {
@@ -70,6 +79,19 @@ async Task<string> QueryAsync()
 
 namespace Hhs.DeviceProgram
 {
+    /// <summary>Halts a migration at one of its steps, until the process is killed.</summary>
+    internal sealed class MigrationPause : IProgress<double>
+    {
+        public int StepsLeft { get; set; } = -1;
+
+        public void Report(double value)
+        {
+            if (StepsLeft-- != 0) return;
+            Console.WriteLine("paused");
+            Console.In.ReadToEnd();
+        }
+    }
+
     internal enum Urgency { Low, Normal, High }
 
     internal sealed record Todo(string Text, bool Done, Urgency Urgency, DateTime Due);

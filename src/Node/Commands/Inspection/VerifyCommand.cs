@@ -24,7 +24,7 @@ internal static class VerifyCommand
     // The identity file is deliberately not copied: the user must decide whether two folders share one identity.
     private static int Salvage(CommandContext context, string folder)
     {
-        if (context.Device is not null) throw CommandException.BadInput("--salvage is for a node's store: an app's HhsPeer salvages its store by itself");
+        if (context.Device is not null) throw CommandException.BadInput("--salvage is for a node's store: run 'hhs verify', and then start the app");
         if (context.Settings.Journal.Provider != JournalProvider.Sqlite)
             throw CommandException.BadInput("--salvage is for a corrupt SQLite file: restore a database with its own tools");
         if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
@@ -42,6 +42,19 @@ internal static class VerifyCommand
     }
 
     private static async Task<int> RunAsync(CommandContext context, bool forget, CancellationToken cancel)
+    {
+        try
+        {
+            return await VerifyAndReportAsync(context, forget, cancel);
+        }
+        catch (JournalException corrupt) when (corrupt.Fault == JournalFault.Corrupt && context.Device is { } device)
+        {
+            device.RequestRepair();
+            throw new CommandException(ExitCode.Store, $"the database in {context.DataDirectory} is damaged. The app repairs it at its next start");
+        }
+    }
+
+    private static async Task<int> VerifyAndReportAsync(CommandContext context, bool forget, CancellationToken cancel)
     {
         using var journal = context.Device?.Open() ?? context.OpenJournal();
         long total = journal.Objects.Sum(o => o.EntryCount);

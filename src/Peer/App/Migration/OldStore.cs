@@ -40,10 +40,6 @@ internal sealed class OldStore : IDisposable
     /// <summary>Whether <c>store.hhs</c> is damaged, rather than only the pieces of attachments.</summary>
     public bool HasDamagedRecords => Damage.Any(record => !record.Reason.StartsWith("piece ", StringComparison.Ordinal));
 
-    public bool HasKey => _journal.TryGetSetting(StoreKeys.Identity, out _);
-
-    public bool HasLogin => _journal.Settings(StoreKeys.Login).Count > 0;
-
     /// <summary>The settings in ordinal order, except those that refer to positions in the old files.</summary>
     public IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings => _journal.Settings("").Where(IsPortable);
 

@@ -13,14 +13,12 @@ internal sealed class OldStoreDamage(OldStore old, DeviceFiles files, Action<str
         int untracked = old.Damage.Count - old.MissingEntries.Count();
         if (untracked == 0) return;
         warn($"The old store in {files.Folder} is damaged. Parts left out: {untracked}. Their changes will be fetched again from a peer that has them.");
-        if (!old.HasKey) warn("The device's key is lost, so a new key is generated. To read your private data again, use the recovery phrase in a new folder.");
     }
 
     /// <summary>Copies a damaged file, because one wrong byte hides all later changes of its object, and no peer may have them.</summary>
-    /// <remarks>A store with a login gets no copy: the server has its saved changes, and deletions by the server must leave nothing behind.</remarks>
     public void KeepCopy(IStoreFile records)
     {
-        if (!old.HasDamagedRecords || old.HasLogin) return;
+        if (!old.HasDamagedRecords) return;
         using var copy = new StoreFile(files.DamagedCopy);
         byte[] buffer = new byte[BufferBytes];
         for (long offset = 0; offset < records.Length; offset += BufferBytes)

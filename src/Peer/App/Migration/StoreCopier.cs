@@ -22,7 +22,9 @@ internal sealed class StoreCopier(OldStore old, Action<double> progress)
             Report();
         }
         // Closing moves the write-ahead log into the database and flushes it, but reports no error.
-        if (SqliteJournal.HasLog(path)) throw new JournalException(JournalFault.Full, "the new database could not be completed");
+        if (!SqliteJournal.HasLog(path)) return;
+        bool isFull = JournalFaults.FreeDiskBytes(path) < new FileInfo(path + "-wal").Length;
+        throw new JournalException(isFull ? JournalFault.Full : JournalFault.InputOutput, "the new database could not be written to the disk.");
     }
 
     /// <summary>Reads the closed copy from its file, and throws if it differs from the old store.</summary>
