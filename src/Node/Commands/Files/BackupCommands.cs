@@ -13,7 +13,7 @@ internal static class BackupCommands
 {
     public static Command Backup()
     {
-        var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet (for a device, a folder)", CustomParser = Paths.Parse! };
+        var file = new Argument<string>("FILE") { Description = "The backup: a new file, or for a device a new folder", CustomParser = Paths.Parse! };
         var accept = DamageCheck.AcceptOption();
         var command = new Command("backup", "Back up the store into one file, also while a node runs") { file, accept };
         command.SetAction((parsed, cancel) =>
