@@ -37,6 +37,7 @@ internal static class SqliteOpener
             writer = new(path, SessionMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
             if (options.IsDevice && writer.IsReadOnly) throw JournalFaults.Of(JournalFault.Unwritable, path, "the file is read-only");
             int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax, options.IsDevice);
+            if (options.IsDevice && writer.IsDeviceStore) CheckIndexes(writer, path);
             if (options.RefusesEmpty) EmptyStoreGuard.AfterOpening(path);
             if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
             writer.EnableCheckpointOnClose();
@@ -75,6 +76,24 @@ internal static class SqliteOpener
             reader?.Dispose();
             lockFile.Dispose();
             throw;
+        }
+    }
+
+    // A damaged index hides an intact row without any error. The app would then replace its key, or the collection behind a name.
+    // PRAGMA integrity_check would find this too, but it also reads all values.
+    private static void CheckIndexes(SqliteSession session, string path)
+    {
+        Check("setting", "name");
+        Check("object", "hash");
+
+        void Check(string table, string key)
+        {
+            long hidden = session.QueryNumber(
+                $"""
+                SELECT COUNT(*) FROM {table} t NOT INDEXED
+                WHERE t.rowid IS NOT (SELECT i.rowid FROM {table} i INDEXED BY sqlite_autoindex_{table}_1 WHERE i.{key} = t.{key})
+                """);
+            if (hidden > 0) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the table {table} does not match its index");
         }
     }
 

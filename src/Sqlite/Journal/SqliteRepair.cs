@@ -49,19 +49,29 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
     /// <summary>Deletes all quarantined records, in its own transaction.</summary>
     internal void ClearQuarantine()
     {
-        connections.Commit(() => Writer["DELETE FROM quarantine"].Run());
+        connections.Commit(() =>
+        {
+            Writer["DELETE FROM quarantine"].Run();
+            LostHeads.Prune(Writer);
+        });
         _anyQuarantined = false;
     }
 
     /// <summary>Deletes the quarantined records of an object that is being dropped, in the caller's transaction.</summary>
-    internal void RemoveFromQuarantine(ContentHash objectId) =>
+    internal void RemoveFromQuarantine(ContentHash objectId)
+    {
         Writer["DELETE FROM quarantine WHERE object = ?"].Bind(objectId.ToBytes()).Run();
+        LostHeads.Prune(Writer);
+    }
 
     /// <summary>Deletes the quarantined copy of an entry that is being stored again, in the caller's transaction.</summary>
     internal void RemoveFromQuarantine(ContentHash objectId, ContentHash entry)
     {
         if (!_anyQuarantined) return;
         Writer["DELETE FROM quarantine WHERE object = ? AND entry = ?"].Bind(objectId.ToBytes()).Bind(entry.ToBytes()).Run();
+        if (!LostHeads.Remove(Writer, objectId, entry)) return;
+        // Entries that were lost before a migration or a salvage have no payload hash. They stay, because the heads say nothing about them.
+        Writer["DELETE FROM quarantine WHERE object = ? AND (payload_hash IS NOT NULL OR entry IS NULL)"].Bind(objectId.ToBytes()).Run();
     }
 
     /// <summary>Records a loss that was found elsewhere, in the caller's transaction.</summary>
@@ -145,6 +155,7 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
             Writer["INSERT INTO quarantine (object, reason) VALUES (?, ?)"].Bind(o.Hash.ToBytes()).Bind(reason).Run();
             quarantined.Add(new(o.Hash, null, reason));
         }
+        LostHeads.Add(Writer, catalog[o.Hash], scan.Frontier);
         return Recount(o, scan.Intact, scan.Frontier);
     }
 

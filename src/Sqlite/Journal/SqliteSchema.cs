@@ -45,7 +45,7 @@ internal static class SqliteSchema
         """;
 
     // The differences of a device's store, applied once to the new, empty tables.
-    // SqliteSettings explains the checksum, WalStamp the stamp, and DeviceEraser the padding and the table `dropped`.
+    // See SqliteSettings (checksum), DeviceEraser (padding, dropped), LostHeads and WalStamp.
     private static string DeviceTables =>
         $"""
         DROP TABLE setting;
@@ -53,6 +53,7 @@ internal static class SqliteSchema
         DROP TABLE block;
         {BlockTable.Replace("links BLOB", "padding BLOB NOT NULL, links BLOB", StringComparison.Ordinal)};
         CREATE TABLE dropped (id INTEGER PRIMARY KEY);
+        CREATE TABLE lost_head (object BLOB NOT NULL, entry BLOB NOT NULL);
         CREATE TABLE wal_stamp (previous INTEGER NOT NULL, latest INTEGER NOT NULL);
         INSERT INTO wal_stamp VALUES (random(), random());
         """;

@@ -107,6 +107,36 @@ public sealed class DeviceSqliteTests : JournalContract
         Assert.Empty(Journal.Quarantine);
     }
 
+    [Theory]
+    [InlineData(0), InlineData(2)]
+    public void A_record_with_a_damaged_hash_leaves_the_quarantine_when_the_log_is_whole_again(int number)
+    {
+        var chain = Chain(3);
+        Journal.Append(ObjectId(1), [.. chain]);
+        _store.Query($"UPDATE entry SET hash = zeroblob(32) WHERE place = {RecordCodec.Place(1, number)}");
+        Journal.VerifyAll();
+        Reopen();
+        Journal.Append(ObjectId(1), chain[0], chain[1]);
+        Assert.NotEmpty(Journal.Quarantine);
+        Journal.Append(ObjectId(1), chain[2]);
+        Assert.Empty(Journal.Quarantine);
+    }
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void A_key_that_differs_between_table_and_index_is_found_at_opening(bool isSetting)
+    {
+        Journal.Append(ObjectId(1), Entry("any"));
+        Journal.PutSetting("name/todos", new byte[1]);
+        Reopen();
+        byte[] intact = _store.Read(), key = isSetting ? "name/todos"u8.ToArray() : ObjectId(1).ToBytes();
+        foreach (int at in (int[])[intact.AsSpan().IndexOf(key), intact.AsSpan().LastIndexOf(key)])
+        {
+            File.WriteAllBytes(_store.Database, [.. intact[..at], (byte)(intact[at] ^ 1), .. intact[(at + 1)..]]);
+            Assert.Equal(JournalFault.Corrupt, Assert.Throws<JournalException>(Open).Fault);
+        }
+    }
+
     [Fact]
     public void An_imported_loss_ends_when_its_entry_arrives()
     {
