@@ -90,3 +90,4 @@ using Hhs.Actors.Telemetry;
 [assembly: TypeForwardedTo(typeof(TransactionRefusedException))]
 [assembly: TypeForwardedTo(typeof(HhsMeter))]
 [assembly: TypeForwardedTo(typeof(SqliteJournal))]
+[assembly: TypeForwardedTo(typeof(SqliteSalvage))]
