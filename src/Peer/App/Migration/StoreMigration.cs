@@ -174,6 +174,7 @@ internal sealed class StoreMigration(DeviceFiles files)
             _ => JournalFault.Unwritable,
         };
         long bytes = records.Length + (File.Exists(files.OldPieces) ? new FileInfo(files.OldPieces).Length : 0);
+        bytes += bytes / 10;   // Attachments take a little more room in SQLite.
         string cause = fault == JournalFault.Full
             ? $"the disk is full. Free about {(bytes >> 20) + LogMebibytes} MiB, and start the app again."
             : failure.Message;
