@@ -104,7 +104,7 @@ public sealed class StoreDamageTests : Apps
         var app = Start("ann");
         var key = app.KeyId;
         await app.DisposeAsync();
-        DestroyFirstPageOf(table);
+        DestroyPageAt(FirstPageOf(table));
 
         await using (app = Start("ann"))
         {
@@ -172,6 +172,29 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_damaged_index_of_settings_does_not_hide_a_collection()
+    {
+        await FillAsync();
+        byte[] bytes = await File.ReadAllBytesAsync(Database, Cancel);
+        int page = (int)FirstPageOf("sqlite_autoindex_setting_1");
+        bytes[page + bytes.AsSpan(page).IndexOf("todos"u8)] ^= 1;
+        await File.WriteAllBytesAsync(Database, bytes, Cancel);
+
+        Assert.Equal(3, await Todos(Start("ann")).CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_warning_ends_although_the_damage_has_hit_the_hash_of_an_entry()
+    {
+        var relay = await FillAsync();
+        Sql("UPDATE entry SET hash = randomblob(32) WHERE place = (SELECT MAX(place) - 1 FROM entry)");
+
+        await using (var offline = Start("ann")) Assert.Equal(1, await Todos(offline).CountAsync());
+
+        await AssertHealsAsync(relay, 3);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_repair_that_crashed_between_its_renames_is_finished()
     {
         await FillAsync();
@@ -185,7 +208,7 @@ public sealed class StoreDamageTests : Apps
     public async Task A_database_beyond_repair_is_refused_and_left_as_it_is()
     {
         await FillAsync();
-        DestroyFirstPageOf("object");
+        DestroyPageAt(FirstPageOf("object"));
         byte[] before = await File.ReadAllBytesAsync(Database, Cancel);
 
         var refused = await Assert.ThrowsAsync<JournalException>(() => Start("ann").OpenAsync(Cancel));
@@ -223,8 +246,7 @@ public sealed class StoreDamageTests : Apps
     private void DamageLongestPayload() =>
         Sql("UPDATE payload SET body = zeroblob(length(body)) WHERE length(body) = (SELECT MAX(length(body)) FROM payload)");
 
-    private void DestroyFirstPageOf(string table) =>
-        DestroyPageAt((long)Sql($"SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = '{table}'")!);
+    private long FirstPageOf(string table) => (long)Sql($"SELECT (rootpage - 1) * page_size FROM sqlite_schema, pragma_page_size WHERE name = '{table}'")!;
 
     private void DestroyPageAt(long offset)
     {
