@@ -52,10 +52,9 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
         KeyFile.In(Files.Folder)!.Erase();
         new StoreRepair(Files, warn).DeleteDamagedCopies();
         File.Delete(Files.OldPieces);
-        // The database goes before its write-ahead log, because a crash in between would otherwise bring back an earlier state.
-        File.Delete(Files.Database);
-        foreach (string pattern in (string[])["-*", ".*"])
-            Array.ForEach(Directory.GetFiles(Files.Folder, DeviceFiles.DatabaseName + pattern), File.Delete);
+        // After a crash, the app must find the current database or none. So old copies go first, and the write-ahead log goes last.
+        foreach (string suffix in (string[])["-wal.foreign*", ".*", "", "-*"])
+            Array.ForEach(Directory.GetFiles(Files.Folder, DeviceFiles.DatabaseName + suffix, ExactPatterns), File.Delete);
         if (OperatingSystem.IsWindows()) Unlock();   // Windows cannot delete an open file.
         File.Delete(Files.Marker);
         FolderFlush.Flush(Files.Folder);
@@ -105,4 +104,7 @@ internal sealed class StoreFolder(string folder, Action<string> warn)
             throw;
         }
     }
+
+    // By default, "device.db.*" would also match "device.db".
+    private static readonly EnumerationOptions ExactPatterns = new() { MatchType = MatchType.Simple, AttributesToSkip = 0, IgnoreInaccessible = false };
 }
