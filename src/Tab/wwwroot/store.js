@@ -97,6 +97,17 @@ export const isOurs = () => proof ??= (async () => {
   return holders.size < 2 && stays;
 })();
 
+let isProofWanted = false;
+
+/** Announces a call whose answer will need `isOurs`. */
+export function expectAnswer() { isProofWanted = true; }
+
+// The check runs during the flush. That is early enough, because a tab that takes over later copies the written bytes.
+function startProof() {
+  if (isProofWanted) isOurs().catch(() => {});   // the call reports a failure
+  isProofWanted = false;
+}
+
 /** False once the browser has deleted the file. */
 export const isThere = () => folder.getFileHandle(name).then(() => true, failure => failure.name !== 'NotFoundError');
 
@@ -183,8 +194,9 @@ async function copy(from, to) {
   }
 }
 
-function put(to, bytes, at) {
+function put(to, bytes, at, onWritten) {
   if (to.write(bytes, { at }) !== bytes.length) throw new Error('the browser gives no more room');
+  onWritten?.();
   to.flush();
 }
 
@@ -203,7 +215,7 @@ const startOf = number => number * PiecesHead.length;
 export const calls = {
   size: n => Math.max(0, (n === 1 && !pieces ? piecesBytes : fileOf(n).getSize()) - startOf(n)),
   read: guarded((n, view, at) => { const bytes = new Uint8Array(view.byteLength); fileOf(n).read(bytes, { at: startOf(n) + at }); view.set(bytes); }),
-  write: guarded((n, view, at) => { proof = null; put(fileOf(n), view.slice(), startOf(n) + at); }),
+  write: guarded((n, view, at) => { proof = null; put(fileOf(n), view.slice(), startOf(n) + at, startProof); }),
   cut: guarded((n, length) => { fileOf(n).truncate(startOf(n) + length); fileOf(n).flush(); }),
   close: n => [file, pieces][n]?.close(),
   key: () => key,

@@ -29,6 +29,7 @@ onmessage = async ({ data }) => {
     else if (data.call) {
       const pending = { tab, n, call: data.call, firstCommit: storage.nextCommit };
       pendingCalls.add(pending);
+      if (!idempotent.includes(data.call)) opfs.expectAnswer();
       const before = opfs.erasure, answer = await page.Call(data.call, data.args);
       if (opfs.erasure !== before) await opfs.erasure;
       postMessage(await storage.isOurs() ? { tab, n, answer } : { lost: true });
