@@ -97,11 +97,13 @@ internal static class WritesScenario
     private static readonly (string Name, int Calls, string Script)[] Workloads =
     [
         ("an awaited add", 300, "small.add(item(i))"),
+        ("an awaited put", 100, "small.put(`key ${i}`, item(i))"),
+        ("an awaited update", 100, "small.update(`key ${i}`, { done: true })"),
+        ("an awaited remove", 100, "small.remove(`key ${i}`)"),
+        // Single calls come first, because a runtime without batches would optimize their code during these adds.
         ("5,000 unawaited adds", 1, "addMany(large, 5000)"),
         ("reading them", 1, "large.all()"),
         ("an awaited update of one of them", 100, "large.update(keys[i * 67 % 5000], { done: true })"),
-        ("an awaited put", 100, "small.put(`key ${i}`, item(i))"),
-        ("an awaited remove", 100, "small.remove(`key ${i}`)"),
         ("1,000 unawaited adds, live query", 1, "addMany(watched, 1000)"),
         ("200 unawaited adds, private map", 1, "addMany(secret, 200)"),
     ];
