@@ -28,9 +28,9 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
     [
         new("device ITEMS=5000 EDITS=50 BULK=200000 ROUNDS=3", "An app's store, start and writes, beside plain SQLite.",
             a => DeviceScenario.RunAsync(output, a.Int("ITEMS"), a.Int("EDITS"), a.Int("BULK"), a.Int("ROUNDS"))),
-        new("tab ENTRIES=10000 CHANGES=100", "A page's download, start, first sync and memory.",
+        new("tab ENTRIES=10000 CHANGES=100", "A page's start, first sync and memory.",
             a => TabScenario.RunAsync(output, a.Int("ENTRIES"), a.Int("CHANGES"))),
-        new("tab-writes RUNTIME...", "A page's own writes, awaited and unawaited.",
+        new("tab-writes RUNTIME...", "A page's own writes, and the size of its download.",
             a => WritesScenario.RunAsync(output, a.Rest)),
         new("tab-find ITEMS=100000", "A page's queries, beside Dexie.",
             a => FindScenario.RunAsync(output, a.Int("ITEMS"))),

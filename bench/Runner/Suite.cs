@@ -16,7 +16,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("forget 20000 1000"),
             new("peers stored load"),
             new("peers sync"),
-            new("peers cold-live"),
+            new("peers cold-live cold-add"),
             new("peers type"),
             new("maps 100000"),
             new("login 1000 100 0"),

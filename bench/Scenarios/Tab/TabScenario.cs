@@ -15,7 +15,7 @@ internal static class TabScenario
 {
     public static async Task<int> RunAsync(TextWriter output, int entries, int changes)
     {
-        if (FilesOrComplain() is not { } files) return 2;
+        if (FilesOrComplain() is null) return 2;
         ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         string root = Directory.CreateTempSubdirectory("hhs-bench-tab-").FullName;
         try
@@ -28,9 +28,6 @@ internal static class TabScenario
                 });
             var set = await node.CreateSetAsync();
             await Task.WhenAll(Enumerable.Range(0, entries).Select(i => set.AddAsync($"element {i}")));
-            long bytes = Directory.EnumerateFiles(Path.Combine(files, "_framework"), "*.br").Concat(Directory.EnumerateFiles(files, "*.js.br"))
-                .Sum(file => new FileInfo(file).Length);
-            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"compressed: {bytes / 1e6:0.00} MB"));
             output.WriteLine("ready first s  again s  fetched s  processor s  there and back p50 ms  p99 ms  runtime MB");
             for (int round = 0; round < Rounds; round++) await MeasureAsync(output, site, set, $"{node.Address()}", entries, changes);
             return 0;
