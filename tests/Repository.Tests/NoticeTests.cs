@@ -20,7 +20,7 @@ public sealed partial class NoticeTests
         The folder playground, if there is one, has notices of its own.
         """));
 
-    // src/Tab is not in the solution, so it may not be restored. It has no packages but those of src/Peer, and the runtime.
+    // src/Tab is not in the solution, so it may not be restored. It has the packages of src/Replicas, and the runtime. The trimmer removes SQLite.
     // The SDK chooses the version of the runtime, so Hhs.Tab.csproj copies the runtime's notices when it publishes.
     [Fact]
     [Refuses(OfSite, "", Instead = "Paul Miller")]
@@ -31,7 +31,7 @@ public sealed partial class NoticeTests
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/wwwroot/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
         var banners = scripts.Select(file => (File: file["src/Tab/wwwroot/".Length..], Text: BannerOf(file)))
             .Where(banner => banner.Text.Contains("Copyright", StringComparison.Ordinal));
-        Compare(OfSite, Notices("src/Peer", banners.Some(), """
+        Compare(OfSite, Notices("src/Replicas", banners.Some(), """
             Third-party notices of hhs.js and its runtime
 
             These files are part of Hhs.Actors, which has the MIT licence. They are built from the packages and scripts below.
