@@ -256,7 +256,6 @@ public sealed partial class TidyTests
         ["Replicas/LocalDevice"] = "tests/Peer.Tests/LocalDevice",
         ["Actors/Compatibility"] = "tests/Repository.Tests",              // PublicApiTests
         ["Actors/Features/Login"] = "tests/Hosting.Tests/Login",
-        ["Actors/Journal/Common"] = "tests/Actors.Tests/Journal",
         ["Actors/Gossip"] = "tests/Actors.Tests/Node",                    // carries out what Protocols/Sync decides
         ["Actors/Objects"] = "tests/Actors.Tests/Node",                   // seen through the facade
         ["Actors/Mesh"] = "tests/Actors.Tests/Hostile",                   // what peers can do to it

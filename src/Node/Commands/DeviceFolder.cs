@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Peer.App;
+using Hhs.Peer.Store;
 using Hhs.Peer.Login;
 
 namespace Hhs.Node.Commands;

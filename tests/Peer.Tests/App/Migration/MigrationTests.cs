@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Peer.App;
+using Hhs.Peer.Store;
 using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.App.Migration;

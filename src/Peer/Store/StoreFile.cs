@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
-using Hhs.Peer.Store;
 
-namespace Hhs.Peer.App;
+namespace Hhs.Peer.Store;
 
 /// <summary>A store file on a local disk. Only its owner can read it, and only one process at a time can open it.</summary>
 internal sealed class StoreFile : IStoreFile
