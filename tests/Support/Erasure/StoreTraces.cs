@@ -54,7 +54,7 @@ internal sealed class StoreTraces(params string[] texts)
     /// <summary>Searches the rows of a PostgreSQL database or schema, and the files of its tables and indexes. It needs a superuser.</summary>
     public string[] InPostgres(string connectionString, string schema = "%")
     {
-        using var connection = new NpgsqlConnection(connectionString);
+        using var connection = new NpgsqlConnection(connectionString + ";Pooling=false");
         connection.Open();
         Query(connection, "CHECKPOINT");
         string own = $"FROM pg_class WHERE relnamespace::regnamespace::text LIKE '{schema}' AND oid >= {FirstUserOid} AND relkind IN ('r', 'i')";

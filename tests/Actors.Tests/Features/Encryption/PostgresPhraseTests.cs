@@ -32,7 +32,7 @@ public sealed class PostgresPhraseTests(SharedPostgres shared) : PhraseContract
     [Fact]
     public void The_cleaning_stays_owed_while_a_transaction_can_see_the_old_row()
     {
-        using var connection = new NpgsqlConnection(shared.Server.ConnectionString);
+        using var connection = new NpgsqlConnection(shared.Server.ConnectionString + ";Pooling=false");
         connection.Open();
         var traces = new PhraseTraces(SecretKey.Generate(SystemRandom.Instance), Identity);
         using var older = new NpgsqlCommand("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", connection);

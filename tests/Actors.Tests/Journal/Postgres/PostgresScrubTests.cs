@@ -16,7 +16,7 @@ public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
     {
         using var journal = (IScrubbingJournal)Open();
         journal.Append(ObjectId(1), Entry(Secret));
-        using var report = new NpgsqlConnection(shared.Server.ConnectionString);
+        using var report = new NpgsqlConnection(shared.Server.ConnectionString + ";Pooling=false");
         report.Open();
         report.Execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
         report.Execute("SELECT 1");
