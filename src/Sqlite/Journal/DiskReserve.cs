@@ -11,7 +11,13 @@ internal sealed class DiskReserve(SqliteConnections connections)
     private long _bytes;
 
     /// <summary>Gives a store's reserve back to the disk.</summary>
-    internal static void Release(string storePath) => IgnoreFileErrors(() => File.Delete(storePath + Suffix));
+    internal static void Release(string storePath)
+    {
+        string path = storePath + Suffix;
+        // Deleting alone frees nothing while another process, such as a backup program, has the file open.
+        IgnoreFileErrors(() => File.OpenHandle(path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose());
+        IgnoreFileErrors(() => File.Delete(path));
+    }
 
     /// <summary>Runs a commit. If the disk is full, makes room and runs it once more.</summary>
     /// <param name="appendedBytes">The size of the commit's new entries, or 0 if it may use the whole reserve.</param>

@@ -22,8 +22,8 @@ public sealed class DiskReserveTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(60_000), InlineData(700_000)]
-    public void A_full_store_opens_takes_small_writes_and_frees_more_than_its_reserve(int entryBytes)
+    [InlineData(60_000, false), InlineData(700_000, false), InlineData(700_000, true)]
+    public void A_full_store_opens_takes_small_writes_and_frees_more_than_its_reserve(int entryBytes, bool isReserveOpen)
     {
         Assert.SkipUnless(_isMounted, "no right to mount a disk");
         int large;
@@ -37,6 +37,9 @@ public sealed class DiskReserveTests : IAsyncLifetime
             Assert.Throws<IOException>(() => other.Write(new byte[16 << 20]));
         }
 
+        using var backupProgram = isReserveOpen
+            ? File.OpenHandle(_store.Database + DiskReserve.Suffix, share: FileShare.ReadWrite | FileShare.Delete)
+            : null;
         using IReplacingJournal journal = Open();
         int small = AppendUntilFull(journal, 3, 1000);
         Assert.InRange(small, 100, 5000);
