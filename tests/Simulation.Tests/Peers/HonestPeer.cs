@@ -2,6 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -200,7 +201,9 @@ internal sealed class HonestPeer : IListener
         try
         {
             if (rules is not null && !Tab.Replicas.Has(id)) ReplicaStorage.SaveOriginalVersion(Tab.Journal, id, rules.Name);
-            if (UnloadsObjects && Tab.Replicas.Unloaded.Find(id) is not null) return;
+            // A real peer's KeyMaintenance loads changed private objects after a start. It needs threads, so it does not run here.
+            bool staysUnloaded = UnloadsObjects && !PrivateObjects.IsPrivate(Tab.Journal, id);
+            if (staysUnloaded && Tab.Replicas.Unloaded.Find(id) is not null) return;
             Tab.Replicas.Request(id);
             if (!UnloadsObjects) Subscribers.Follow(id);
         }
