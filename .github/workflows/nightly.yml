@@ -1,4 +1,4 @@
-# Tests that take too long for each change: docs/testing.md.
+# Tests that take too long for each change: docs/internals/testing.md.
 name: Nightly
 
 on:

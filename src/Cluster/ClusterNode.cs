@@ -14,7 +14,7 @@ namespace Hhs.Cluster;
 /// The nodes share one identity (<see cref="HhsSettings.Identity"/>) and one store (PostgreSQL, or <see cref="HhsSettings.Store"/>).
 /// Each object runs on one node at a time, but peers and the host app can reach every object through any node.
 /// If all nodes have the same <see cref="HhsSettings.Relay"/> settings, they form one relay.
-/// A single node then decides which objects the relay hosts, for which users and for how long. Source: docs/decisions.md.
+/// A single node then decides which objects the relay hosts, for which users and for how long. Source: docs/internals/decisions.md.
 /// </remarks>
 public static class ClusterNode
 {

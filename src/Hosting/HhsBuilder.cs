@@ -112,7 +112,7 @@ public sealed class HhsBuilder
         }
     }
 
-    // Families: groups of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/login.md.
+    // Families: groups of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/server/login.md.
 
     /// <summary>
     /// Registers a family of maps, which is any number of maps whose names share a prefix.
@@ -148,7 +148,7 @@ public sealed class HhsBuilder
     public HhsBuilder AddTexts(string family) =>
         AddFamily<IReplicatedTexts>(new(family, "text", IsFamily: true), (host, objects) => new TextFamily(family, host, objects));
 
-    /// <summary>Checks each write that a device makes to the collection or family that was just registered. Source: docs/rules.md.</summary>
+    /// <summary>Checks each write that a device makes to the collection or family that was just registered. Source: docs/server/rules.md.</summary>
     /// <remarks>
     /// A refused write is never stored on the server, and its device lists it as rejected. The server's own writes are not checked.
     /// The callback can run several times for one write, so it must have no side effects. If it throws or hangs, the write is tried again later.
@@ -173,7 +173,7 @@ public sealed class HhsBuilder
         return this;
     }
 
-    /// <summary>Names the collections that a user's devices hold, in the family that was just registered. Source: docs/many-collections.md.</summary>
+    /// <summary>Names the collections that a user's devices hold, in the family that was just registered. Source: docs/server/many-collections.md.</summary>
     /// <remarks>
     /// The callback runs when a device connects, at each regular check, and at <see cref="HhsUsers.RefreshAsync"/>.
     /// It gives no access: the callback of <c>MapHhs</c> still guards each name. If it fails, a device keeps its previous list.

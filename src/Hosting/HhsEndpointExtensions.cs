@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Extension methods that let an app's logged-in users sync with its node. Source: docs/login.md.</summary>
+/// <summary>Extension methods that let an app's logged-in users sync with its node. Source: docs/server/login.md.</summary>
 public static class HhsEndpointExtensions
 {
     /// <summary>Maps the endpoint that web pages and apps sync with. It uses the app's own authentication.</summary>

@@ -6,7 +6,7 @@ using Hhs.Hosting;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Registers spaces for logged-in users. Source: docs/server-transactions.md.</summary>
+/// <summary>Registers spaces for logged-in users. Source: docs/server/transactions.md.</summary>
 public static class SpaceBuilderExtensions
 {
     /// <summary>

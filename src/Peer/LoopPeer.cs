@@ -289,7 +289,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>
     public Task<ObjectHandle> FollowAsync(ContentHash id) => OpenHandleAsync(id, _objects.Follow);
 
-    /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/partial-sync.md.</summary>
+    /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/peer-to-peer/partial-sync.md.</summary>
     /// <exception cref="HhsException">A full copy is already stored, or is being fetched.</exception>
     public async Task<ObjectHandle> FollowPartialCopyAsync(ContentHash id, PartTerms terms)
     {
@@ -383,7 +383,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task<IReadOnlySet<ContentHash>> FilterOwnEntriesAsync(IEnumerable<ContentHash> entries) =>
         Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.OwnEntries.Contains).ToHashSet());
 
-    // Attachments. Source: docs/attachments.md, docs/attachments-storage.md.
+    // Attachments. Source: docs/data/attachments.md, docs/data/attachments-storage.md.
 
     /// <summary>The background service that downloads attachments, sends them to peers, and deletes them.</summary>
     public AttachmentManager Attachments => Device.Attachments;

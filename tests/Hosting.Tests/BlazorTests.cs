@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests;
 
-/// <summary>The component of docs/blazor.md. Its renderer has Blazor Server's synchronization context, and refuses to render outside it.</summary>
+/// <summary>The component of docs/platforms/blazor.md. Its renderer has Blazor Server's synchronization context, and refuses to render outside it.</summary>
 public sealed class BlazorTests
 {
     [Fact(Timeout = Hang.Test)]

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests;
 
-/// <summary>The web app of docs/forms.md.</summary>
+/// <summary>The web app of docs/data/forms.md.</summary>
 public sealed class FormTests
 {
     [Fact(Timeout = Hang.Test)]

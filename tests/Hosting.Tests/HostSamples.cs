@@ -8,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Hhs.Hosting.Tests;
 
-/// <summary>Samples of docs/dotnet.md.</summary>
+/// <summary>Samples of docs/platforms/dotnet.md.</summary>
 public sealed partial class HostSamples
 {
     [Fact(Timeout = Hang.Test)]

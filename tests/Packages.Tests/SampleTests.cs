@@ -11,7 +11,7 @@ public sealed partial class SampleTests(Packed packed)
     private static readonly Dictionary<string, (string Package, string Sdk, string Declarations)> Parts = new(StringComparer.Ordinal)
     {
         ["README.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
-        ["docs/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
+        ["docs/platforms/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
     };
 
     public static TheoryData<string> PartsOfApps => [.. Parts.Keys];

@@ -7,7 +7,7 @@ using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Packages.Tests;
 
-/// <summary>The app of docs/tutorial.md. All its files and commands are taken from the page.</summary>
+/// <summary>The app of docs/start/tutorial.md. All its files and commands are taken from the page.</summary>
 [Collection(Packed.Collection)]
 [Trait("Category", "Long")]
 public sealed class TutorialTests(Packed packed, SharedChromium chromium)
@@ -115,7 +115,7 @@ public sealed class TutorialTests(Packed packed, SharedChromium chromium)
     // By their number: a block that is added to the page must be added here.
     private static string[] Blocks(string language, int count)
     {
-        string[] blocks = Checkout.Samples("docs/tutorial.md", language);
+        string[] blocks = Checkout.Samples("docs/start/tutorial.md", language);
         Assert.Equal(count, blocks.Length);
         return blocks;
     }

@@ -4,7 +4,7 @@ using static Hhs.Repository.Tests.Rule;
 
 namespace Hhs.Repository.Tests;
 
-/// <summary>docs/api.md names each call of JavaScript and each error code, and hhs.d.ts explains each call.</summary>
+/// <summary>docs/reference/api.md names each call of JavaScript and each error code, and hhs.d.ts explains each call.</summary>
 public sealed partial class ApiOverviewTests
 {
     [Fact]
@@ -41,7 +41,7 @@ public sealed partial class ApiOverviewTests
 
     private static IEnumerable<string> Named() => Quoted().Matches(Repository.Read(Page)).Select(quoted => quoted.Groups["name"].Value);
 
-    private const string Page = "docs/api.md";
+    private const string Page = "docs/reference/api.md";
     private const string Types = "src/Tab/wwwroot/hhs.d.ts";
 
     // A function, a method, or a property that holds a function.

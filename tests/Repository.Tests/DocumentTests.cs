@@ -14,7 +14,7 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("README.md", "<!--", Instead = SampleMark)]
     public void The_readme_and_the_tutorial_have_samples() =>
-        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/custom-type.md" });
+        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/types/custom-type.md" });
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
@@ -104,11 +104,11 @@ public sealed partial class DocumentTests
         NoneOf(InPages(NamedFile()).Where(file => !Path.Exists(Repository.At(file.Match.Groups["path"].Value))).Select(Shown), "no such file");
 
     [Fact]
-    [Refuses("docs/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
+    [Refuses("docs/peer-to-peer/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     public void Every_message_that_is_explained_is_one_of_the_code()
     {
         string code = string.Concat(Repository.Sources("src").Select(Repository.Read));
-        string[] messages = [.. Repository.Read("docs/troubleshooting.md").Split('\n')
+        string[] messages = [.. Repository.Read("docs/peer-to-peer/troubleshooting.md").Split('\n')
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .SelectMany(line => Quoted().Matches(line.Split(" | ")[0]).SelectMany(message => Filled().Split(message.Groups["text"].Value)))
             .Select(words => words.Trim(' ', ':', '(', ')', ',', ';'))

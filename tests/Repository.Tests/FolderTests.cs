@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Repository.Tests;
 
-/// <summary>Each folder uses only the folders after it in docs/folders.md. That page also lists each core file that uses a feature.</summary>
+/// <summary>Each folder uses only the folders after it in docs/internals/folders.md. That page also lists each core file that uses a feature.</summary>
 /// <remarks>By folder and not by namespace: a public type keeps its full name wherever its file goes.</remarks>
 public sealed partial class FolderTests
 {
@@ -18,14 +18,14 @@ public sealed partial class FolderTests
 
     [Fact]
     [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Types.Sealed;\nnamespace Hhs.Model.Hashing;\nclass Bad(SealedType type);")]
-    [Refuses("docs/folders.md", "| Model | Encryption | `ContentHash` |\n")]
+    [Refuses("docs/internals/folders.md", "| Model | Encryption | `ContentHash` |\n")]
     public void The_page_lists_the_core_files_that_use_a_feature()
     {
         var found = Uses().Where(use => use.Feature is not null).Select(use => $"{use.Feature}: {Path.GetFileNameWithoutExtension(use.File.Path)}").Some();
-        string[] listed = [.. FeatureRow().Matches(Repository.Read("docs/folders.md")).SelectMany(row =>
+        string[] listed = [.. FeatureRow().Matches(Repository.Read("docs/internals/folders.md")).SelectMany(row =>
             row.Groups["file"].Captures.Select(file => $"{row.Groups["project"]}/Features/{row.Groups["feature"]}: {file}"))];
-        Rule.NoneOf(found.Except(listed), "move the code into the feature's folder, or add the file to the table in docs/folders.md");
-        Rule.NoneOf(listed.Except(found), "the file no longer uses the feature: remove it from the table in docs/folders.md");
+        Rule.NoneOf(found.Except(listed), "move the code into the feature's folder, or add the file to the table in docs/internals/folders.md");
+        Rule.NoneOf(listed.Except(found), "the file no longer uses the feature: remove it from the table in docs/internals/folders.md");
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed partial class FolderTests
     private static IEnumerable<string> FoldersOfThePage()
     {
         string project = "";
-        foreach (Match line in HeadingOrFolder().Matches(Repository.Read("docs/folders.md").Split("\n## Core files")[0]))
+        foreach (Match line in HeadingOrFolder().Matches(Repository.Read("docs/internals/folders.md").Split("\n## Core files")[0]))
         {
             if (line.Groups["project"] is { Success: true, Value: var heading }) project = heading;
             else yield return line.Groups["folder"].Value is var folder && folder == "." ? project : $"{project}/{folder}";

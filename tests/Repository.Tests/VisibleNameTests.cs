@@ -43,7 +43,7 @@ public sealed partial class VisibleNameTests
 
     [Fact]
     [Refuses("README.md", "`InitiatorHandshake`")]
-    [Refuses("docs/dotnet.md", "`Gone`", Instead = "`ExactNumberConverter`")]
+    [Refuses("docs/platforms/dotnet.md", "`Gone`", Instead = "`ExactNumberConverter`")]
     public void A_type_is_visible_if_the_manual_names_it_or_leads_to_it()
     {
         string code = string.Join('\n', ManualCode().Select(file => file.Code));
@@ -119,7 +119,7 @@ public sealed partial class VisibleNameTests
 
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    [GeneratedRegex(@"^(src/\w+/)?README\.md$|^docs/(?!protocol/|(architecture|decisions|folders|glossary|testing)\.md).*\.md$")]
+    [GeneratedRegex(@"^(src/\w+/)?README\.md$|^docs/(?!protocol/|(architecture|internals/(decisions|folders|testing)|reference/glossary)\.md).*\.md$")]
     private static partial Regex UsersPage();
 
     [GeneratedRegex(@"^```csharp\n(?<code>(?s:.*?))^```|^```(?s:.*?)^```|`(?<code>[^`\n]+)`", RegexOptions.Multiline)]

@@ -17,7 +17,7 @@ namespace Hhs.Actors.Gossip;
 /// <remarks>
 /// Phases: Idle (the object has no entries), Fetching (peers are asked for the create entry), Syncing, and Leaving (the object is being passivated, and
 /// the passivation actor takes over its peers). The parent <c>ObjectActor</c> validates and stores entries, and its results come back as inputs.
-/// Source: docs/protocol/sync-messages.md, docs/sync.md.
+/// Source: docs/protocol/sync-messages.md, docs/internals/sync.md.
 /// </remarks>
 internal sealed class GossipActor : HandlerActor, IWithTimers
 {

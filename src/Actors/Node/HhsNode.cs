@@ -438,7 +438,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Opens the permissions object with the given local name. If the name is new, creates the object with you as its creator.</summary>
     /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
     /// <param name="capabilities">For a new object: maps each permission to the names of the permissions that manage it, or to <c>creator</c>.</param>
-    /// <param name="forOriginals">True creates the type that the TypeScript version understands (docs/permissions.md#two-types).</param>
+    /// <param name="forOriginals">True creates the type that the TypeScript version understands (docs/peer-to-peer/permissions.md#two-types).</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The name belongs to an object of another type.</exception>
     public Task<CapabilitiesHandle> CapabilitiesAsync(
@@ -673,7 +673,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
-    // The following members store and transfer attached files. Source: docs/attachments.md and docs/attachments-storage.md.
+    // The following members store and transfer attached files. Source: docs/data/attachments.md and docs/data/attachments-storage.md.
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);
@@ -739,7 +739,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
-    // The following members handle partial copies and signed snapshots of objects. Source: docs/partial-sync.md.
+    // The following members handle partial copies and signed snapshots of objects. Source: docs/peer-to-peer/partial-sync.md.
 
     /// <summary>Fetches, lists and drops partial copies of large objects.</summary>
     public NodeParts Parts => field ??= new(_client, Journal);

@@ -29,7 +29,7 @@ namespace Hhs.Cluster.Journal;
 /// The first append to an object, or the first lookup of an entry, reads its whole index stream.
 /// Taking ownership of an object leaves an event behind, even if the object is never written.</para>
 /// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
-/// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/decisions.md.</para>
+/// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/internals/decisions.md.</para>
 /// </remarks>
 internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
 {

@@ -60,7 +60,7 @@ internal static class ClusterConfiguration
         return true;
     }
 
-    // Akka's built-in TLS is refused, because its certificate checks are insufficient. See docs/decisions.md.
+    // Akka's built-in TLS is refused, because its certificate checks are insufficient. See docs/internals/decisions.md.
     private static void RefuseOtherTls(Config all)
     {
         if (all.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false))

@@ -14,7 +14,7 @@ namespace Hhs.Cluster.Remoting;
 /// <remarks>
 /// It uses the same settings (<c>akka.remote.dot-netty.tcp</c>) and the same frames, with the scheme <c>akka.ssl.tcp</c>.
 /// Akka's own TLS is unsuitable for three reasons. It fetches URLs from untrusted certificates before any validation callback runs.
-/// It shuts the node down if a node that it connects to presents a bad certificate. It also offers TLS 1.0. Source: docs/decisions.md.
+/// It shuts the node down if a node that it connects to presents a bad certificate. It also offers TLS 1.0. Source: docs/internals/decisions.md.
 /// </remarks>
 internal sealed class TlsTransport : Transport
 {

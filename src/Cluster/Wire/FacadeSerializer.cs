@@ -18,7 +18,7 @@ namespace Hhs.Cluster.Wire;
 /// It uses Hyperion with an allow list of types.
 /// </summary>
 /// <remarks>
-/// Akka's own Hyperion serializer has no type filter that is both usable and safe (docs/decisions.md).
+/// Akka's own Hyperion serializer has no type filter that is both usable and safe (docs/internals/decisions.md).
 /// The payloads of log entries can come from untrusted peers, so they are sent as JSON and parsed as strictly as a peer's input.
 /// A message that cannot be written or read is replaced by an <see cref="ObjectProtocol.Refused"/> with the reason.
 /// The waiting caller thus still gets a response.

@@ -28,7 +28,7 @@ namespace Hhs.Model.Dag;
 /// redundant predecessors (one is an ancestor of another), and more than one entry without predecessors.
 /// </para>
 /// <para>Neighbours: <c>Replica</c> validates and appends entries. <c>CoverQuery</c>, <c>ForkQuery</c> and <c>TagIndex</c> run the searches.</para>
-/// Source: docs/protocol/entries.md, docs/decisions.md.
+/// Source: docs/protocol/entries.md, docs/internals/decisions.md.
 /// </remarks>
 public sealed class DagLog
 {

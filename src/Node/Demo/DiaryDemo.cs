@@ -135,7 +135,7 @@ internal sealed record DiaryPage(string Text, bool IsOpen, bool IsAfterLoss, IRe
 /// </summary>
 internal sealed record DiaryVerdict(IReadOnlyList<string> Names, IReadOnlyList<DiaryPage> Pages, string Lost, string Relay, string? Refusal)
 {
-    /// <summary>Whether each node has exactly the access that docs/encryption.md promises.</summary>
+    /// <summary>Whether each node has exactly the access that docs/peer-to-peer/encryption.md promises.</summary>
     public bool Good => Refusal is not null && Pages.All(page => page.Readers.SequenceEqual(Names.Where(name => MayRead(name, page))));
 
     public string Text => (Good, Refusal) switch

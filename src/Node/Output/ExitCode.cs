@@ -1,6 +1,6 @@
 namespace Hhs.Node.Output;
 
-/// <summary>Exit codes of the process. Scripts rely on these numbers: docs/cli.md lists them, and they do not change.</summary>
+/// <summary>Exit codes of the process. Scripts rely on these numbers: docs/reference/cli.md lists them, and they do not change.</summary>
 internal static class ExitCode
 {
     public const int Ok = 0;

@@ -22,7 +22,9 @@ using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer;
 
-/// <summary>A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/devices.md.</summary>
+/// <summary>
+/// A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/platforms/devices.md.
+/// </summary>
 /// <remarks>
 /// <para>
 /// Set <see cref="Folder"/>, and choose how to sync with <see cref="Peers"/>, <see cref="Via"/> or <see cref="Server"/>.
@@ -135,7 +137,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
         new ReplicatedMap<T>(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
 
-    /// <summary>Returns the maps of a family that the <see cref="Server"/> keeps on this device. Source: docs/many-collections.md.</summary>
+    /// <summary>Returns the maps of a family that the <see cref="Server"/> keeps on this device. Source: docs/server/many-collections.md.</summary>
     /// <param name="family">The prefix of the maps' names, such as <c>jobs</c> for <c>jobs/42</c>.</param>
     /// <param name="type">The source-generated JSON metadata of an item, such as <c>AppJson.Default.Work</c>.</param>
     public KeptMaps<T> Maps<T>(string family, JsonTypeInfo<T> type) where T : notnull
@@ -156,7 +158,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
-    /// The class <typeparamref name="T"/> declares those objects. Source: docs/shop.md.
+    /// The class <typeparamref name="T"/> declares those objects. Source: docs/peer-to-peer/shop.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
@@ -232,7 +234,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/deleting.md.</summary>
+    /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/data/deleting.md.</summary>
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await Lifetime.OpenForUserAsync(cancel)).Device.DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
@@ -280,7 +282,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <exception cref="HhsException">The server keeps the collection on this device, or it has unsaved or rejected writes.</exception>
     public Task CloseCollectionAsync(string name, CancellationToken cancel = default) => ServerCollections.CloseAsync(name, cancel);
 
-    /// <summary>Returns the writes to a collection that the <see cref="Server"/> did not accept, with the reasons. Source: docs/rejected-writes.md.</summary>
+    /// <summary>
+    /// Returns the writes to a collection that the <see cref="Server"/> did not accept, with the reasons. Source: docs/server/rejected-writes.md.
+    /// </summary>
     /// <remarks>They stay on the device until <see cref="DismissRejectedAsync"/>. <see cref="SyncStatesAsync"/> reports when there are new ones.</remarks>
     /// <param name="name">The name of the map, list, log or text.</param>
     /// <param name="type">The source-generated JSON metadata of an item. For a text, pass that of <see cref="string"/>.</param>

@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls of <c>hhs.maps</c>, which reads all kept maps of a family together. Source: docs/many-collections.md.</summary>
+/// <summary>Handles the calls of <c>hhs.maps</c>, which reads all kept maps of a family together. Source: docs/server/many-collections.md.</summary>
 internal static class FamilyCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

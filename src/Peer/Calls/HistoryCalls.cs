@@ -10,7 +10,7 @@ namespace Hhs.Peer.Calls;
 
 /// <summary>
 /// Handles the calls that a web page makes to read an object's history and the authors of changes. Times are milliseconds since 1970.
-/// Source: docs/history.md.
+/// Source: docs/data/history.md.
 /// </summary>
 internal static class HistoryCalls
 {

@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Handles the calls that a web page makes for the login at an app's server. Source: docs/login.md.</summary>
+/// <summary>Handles the calls that a web page makes for the login at an app's server. Source: docs/server/login.md.</summary>
 internal static class LoginCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

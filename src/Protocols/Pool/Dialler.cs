@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Pool;
 /// A persistent address (see <see cref="AddPersistent"/>) is redialled with back-off. An address passed to <see cref="RequestTopic"/> is dialled only once,
 /// because discovery has its own back-off.
 /// This class uses no clock, socket or thread. Each method handles one input, and <see cref="TryTake"/> returns the resulting effects in order.
-/// Source: docs/sync.md#when-a-peer-is-dialled.
+/// Source: docs/internals/sync.md#when-a-peer-is-dialled.
 /// </remarks>
 internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings settings, IRandomSource random)
 {

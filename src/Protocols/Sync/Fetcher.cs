@@ -27,7 +27,7 @@ namespace Hhs.Protocols.Sync;
 /// When a peer fails, the incomplete entries that no other peer has are dropped, so that a dishonest peer cannot block the download.
 /// When a peer only loses its connection, its headers stay for a while, so that the download can resume.
 /// </para>
-/// <para>Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.</para>
+/// <para>Source: docs/protocol/sync-messages.md#headers, docs/internals/sync.md#long-histories.</para>
 /// </remarks>
 internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumtree tree)
 {

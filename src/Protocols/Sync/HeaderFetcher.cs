@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Sync;
 /// If a response ends before it reaches the local history, the remaining headers come from the fastest peer, in long requests that run one
 /// at a time. Long requests bring no payloads, because <see cref="PayloadFetcher"/> spreads those over all peers.
 /// A TypeScript peer gets a long request immediately.</para>
-/// <para>Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.</para>
+/// <para>Source: docs/protocol/sync-messages.md#headers, docs/internals/sync.md#long-histories.</para>
 /// </remarks>
 internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending, Plumtree tree)
 {

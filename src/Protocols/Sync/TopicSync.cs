@@ -29,7 +29,7 @@ namespace Hhs.Protocols.Sync;
 /// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
 /// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
 /// </para>
-/// <para>Source: docs/protocol/sync-messages.md, docs/sync.md.</para>
+/// <para>Source: docs/protocol/sync-messages.md, docs/internals/sync.md.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class TopicSync
 {

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Attachments;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Attachments of a node or peer: photos, PDFs and other files of up to 1 GiB, which items refer to.</summary>
-/// <remarks>Files are always encrypted, and are never in memory as a whole. Safe for use by many threads. Source: docs/attachments.md.</remarks>
+/// <remarks>Files are always encrypted, and are never in memory as a whole. Safe for use by many threads. Source: docs/data/attachments.md.</remarks>
 public sealed class AttachmentStore
 {
     private readonly Func<CancellationToken, Task<IAttachmentHost>> _openHost;

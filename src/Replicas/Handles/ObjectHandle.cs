@@ -351,7 +351,7 @@ public sealed partial class ObjectHandle
             ? ProgressAsync(cancel)
             : SendAsync<SyncProgress>(new ObjectProtocol.GetProgressWith(keys), cancel);
 
-    // Presence shows who has the object open now (docs/presence.md).
+    // Presence shows who has the object open now (docs/data/presence.md).
 
     /// <summary>
     /// Shows who has the object open now, and shares values such as cursors. Each handle is one presence session.
@@ -360,7 +360,7 @@ public sealed partial class ObjectHandle
     public ObjectPresence Presence =>
         LazyInitializer.EnsureInitialized(ref _presence, () => new(this, PresenceSession.Make(SystemRandom.Instance)));
 
-    // Methods that list and compare the object's past changes (docs/history.md).
+    // Methods that list and compare the object's past changes (docs/data/history.md).
 
     /// <summary>Returns the latest changes, newest first, with their times, authors, and versions before and after. Rejected writes are omitted.</summary>
     /// <remarks>
@@ -415,7 +415,7 @@ public sealed partial class ObjectHandle
     /// <summary>Returns a new lookup for the users behind this object's signing keys.</summary>
     internal UserIdLookup UserIds() => new(Root, _host.UserIdOf);
 
-    // Methods that undo changes (docs/undo.md).
+    // Methods that undo changes (docs/data/undo.md).
 
     /// <summary>Restores the contents of an earlier version, including all nested objects. It writes new entries and leaves the history intact.</summary>
     /// <param name="version">The version to restore.</param>

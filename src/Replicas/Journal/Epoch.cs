@@ -3,7 +3,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>A fencing token that identifies an object's writer. The store accepts entries only from the writer with the latest epoch.</summary>
 /// <remarks>
 /// A store's epochs only increase, across all objects, and are never reused. So an epoch of a deleted object is invalid for any later copy.
-/// Source: docs/decisions.md.
+/// Source: docs/internals/decisions.md.
 /// </remarks>
 /// <param name="Number">The epoch's number. It is positive if the store issued it.</param>
 public readonly record struct Epoch(long Number) : IComparable<Epoch>

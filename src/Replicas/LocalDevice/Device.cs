@@ -151,7 +151,7 @@ internal sealed class Device : INamedObjects
     public Task MoveNameAsync(string name, ContentHash id) =>
         ResolveNameAsync(name, () => _host.FollowAsync(id), CancellationToken.None);
 
-    // The next methods create invitations to objects, and join objects by invitation. Source: docs/sharing.md.
+    // The next methods create invitations to objects, and join objects by invitation. Source: docs/peer-to-peer/sharing.md.
 
     /// <summary>Creates an invitation to an object. If <paramref name="link"/> is given, the invitation also gives access to a private object.</summary>
     /// <exception cref="HhsException">Guests could not reach the object, or an address cannot be used in an invitation.</exception>
@@ -256,7 +256,7 @@ internal sealed class Device : INamedObjects
         }, cancel, afterNaming: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
-    // The next members delete objects from this device. Source: docs/deleting.md.
+    // The next members delete objects from this device. Source: docs/data/deleting.md.
 
     /// <summary>
     /// A callback that runs before an object is deleted, to describe any unsaved data, such as writes that the login server rejected.

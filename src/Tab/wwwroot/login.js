@@ -1,4 +1,4 @@
-// The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/login.md.
+// The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/server/login.md.
 import { HhsError } from './link.js';
 import { deleteStoredData, hasStoredData } from './stored-data.js';
 

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/dotnet.md: a node as a child of an app's own actor, by messages.</summary>
+/// <summary>The sample of docs/platforms/dotnet.md: a node as a child of an app's own actor, by messages.</summary>
 public sealed class ChildActorSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/counters.md.</summary>
+/// <summary>The sample of docs/data/counters.md.</summary>
 public sealed class CounterSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/history.md.</summary>
+/// <summary>The sample of docs/data/history.md.</summary>
 public sealed class HistorySample
 {
     [Fact(Timeout = Hang.Test)]

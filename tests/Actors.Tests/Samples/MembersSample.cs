@@ -3,7 +3,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/sharing.md.</summary>
+/// <summary>The sample of docs/peer-to-peer/sharing.md.</summary>
 public sealed class MembersSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The C# of docs/presence.md.</summary>
+/// <summary>The C# of docs/data/presence.md.</summary>
 public sealed class PresenceSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -4,7 +4,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/transactions.md: two members changed by one transaction.</summary>
+/// <summary>The sample of docs/peer-to-peer/transactions.md: two members changed by one transaction.</summary>
 public sealed class SpaceSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The C# of docs/test-your-app.md.</summary>
+/// <summary>The C# of docs/start/test-your-app.md.</summary>
 public sealed class TwoPeersSample
 {
     [Fact(Timeout = Hang.Test)]

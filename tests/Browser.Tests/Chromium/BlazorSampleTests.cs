@@ -5,7 +5,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>samples/Blazor, published as docs/blazor.md says, and used by clicks and keys.</summary>
+/// <summary>samples/Blazor, published as docs/platforms/blazor.md says, and used by clicks and keys.</summary>
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
 public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IDisposable

@@ -4,7 +4,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>The scripts of docs/editing.md, letter for letter, as one app under the manual's policy. An import map stands in for the bundler.</summary>
+/// <summary>The scripts of docs/data/editing.md, letter for letter, as one app under the manual's policy. An import map stands in for the bundler.</summary>
 [Trait("Category", "Long")]
 public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
@@ -13,7 +13,7 @@ public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<C
     {
         var (ann, bob) = (await PersonAsync("Ann"), await PersonAsync("Bob"));
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
-        string script = string.Concat(Checkout.Samples("docs/editing.md", "js")), html = "", policy = "";
+        string script = string.Concat(Checkout.Samples("docs/data/editing.md", "js")), html = "", policy = "";
         await using var site = await Site.StartAsync(before: async context =>
         {
             context.Response.Headers.ContentSecurityPolicy = policy;

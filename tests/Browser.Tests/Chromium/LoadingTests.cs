@@ -68,7 +68,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     [Fact(Timeout = Hang.Test)]
     public async Task A_page_under_the_policy_of_the_documents_runs_the_newest_runtime_and_shows_how_it_comes_and_its_attachments()
     {
-        string policy = Policy().Match(await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "../../../docs/browser.md"))).Groups["policy"].Value;
+        string policy = Policy().Match(await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "../../../docs/platforms/browser.md"))).Groups["policy"].Value;
         int loads = 0;
         await using var site = await Site.StartAsync(before: context =>
         {

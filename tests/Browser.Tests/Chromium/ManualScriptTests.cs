@@ -7,8 +7,8 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <remarks>
 /// The blocks of a page run in order as one function, under the manual's content security policy.
 /// They get an empty <c>hhs</c> that is reachable through a relay, and another user's
-/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/browser.md.
-/// <see cref="EditingPageTests"/> runs those of docs/editing.md, and Packages.Tests those of docs/tutorial.md.
+/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/platforms/browser.md.
+/// <see cref="EditingPageTests"/> runs those of docs/data/editing.md, and Packages.Tests those of docs/start/tutorial.md.
 /// </remarks>
 [Trait("Category", "Long")]
 public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
@@ -41,7 +41,7 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
 
     private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(Checkout.At(""), file).Replace('\\', '/'))
-        .Where(page => page is not ("docs/browser.md" or "docs/editing.md" or "docs/playground.md" or "docs/tutorial.md"))
+        .Where(page => page is not ("docs/platforms/browser.md" or "docs/data/editing.md" or "docs/start/playground.md" or "docs/start/tutorial.md"))
         .Order(StringComparer.Ordinal);
 
     // A start of the runtime takes a second. So the next page gets the same peer, emptied, where a script has left nothing but objects.

@@ -47,7 +47,8 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     public async Task Under_the_documented_policy_nobody_types_over_others_and_keys_stay_with_their_rows()
     {
         var browser = await chromium.StartAsync();
-        string policy = File.ReadLines(Checkout.At("docs/browser.md")).Single(line => line.StartsWith("Content-Security-Policy: ", StringComparison.Ordinal));
+        string policy = File.ReadLines(Checkout.At("docs/platforms/browser.md"))
+            .Single(line => line.StartsWith("Content-Security-Policy: ", StringComparison.Ordinal));
         await using var site = await Site.StartAsync(before: context =>
         {
             context.Response.Headers.ContentSecurityPolicy = policy.Split(": ", 2)[1];

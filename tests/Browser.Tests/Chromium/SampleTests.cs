@@ -5,7 +5,9 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>Each sample of docs/browser.md, and the page of the README, letter for letter: with a long list, twice, with a link, and beside an own list.</summary>
+/// <summary>
+/// Each sample of docs/platforms/browser.md, and the page of the README, letter for letter: with a long list, twice, with a link, and beside an own list.
+/// </summary>
 /// <remarks>All run under the manual's content security policy.</remarks>
 [Trait("Category", "Long")]
 public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IAsyncLifetime
@@ -95,7 +97,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
     private async Task RunScriptsAsync(int items, int visits, bool keepsRuntime)
     {
-        string[] samples = Checkout.Samples("docs/browser.md", "js");
+        string[] samples = Checkout.Samples("docs/platforms/browser.md", "js");
         var (ann, bob) = (await PersonAsync(), await PersonAsync());
         await FillAsync(ann, Store, items);
         await FillAsync(bob, Store, 1);

@@ -37,8 +37,8 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>What a browser names as the origin of its pages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>The content security policy of docs/browser.md, for a relay. Scripts with <see cref="Nonce"/> stand for an app's files.</summary>
-    public static string Policy(Uri relay) => Checkout.Samples("docs/browser.md", "text").Single().Trim()
+    /// <summary>The content security policy of docs/platforms/browser.md, for a relay. Scripts with <see cref="Nonce"/> stand for an app's files.</summary>
+    public static string Policy(Uri relay) => Checkout.Samples("docs/platforms/browser.md", "text").Single().Trim()
         .Replace("Content-Security-Policy: ", "", StringComparison.Ordinal)
         .Replace("wss://relay.example", relay.GetLeftPart(UriPartial.Authority), StringComparison.Ordinal)
         .Replace("script-src", $"script-src 'nonce-{Nonce}'", StringComparison.Ordinal);

@@ -8,7 +8,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Deployed;
 
-/// <summary>An app with a login as docs/login-hosting.md runs it: behind nginx, and on several instances.</summary>
+/// <summary>An app with a login as docs/server/hosting.md runs it: behind nginx, and on several instances.</summary>
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class DeployedLoginTests
 {

@@ -12,7 +12,7 @@ using Hhs.Node.Demo.Clusters;
 
 namespace Hhs.Browser.Tests.Deployed;
 
-/// <summary>Two processes of tests/Support/LoginApp as a cluster on PostgreSQL, and nginx as docs/login-hosting.md configures it.</summary>
+/// <summary>Two processes of tests/Support/LoginApp as a cluster on PostgreSQL, and nginx as docs/server/hosting.md configures it.</summary>
 internal sealed class Deployment : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-deployed-").FullName;
@@ -63,7 +63,7 @@ internal sealed class Deployment : IDisposable
         using var key = _certificate.GetECDsaPrivateKey()!;
         await File.WriteAllTextAsync(At("chain.pem"), _certificate.ExportCertificatePem());
         await File.WriteAllTextAsync(At("key.pem"), key.ExportPkcs8PrivateKeyPem());
-        string site = Checkout.Samples("docs/login-hosting.md", "nginx").Single();
+        string site = Checkout.Samples("docs/server/hosting.md", "nginx").Single();
         (string, string)[] local =
         [
             ("10.0.0.1:5000", Victim.Authority), ("10.0.0.2:5000", $"{Survivor.Authority} backup"), ("server 10.0.0.3:5000;", ""),

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Files.Tests.Samples;
 
-/// <summary>The C# of docs/files.md.</summary>
+/// <summary>The C# of docs/data/files.md.</summary>
 public sealed class FilesSample : Scratch
 {
     internal sealed record Person(string Name, string Town);

@@ -8,7 +8,7 @@ using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Feed;
 
-/// <summary>The EF Core worker of docs/feed.md, in real processes, with its tables in PostgreSQL.</summary>
+/// <summary>The EF Core worker of docs/server/feed.md, in real processes, with its tables in PostgreSQL.</summary>
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed partial class InvoiceWorkerTests : IDisposable
 {

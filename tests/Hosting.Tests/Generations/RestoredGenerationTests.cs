@@ -3,7 +3,7 @@ using Hhs.Hosting.Tests.Login;
 
 namespace Hhs.Hosting.Tests.Generations;
 
-/// <summary>The server is restored from a backup that lacks a deletion or a forgetting, and the operator follows docs/erasing.md.</summary>
+/// <summary>The server is restored from a backup that lacks a deletion or a forgetting, and the operator follows docs/server/erasing.md.</summary>
 public sealed class RestoredGenerationTests : IDisposable
 {
     private readonly DataFolder _folder = new(), _backup = new();

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Samples.Login;
 
-/// <summary>Samples of docs/login.md.</summary>
+/// <summary>Samples of docs/server/login.md.</summary>
 public sealed class LoginSample
 {
     [Fact(Timeout = Hang.Test)]

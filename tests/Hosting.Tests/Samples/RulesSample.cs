@@ -12,7 +12,7 @@ namespace Samples.Rules;
 
 using Program = RulesApp::Program;
 
-/// <summary>The test of docs/test-your-app.md, for the rules of docs/rules.md.</summary>
+/// <summary>The test of docs/start/test-your-app.md, for the rules of docs/server/rules.md.</summary>
 public sealed class RulesSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Samples;
 
-/// <summary>The code of docs/server-transactions.md.</summary>
+/// <summary>The code of docs/server/transactions.md.</summary>
 public sealed class ServerSpaceSample
 {
     public sealed record Order(string Buyer, string Article);

@@ -120,7 +120,7 @@ public sealed class SetVectorTests
             var at = Position(row.GetProperty("prev"));
             Assert.True(Replica.Log.TryVersion(at, out var version));
             bool valid = row.GetProperty("valid").GetBoolean();
-            // The one verdict in which we differ, because the original fails while applying (docs/typescript.md).
+            // The one verdict in which we differ, because the original fails while applying (docs/internals/typescript.md).
             if (name == "add of an INVALID inner create payload passes outer validation") valid = false;
             var verdict = Replica.Replica.Object!.Check(payload, version);
             Assert.True(valid == (verdict == Verdict.Valid), $"{name}: {verdict}");

@@ -3,7 +3,7 @@ using static Hhs.Node.Tests.Commands.PrivateTests;
 
 namespace Hhs.Node.Tests.Commands;
 
-/// <summary>Letting people in and out on the command line, as docs/sharing.md shows it.</summary>
+/// <summary>Letting people in and out on the command line, as docs/peer-to-peer/sharing.md shows it.</summary>
 public sealed class MembersCommandTests
 {
     private static readonly string Patience = $"{Hang.Wait.TotalSeconds}";

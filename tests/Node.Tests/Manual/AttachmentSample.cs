@@ -4,7 +4,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Node.Tests.Manual;
 
-/// <summary>The C# of docs/attachments.md.</summary>
+/// <summary>The C# of docs/data/attachments.md.</summary>
 public sealed class AttachmentSample
 {
     [Fact(Timeout = Hang.Test)]

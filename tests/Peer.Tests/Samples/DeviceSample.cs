@@ -4,7 +4,7 @@ using Hhs.Peer;
 
 namespace Samples.Devices;
 
-/// <summary>The sample of docs/devices.md.</summary>
+/// <summary>The sample of docs/platforms/devices.md.</summary>
 public sealed class DeviceSample : Hhs.Peer.Tests.App.Apps
 {
     [Fact(Timeout = Hang.Test)]

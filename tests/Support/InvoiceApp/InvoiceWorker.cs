@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.InvoiceApp;
 
-/// <summary>The worker of docs/feed.md. It writes an audit row for each change, and an invoice for each closed job.</summary>
+/// <summary>The worker of docs/server/feed.md. It writes an audit row for each change, and an invoice for each closed job.</summary>
 internal sealed partial class InvoiceWorker(IReplicatedMaps<Job> jobs, IDbContextFactory<Books> books, ILogger<InvoiceWorker> logger) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

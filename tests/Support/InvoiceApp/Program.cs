@@ -13,7 +13,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
-// One instance of the app of docs/feed.md. Anybody can log in under any name, so it is for tests alone.
+// One instance of the app of docs/server/feed.md. Anybody can log in under any name, so it is for tests alone.
 var builder = WebApplication.CreateBuilder(args);
 var hhs = builder.Configuration.GetSection("Hhs");
 var killer = new CommitKiller { Moment = builder.Configuration["Kill"] };

@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
-// One instance of the app of docs/login-hosting.md. Anybody can log in under any name, so it is for tests alone.
+// One instance of the app of docs/server/hosting.md. Anybody can log in under any name, so it is for tests alone.
 var builder = WebApplication.CreateBuilder(args);
 var config = builder.Configuration;
 var hhs = config.GetSection("Hhs");

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 
-// The app of docs/rules.md, which docs/test-your-app.md tests.
+// The app of docs/server/rules.md, which docs/start/test-your-app.md tests.
 var builder = WebApplication.CreateBuilder(args);
 var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"));
 

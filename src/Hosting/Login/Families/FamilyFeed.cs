@@ -9,7 +9,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 
-/// <summary>Implements <see cref="IReplicatedMaps{T}.FeedAsync"/> for a family of maps, lists or logs. Source: docs/feed.md.</summary>
+/// <summary>Implements <see cref="IReplicatedMaps{T}.FeedAsync"/> for a family of maps, lists or logs. Source: docs/server/feed.md.</summary>
 /// <remarks>
 /// <para>
 /// The input is the app's cursors. <see cref="FeedQueue"/> chooses a collection that is behind, <see cref="FeedReader"/> reads the next page

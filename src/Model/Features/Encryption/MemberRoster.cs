@@ -1,7 +1,9 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Lists the people, devices and invitation links of a private object at one version, and the guests that need a manager's decision.</summary>
-/// <remarks>A guest is a person who joined by a link. Entry validation does not depend on this class. Source: docs/sharing.md#invitations.</remarks>
+/// <remarks>
+/// A guest is a person who joined by a link. Entry validation does not depend on this class. Source: docs/peer-to-peer/sharing.md#invitations.
+/// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="at">The version.</param>
 internal sealed class MemberRoster(SealedObject obj, DagVersion at)

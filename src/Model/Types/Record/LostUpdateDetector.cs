@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Record;
 /// For example, two shops each sell one unit and concurrently change the stock from 10 to 9. The writes agree, but the true stock is 8.
 /// </summary>
 /// <remarks>
-/// The result is only displayed and never affects the data, so releases of this library may differ in what they detect. Source: docs/conflicts.md.
+/// The result is only displayed and never affects the data, so releases of this library may differ in what they detect. Source: docs/data/conflicts.md.
 /// </remarks>
 internal static class LostUpdateDetector
 {
@@ -61,7 +61,7 @@ internal static class LostUpdateDetector
 
     /// <summary>The <see cref="Conflict.Hint"/> that explains a possible lost update to the user.</summary>
     public const string Hint = "Concurrent writes changed this number to the same value. If each added or subtracted, only one of them counts: "
-        + "write the right number. With a counter, all additions count (docs/counters.md).";
+        + "write the right number. With a counter, all additions count (docs/data/counters.md).";
 
     private const int WritesMax = 64;   // The maximum number of concurrent writes that are checked. Each needs a query of the history.
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>The access level of a logged-in user to one collection on an app's server. Source: docs/login.md.</summary>
+/// <summary>The access level of a logged-in user to one collection on an app's server. Source: docs/server/login.md.</summary>
 public enum Access
 {
     /// <summary>The user can neither read nor change the collection.</summary>

@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Parts;
 /// <para>It replaces <see cref="TopicSync"/> for partial copies, and likewise turns inputs into effects without a clock, socket or thread.
 /// <see cref="BaseDownload"/> downloads a trusted, signed snapshot, and <see cref="BaseFollower"/> applies the later entries.</para>
 /// <para>A peer without support for partial sync could mistake this copy for a full one. So such a peer receives no messages.
-/// Source: docs/sync.md#parts.</para>
+/// Source: docs/internals/sync.md#parts.</para>
 /// </remarks>
 internal sealed class PartSync
 {

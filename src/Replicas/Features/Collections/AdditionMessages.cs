@@ -8,7 +8,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands that add amounts to the counters in a map's items. Source: docs/counters.md.</summary>
+/// <summary>Commands that add amounts to the counters in a map's items. Source: docs/data/counters.md.</summary>
 internal static class AdditionMessages
 {
     /// <summary>Adds amounts to properties of an item, in one operation.</summary>

@@ -38,7 +38,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// The edits are found by comparing <paramref name="item"/> with the stored item at the version in its <see cref="VersionAttribute"/>
     /// property. Without a version, the stored item is replaced. A property that another user has also changed becomes a conflict.
     /// An item that was removed comes back. The call is refused if it conflicts with an edit from before this node was allowed to write.
-    /// Source: docs/forms.md.
+    /// Source: docs/data/forms.md.
     /// </remarks>
     /// <returns>The merged item with its new version. A form that stays open must continue with this item.</returns>
     /// <exception cref="HhsException">
@@ -157,7 +157,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Joins the map of an invitation as a partial copy, such as <c>items a..f</c> or <c>item KEY</c>, and keeps that copy in sync.</summary>
     /// <remarks>
     /// The task completes when the partial copy has arrived. This device trusts the inviter about the map's contents.
-    /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused. Source: docs/partial-sync.md.
+    /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused.
+    /// Source: docs/peer-to-peer/partial-sync.md.
     /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>, or the selection is not valid, or no peer has sent the data in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>

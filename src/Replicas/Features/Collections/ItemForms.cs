@@ -8,7 +8,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>Saves an item that a user has edited in a form. Only the changes since the form was opened are written.</summary>
 /// <remarks>
 /// For a typed item, the caller finds those changes, because only the caller knows the C# type.
-/// For example, the type may fill in a default for a missing property, and that is not an edit. Source: docs/forms.md.
+/// For example, the type may fill in a default for a missing property, and that is not an edit. Source: docs/data/forms.md.
 /// </remarks>
 internal static class ItemForms
 {

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Collections;
 /// <para>
 /// More than 64 conditions and sort keys that the index evaluates cause an <see cref="HhsException"/>.
 /// A condition that compares a sorted string by culture, or ignoring case, causes an <see cref="ArgumentException"/>.
-/// The other exceptions are those of the map. Source: docs/queries.md.
+/// The other exceptions are those of the map. Source: docs/data/queries.md.
 /// </para>
 /// </remarks>
 /// <typeparam name="T">The type of the items.</typeparam>

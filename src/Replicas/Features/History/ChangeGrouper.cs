@@ -4,7 +4,9 @@ namespace Hhs.Actors.Objects;
 /// Groups an object's writes into changes, the units that the history shows to users. A pause in writing ends a change.
 /// Each large removal and each undo is a change of its own.
 /// </summary>
-/// <remarks>A change that has lasted an hour ends at the next pause of one second. After two hours, it ends in any case. Source: docs/history.md.</remarks>
+/// <remarks>
+/// A change that has lasted an hour ends at the next pause of one second. After two hours, it ends in any case. Source: docs/data/history.md.
+/// </remarks>
 /// <param name="writes">The writes, ordered by time.</param>
 internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
 {

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Queries for history and authorship. <c>Now</c> is the caller's Unix time in milliseconds. Source: docs/history.md.</summary>
+/// <summary>Queries for history and authorship. <c>Now</c> is the caller's Unix time in milliseconds. Source: docs/data/history.md.</summary>
 internal static class HistoryMessages
 {
     /// <summary>A query for the latest changes. It returns a list of <see cref="HistoryChange"/>.</summary>

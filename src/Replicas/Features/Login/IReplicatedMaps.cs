@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A family of collections on an app's server, such as one board for each team. Source: docs/login.md.</summary>
+/// <summary>A family of collections on an app's server, such as one board for each team. Source: docs/server/login.md.</summary>
 public interface IReplicatedFamily
 {
     /// <summary>Returns the keys of the existing collections, in ordinal order.</summary>
@@ -11,21 +11,25 @@ public interface IReplicatedFamily
     /// <summary>Deletes a collection with its history, permissions and files. Devices erase their copies when they connect.</summary>
     /// <remarks>
     /// Devices cannot open the name until the server's code reads or writes it again, which begins an empty collection.
-    /// A missing collection is no error. Source: docs/erasing.md.
+    /// A missing collection is no error. Source: docs/server/erasing.md.
     /// </remarks>
     /// <param name="key">The collection's key in this family.</param>
     /// <param name="cancel">Cancels the wait, but the work continues, also after a restart.</param>
     Task DeleteAsync(string key, CancellationToken cancel = default) => throw new NotSupportedException("this family does not implement DeleteAsync");
 
     /// <summary>Erases a collection's history on the server and on devices, so that only its present items stay. Unsaved writes of devices are kept.</summary>
-    /// <remarks>This also ends undo, authorship, open conflicts and stored versions. A missing collection is no error. Source: docs/erasing.md.</remarks>
+    /// <remarks>
+    /// This also ends undo, authorship, open conflicts and stored versions. A missing collection is no error. Source: docs/server/erasing.md.
+    /// </remarks>
     /// <inheritdoc cref="DeleteAsync" path="/param"/>
     /// <exception cref="HhsException">The collection is a space, has no permissions, or has damaged entries.</exception>
     Task ForgetHistoryAsync(string key, CancellationToken cancel = default) =>
         throw new NotSupportedException("this family does not implement ForgetHistoryAsync");
 
     /// <summary>Returns the feed's cursor after all stored changes of a collection, or an empty text if the collection does not exist.</summary>
-    /// <remarks>A worker that has saved this cursor has handled all changes so far. Check that before you delete or forget. Source: docs/feed.md.</remarks>
+    /// <remarks>
+    /// A worker that has saved this cursor has handled all changes so far. Check that before you delete or forget. Source: docs/server/feed.md.
+    /// </remarks>
     Task<string> CursorAsync(string key, CancellationToken cancel = default) => throw new NotSupportedException("this family does not implement CursorAsync");
 }
 
@@ -41,7 +45,7 @@ public interface IReplicatedMaps<T> : IReplicatedFamily where T : notnull
     /// <summary>Streams each stored change of all collections of this family, including later ones, until it is cancelled or the host stops.</summary>
     /// <remarks>
     /// To handle each change exactly once, save a batch's effects and its <see cref="FeedBatch{T}.To"/> in one transaction.
-    /// The changes of one collection come in order, and there is no order across collections. Source: docs/feed.md.
+    /// The changes of one collection come in order, and there is no order across collections. Source: docs/server/feed.md.
     /// </remarks>
     /// <param name="cursors">The latest saved cursor for each <see cref="FeedBatch{T}.Name"/>. A collection without one is read from its start.</param>
     /// <param name="cancel">Ends the stream.</param>

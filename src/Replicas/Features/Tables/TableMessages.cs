@@ -13,7 +13,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands and queries for editable SQL tables. Source: docs/tables.md.</summary>
+/// <summary>Commands and queries for editable SQL tables. Source: docs/data/tables.md.</summary>
 internal static class TableMessages
 {
     /// <summary>

@@ -2,7 +2,7 @@ using Hhs.Actors.Collections;
 
 namespace Hhs.Actors.Tests.Collections;
 
-/// <summary>Updates that compare the item's version, as the strict form of docs/forms.md does.</summary>
+/// <summary>Updates that compare the item's version, as the strict form of docs/data/forms.md does.</summary>
 public sealed class StrictFormTests : TwoNodes
 {
     private sealed record Product(string Name, decimal Price, [Version] string? Version = null);

@@ -17,7 +17,7 @@ public sealed partial class KeptMapsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    // It also has the code of docs/many-collections.md.
+    // It also has the code of docs/server/many-collections.md.
     [Fact(Timeout = Hang.Test)]
     public async Task A_query_and_a_live_list_follow_the_items_and_the_list_of_the_server()
     {

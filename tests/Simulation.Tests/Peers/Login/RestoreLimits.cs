@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>Recognizes the situations in which a restored backup weakens the guarantees. Source: docs/login-hosting.md.</summary>
+/// <summary>Recognizes the situations in which a restored backup weakens the guarantees. Source: docs/server/hosting.md.</summary>
 internal sealed class RestoreLimits(ServerWorld world)
 {
     private readonly HashSet<SimulatedDevice> _hadUnsavedWrites = [], _judgedTwice = [];
@@ -41,7 +41,7 @@ internal sealed class RestoreLimits(ServerWorld world)
         return write.Device.WasDemoted || (write.Device.WasRetired && _wasRestored);
     }
 
-    /// <summary>Returns true if the restored server may have voided an addition whose amount stays in a later total. Source: docs/counters.md.</summary>
+    /// <summary>Returns true if the restored server may have voided an addition whose amount stays in a later total. Source: docs/data/counters.md.</summary>
     public bool MayStayInTotal(TrackedWrite write) => write.IsAddition && _haveRightsChanged && MayHaveLostRight(write);
 
     /// <summary>Returns true for a saved transaction that has lost against one which the restored server has accepted.</summary>

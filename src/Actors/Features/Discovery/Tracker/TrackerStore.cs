@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tracker;
 /// <summary>Saves a tracker's announcements to disk, so that objects can still be found right after a restart.</summary>
 /// <remarks>
 /// The file is written completely under a temporary name and then renamed, so a crash leaves either the old or the new snapshot.
-/// Peers soon repeat any announcements that were made after the last snapshot. Unreadable lines are skipped. See docs/decisions.md.
+/// Peers soon repeat any announcements that were made after the last snapshot. Unreadable lines are skipped. See docs/internals/decisions.md.
 /// This class is not thread-safe.
 /// </remarks>
 internal sealed class TrackerStore : IDisposable

@@ -7,7 +7,7 @@ namespace Hhs.Model.Settling;
 /// A rank depends only on the entry's own history, so later entries never change it. That keeps the order stable.
 /// If ranks depended on where grants are in the total order, the definition would be circular, and one late entry could reverse any part of
 /// the order. If ancestors inherited the ranks of later entries, each late merge would reorder entries that users have already seen.
-/// See decision 040 in docs/decisions.md.
+/// See decision 040 in docs/internals/decisions.md.
 /// </remarks>
 /// <param name="Seniority">How early the author was granted a capability: 0 for creators, and <see cref="NoSeniority"/> for an author without one.</param>
 /// <param name="High">The first 16 bytes of the hash that breaks ties between equal seniorities.</param>

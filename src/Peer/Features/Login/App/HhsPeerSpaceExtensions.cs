@@ -7,7 +7,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Peer;
 
-/// <summary>Opens the spaces that your server registers with <c>AddSpaces</c>. Source: docs/server-transactions.md.</summary>
+/// <summary>Opens the spaces that your server registers with <c>AddSpaces</c>. Source: docs/server/transactions.md.</summary>
 [UnsupportedOSPlatform("browser")]
 public static class HhsPeerSpaceExtensions
 {

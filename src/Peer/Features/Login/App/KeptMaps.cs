@@ -9,7 +9,7 @@ using Hhs.Peer.Login;
 
 namespace Hhs.Peer;
 
-/// <summary>The maps of a family that your server keeps on this device, such as one for each open job. Source: docs/many-collections.md.</summary>
+/// <summary>The maps of a family that your server keeps on this device, such as one for each open job. Source: docs/server/many-collections.md.</summary>
 /// <remarks>
 /// Reads cover the maps that have arrived, and work offline. The first read on a new device needs the server's list, or throws <see cref="HhsException"/>.
 /// The key of a query's row names both the map and the item: <see cref="SplitKey"/> separates them. All members are thread-safe.

@@ -20,7 +20,7 @@ public enum SyncStatus
     OtherServer,
 }
 
-/// <summary>The state of one collection's sync with an app's server. Source: docs/login.md.</summary>
+/// <summary>The state of one collection's sync with an app's server. Source: docs/server/login.md.</summary>
 /// <param name="Access">Your current access to the collection.</param>
 /// <param name="Status">The state of the connection.</param>
 /// <param name="Trouble">The reason why the collection is not online; null if it is online, or if no reason is known.</param>

@@ -36,7 +36,7 @@ internal class LiveEntry<T>(string key, T item)
     public T Item => item;
 }
 
-/// <summary>An observable list for data binding that follows a replicated collection. Dispose of it with its view. Source: docs/devices.md.</summary>
+/// <summary>An observable list for data binding that follows a replicated collection. Dispose of it with its view. Source: docs/platforms/devices.md.</summary>
 /// <remarks>
 /// The list raises its events in the synchronization context in which it was created.
 /// It raises one event for each row, or a single Reset if more than 100 rows are added, removed or moved at once.

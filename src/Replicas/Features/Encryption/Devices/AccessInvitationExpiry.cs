@@ -9,7 +9,7 @@ namespace Hhs.Actors.Node;
 /// Closes the user's invitations to private objects when they expire.
 /// Once an invitation is closed, it also saves the name that the user chose for the invited guest.
 /// </summary>
-/// <remarks>Source: docs/sharing.md#invitations.</remarks>
+/// <remarks>Source: docs/peer-to-peer/sharing.md#invitations.</remarks>
 /// <param name="journal">The store.</param>
 /// <param name="objects">The host that runs the objects.</param>
 /// <param name="notes">The saved expiry times and guest names of the invitations.</param>

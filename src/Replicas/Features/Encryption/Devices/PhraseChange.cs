@@ -14,7 +14,7 @@ namespace Hhs.Actors.Node;
 /// The copies are needed because an owner cannot be removed from an object, so the old phrase can decrypt the old objects forever.
 /// If two devices copy an object
 /// at the same time, they create two copies. Each step first checks the current state, so the change can be repeated after a crash or on another device.
-/// Source: docs/recovery.md.
+/// Source: docs/peer-to-peer/recovery.md.
 /// </remarks>
 /// <param name="host">The node or browser tab.</param>
 /// <param name="home">The home object (the user's private list of devices and objects) on that host.</param>

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Node;
 /// Operations on the members of your private objects: naming them, and repairing an object after a removal or theft.
 /// To add or remove members, use the object's handle.
 /// </summary>
-/// <remarks>Source: docs/sharing.md.</remarks>
+/// <remarks>Source: docs/peer-to-peer/sharing.md.</remarks>
 public sealed class PrivateMembers
 {
     private readonly Func<CancellationToken, Task<(IPersonHost Host, IObjectHost Objects)>> _openHost;

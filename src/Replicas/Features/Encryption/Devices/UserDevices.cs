@@ -4,7 +4,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Node;
 
 /// <summary>Your devices, and the recovery phrase that adds and removes them.</summary>
-/// <remarks>Source: docs/recovery.md.</remarks>
+/// <remarks>Source: docs/peer-to-peer/recovery.md.</remarks>
 public sealed class UserDevices
 {
     private readonly Func<CancellationToken, Task<(IPersonHost Host, PrivateIndexSync Index)>> _openHost;

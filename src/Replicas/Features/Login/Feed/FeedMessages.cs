@@ -7,7 +7,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The query by which a feed reads one collection, and its result. Source: docs/feed.md.</summary>
+/// <summary>The query by which a feed reads one collection, and its result. Source: docs/server/feed.md.</summary>
 internal static class FeedMessages
 {
     /// <summary>A query for the <see cref="Page"/> that follows a cursor.</summary>

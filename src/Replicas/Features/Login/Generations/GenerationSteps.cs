@@ -142,7 +142,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
     private static void RequireUndamaged(string name, ObjectProtocol.Status status)
     {
         if (status.MissingEntries == 0) return;
-        throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: see docs/erasing.md"));
+        throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: see docs/server/erasing.md"));
     }
 
     private async Task CopyAsync(NameGeneration state, PendingStep step)

@@ -3,7 +3,7 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A user's transaction that waits for the check on your server. Its preconditions hold. Source: docs/server-transactions.md.</summary>
+/// <summary>A user's transaction that waits for the check on your server. Its preconditions hold. Source: docs/server/transactions.md.</summary>
 /// <remarks>The methods of this class read only the transaction, so their cost does not grow with the space.</remarks>
 /// <typeparam name="T">The class that declares the members of the space.</typeparam>
 public sealed class SpaceChange<T> where T : class

@@ -6,7 +6,9 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A map that is a member of a space, and whose items have your own type.</summary>
-/// <remarks>A condition refers to a property by its name in your class, with the same upper and lower case. Source: docs/transactions.md.</remarks>
+/// <remarks>
+/// A condition refers to a property by its name in your class, with the same upper and lower case. Source: docs/peer-to-peer/transactions.md.
+/// </remarks>
 public sealed class MapMember<T> where T : notnull
 {
     internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, Checked(format));
@@ -38,7 +40,7 @@ public sealed class MapMember<T> where T : notnull
     /// Returns the condition that the item exists and all its properties equal those of <paramref name="item"/>.
     /// Use it to check that an item is unchanged since an edit form loaded it.
     /// </summary>
-    /// <remarks>Decimals and times compare as in C#. A property with a <see cref="VersionAttribute"/> is ignored. Source: docs/forms.md.</remarks>
+    /// <remarks>Decimals and times compare as in C#. A property with a <see cref="VersionAttribute"/> is ignored. Source: docs/data/forms.md.</remarks>
     public Requirement Is(string key, T item)
     {
         var form = Format.Write(key, item);

@@ -20,7 +20,7 @@ public sealed class EqualNumberTests
         var bob = Apart(ann, shop => shop.Count(9));
         ann.Restart();
         var conflict = Assert.Single(ann.Conflicts());
-        Assert.Matches("Subject = pen/Stock, Values = 9 [|] 9, Hint = .*docs/counters.md", conflict.ToString());
+        Assert.Matches("Subject = pen/Stock, Values = 9 [|] 9, Hint = .*docs/data/counters.md", conflict.ToString());
         Assert.Equal(conflict.Candidates, Assert.Single(bob.Ask<IReadOnlyList<Conflict>>(new MapMessages.Apart(["pen"]))).Candidates);
         Assert.Equal("pen/Stock", Assert.Single(ann.Ask<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()), field => field.IsDisputed).Name);
 
