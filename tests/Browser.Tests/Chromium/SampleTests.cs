@@ -6,7 +6,7 @@ using PuppeteerSharp;
 namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>
-/// Each sample of docs/platforms/browser.md, and the page of the README, letter for letter: with a long list, twice, with a link, and beside an own list.
+/// Each sample of docs/platforms/browser.md, and the page of the first app, letter for letter: with a long list, twice, with a link, and beside an own list.
 /// </summary>
 /// <remarks>All run under the manual's content security policy.</remarks>
 [Trait("Category", "Long")]
@@ -42,14 +42,14 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task The_page_of_the_readme_shows_a_long_list_in_the_same_order_at_each_visit()
+    public async Task The_page_of_the_first_app_shows_a_long_list_in_the_same_order_at_each_visit()
     {
         var page = await PersonAsync();
         await FillAsync(page, "hhs", Items, property: "Text");
         string before = "";
         for (int visit = 1; visit <= 2; visit++)
         {
-            await VisitAsync(page, Checkout.Samples("README.md", "html").Single());
+            await VisitAsync(page, Checkout.Samples("docs/peer-to-peer/first-app.md", "html").Single());
             await UntilAsync(page, $"document.body.innerText.trim().split(' ').length === {Items + visit}");
             string shown = await page.EvaluateExpressionAsync<string>("document.body.innerText.trim()");
             Assert.StartsWith($"{before}{(visit == 1 ? "0 1 2 3 " : " bread")}", shown, StringComparison.Ordinal);
@@ -91,7 +91,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     [Trait("Category", "Release"), Trait("Category", "Soak")]
     public Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already() => RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
 
-    // ReadmeTests and BlindRelayTests run the two whole pages with a short list.
+    // FirstAppTests and BlindRelayTests run the two whole pages with a short list.
     [Fact(Timeout = Hang.Test)]
     public Task Each_script_runs_with_a_short_list() => RunScriptsAsync(items: 3, visits: 1, keepsRuntime: true);
 

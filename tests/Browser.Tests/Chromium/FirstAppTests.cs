@@ -5,8 +5,8 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>The program and the web page of the README, letter for letter.</summary>
-public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+/// <summary>The program and the web page of docs/peer-to-peer/first-app.md, letter for letter.</summary>
+public sealed class FirstAppTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
@@ -17,7 +17,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
         {
             if (context.Request.Path != "/todos.html") return false;
             context.Response.ContentType = "text/html";
-            await context.Response.WriteAsync(Checkout.Samples("README.md", "html").Single());
+            await context.Response.WriteAsync(Checkout.Samples("docs/peer-to-peer/first-app.md", "html").Single());
             return true;
         });
         if (Directory.Exists("data")) Directory.Delete("data", recursive: true);
