@@ -3,9 +3,26 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/peer-to-peer/sharing.md.</summary>
+/// <summary>The samples of docs/peer-to-peer/sharing.md.</summary>
 public sealed class MembersSample
 {
+    private sealed record Todo(string Text);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Bob_joins_a_map_by_invitation()
+    {
+        await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await using var bob = await HhsNode.StartAsync(new HhsSettings());
+        var todos = await ann.MapAsync<Todo>("todos");
+        await todos.PutAsync("first", new Todo("bread"));
+        string invitation = await todos.InviteAsync();
+
+        var copy = await bob.MapAsync<Todo>("todos");                // on Bob's device
+        await copy.JoinAsync(invitation);
+        await (await copy.RecordAsync()).Object.WhenSyncedAsync();
+        Assert.Equal("bread", (await copy.GetAsync("first"))?.Text);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Bob_is_invited_by_name_and_removed()
     {
