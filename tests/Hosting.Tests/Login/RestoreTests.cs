@@ -16,7 +16,7 @@ public sealed class RestoreTests : IDisposable
         _backup.Dispose();
     }
 
-    // The order of docs/server/hosting.md.
+    // The order of docs/server/restore.md.
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
     public async Task The_card_stays_if_a_teammate_syncs_before_the_removal_and_a_later_write_never_counts(bool wasRemoved)

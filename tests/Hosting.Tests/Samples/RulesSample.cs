@@ -31,6 +31,29 @@ public sealed class RulesSample
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_offline_edit_is_rejected_if_the_job_was_closed_meanwhile()
+    {
+        var timeout = TimeSpan.FromMinutes(5);
+        await using var app = new TestApp();
+        await using (var inOffice = app.LogIn("bob"))
+        {
+            await inOffice.Map("jobs/a", TestJson.Default.Job).PutAsync("1", new("boiler", IsClosed: false));
+            Assert.True(await inOffice.SyncAsync(timeout));
+        }
+        await using (var onSite = app.LogIn("bob", isOnline: false))
+            await onSite.Map("jobs/a", TestJson.Default.Job).UpdateAsync("1", job => job with { Title = "pump" });
+
+        await using var ann = app.LogIn("ann");
+        await ann.Map("jobs/a", TestJson.Default.Job).UpdateAsync("1", job => job with { IsClosed = true });
+        Assert.True(await ann.SyncAsync(timeout));
+
+        await using var bob = app.LogIn("bob");
+        Assert.True(await bob.SyncAsync(timeout));
+        var rejected = Assert.Single(await bob.RejectedAsync("jobs/a", TestJson.Default.Job));
+        Assert.Equal(("pump", "This job is closed."), (rejected.Item?.Title, rejected.Reason));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_closed_job_is_frozen_and_a_visit_needs_its_job()
     {
         await using var app = new TestApp();
@@ -55,11 +78,11 @@ internal sealed class TestApp : WebApplicationFactory<Program>
 
     public TestApp() => UseKestrel(0);   // a device needs a real socket
 
-    public HhsPeer LogIn(string user) => new()
+    public HhsPeer LogIn(string user, bool isOnline = true) => new()
     {
         Folder = Path.Combine(_devices.FullName, user),
         Server = new(CreateClient().BaseAddress!, "/sync"),
-        Token = _ => Task.FromResult<string?>(user),
+        Token = _ => isOnline ? Task.FromResult<string?>(user) : throw new IOException("no network"),
     };
 
     protected override void ConfigureWebHost(IWebHostBuilder builder)

@@ -49,7 +49,7 @@ public sealed class HhsUsers
     /// Connected devices also get the new lists of <see cref="HhsBuilder.Keep"/>.
     /// If the access callback throws, this method throws the same exception, and you must call this method again.
     /// After restoring the server from a backup, let the devices sync before you call this method.
-    /// When a user loses the right to write, all writes by that user that the server has not received are discarded. See docs/server/hosting.md.
+    /// When a user loses the right to write, all writes by that user that the server has not received are discarded. See docs/server/restore.md.
     /// </remarks>
     /// <param name="userId">The user's id. See <see cref="HhsLoginOptions.UserId"/>.</param>
     /// <param name="cancel">Cancels the wait, but the work continues.</param>

@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>Recognizes the situations in which a restored backup weakens the guarantees. Source: docs/server/hosting.md.</summary>
+/// <summary>Recognizes the situations in which a restored backup weakens the guarantees. Source: docs/server/restore.md.</summary>
 internal sealed class RestoreLimits(ServerWorld world)
 {
     private readonly HashSet<SimulatedDevice> _hadUnsavedWrites = [], _judgedTwice = [];
