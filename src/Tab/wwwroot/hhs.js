@@ -29,6 +29,7 @@ export async function open({ store, peers = [], via = [], keep = true, runtime, 
   try {
     if (fetchMax !== undefined) await setFetchMax(link, fetchMax);
     await login?.begin(link);
+    if (!notKept) await login?.rememberStorage();
     const openStored = keep ? null : () => open({ server, token, runtime, peers });
     const hhs = new Hhs(link, await link.call('peer.id'), notKept, login, openStored);
     for (const address of peers) await hhs.connect(address);
@@ -180,7 +181,7 @@ class Hhs {
     if (!this.#login) throw new HhsError('InvalidOperation', 'only a store that was opened with a server has a user');
     await Promise.all([...this.#link.editors].map(finish => finish()));
     await stepsOf(this.#link).inTurn(async () => {
-      if (!lose && this.#openStored && await this.#login.hasStoredData()) await this.#signOutStored();
+      if (!lose && this.notKept && await this.#login.hasStoredData()) await this.#signOutStored();
       await this.#login.signOut(lose);
     });
   }
@@ -190,6 +191,7 @@ class Hhs {
    * @returns {Promise<void>}
    */
   async #signOutStored() {
+    if (!this.#openStored) throw new HhsError('Declined', `your stored data cannot be checked (${this.notKept}): reload the page, or sign out with 'lose'`);
     await this.#link.call('login.checkSignOut');   // first, so that a refusal erases nothing
     const stored = await this.#openStored();
     try {

@@ -1,6 +1,6 @@
 // The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/server/login.md.
 import { HhsError } from './link.js';
-import { deleteStoredData, hasStoredData } from './stored-data.js';
+import { deleteStoredData, hasDatabase, hasStoredData, OpfsUnavailableError } from './stored-data.js';
 
 export class Login {
   #url;
@@ -26,22 +26,37 @@ export class Login {
 
   /** The store of the user who is logged in, or else of the one who was. */
   async findStore() {
-    for (const key of remembered.keys().filter(key => key.startsWith(ToErase))) await erase(key.slice(ToErase.length)).catch(reportError);
+    for (const store of storesToErase()) await erase(store).catch(reportError);
+    const undeleted = storesToErase();
     this.#asked = await this.#ask();
     if (this.#asked.user) remembered.set(this.#key, this.#asked.user);
     else if (this.#isRefused) remembered.set(this.#key, null);   // so that going offline does not open the store either
     this.user = this.#asked.user ?? remembered.get(this.#key);
     if (!this.user) throw new HhsError('SignedOut', this.#asked.why);
-    return `${this.#key} ${this.user}`;
+    // The user has logged in again while the deletion still fails. A later attempt would delete the writes of this new login.
+    if (undeleted.includes(this.#store)) remembered.set(ToErase + this.#store, null);
+    return this.#store;
   }
+
+  /**
+   * Notes whether the open store is in OPFS, so that a sign-out does not mistake a failing OPFS for an empty one.
+   * @returns {Promise<void>}
+   */
+  async rememberStorage() {
+    if (!await hasDatabase(this.#store).catch(() => false)) remembered.set(opfsKey(this.#store), 'yes');
+  }
+
+  get #store() { return `${this.#key} ${this.user}`; }
 
   async begin(link) {
     const { ending: signal } = this.#link = link;
     const isStillOurs = () => remembered.isKept && remembered.get(this.#key) !== this.user && this.#end();
     for (const event of ['storage', 'pageshow']) addEventListener(event, isStillOurs, { signal });
     for (const event of ['online', 'focus']) addEventListener(event, () => this.check(), { signal });
-    // An expired login is not polled: each OpenID Connect challenge sets cookies, until the server refuses the headers as too large.
-    const poll = peers => this.#asked.isExpired || this.#isConnected(peers) || this.check();
+    // An expired cookie is not polled: each OpenID Connect challenge sets cookies, until the server refuses the headers as too large.
+    // A refused token is polled, because the app can renew it without the user.
+    const waitsForUser = () => this.#asked.isExpired && (!this.#token || this.#asked.isRedirected);
+    const poll = peers => waitsForUser() || this.#isConnected(peers) || this.check();
     const timer = setInterval(() => link.call('peer.peers').then(poll, () => {}), CheckMs);
     signal.addEventListener('abort', () => clearInterval(timer));
     link.onDial = event => (event === 'opened' ? this.check() : this.#renewToken()).catch(() => {});
@@ -80,7 +95,7 @@ export class Login {
    * Whether the browser has files of this user's store.
    * @returns {Promise<boolean>}
    */
-  hasStoredData() { return hasStoredData(`${this.#key} ${this.user}`); }
+  hasStoredData() { return hasStoredData(this.#store, wasInOpfs(this.#store)); }
 
   /**
    * Waits a few seconds at most, until each peer is connected or has failed.
@@ -105,7 +120,7 @@ export class Login {
 
   // The mark outlasts a crash. Other tabs close when they see that nobody is remembered.
   async signOut(lose) {
-    const store = `${this.#key} ${this.user}`;
+    const store = this.#store;
     await this.#link.call('login.signOut', { lose });
     remembered.set(ToErase + store, '');
     remembered.set(this.#key, null);
@@ -161,16 +176,23 @@ function renewalMs(expiresIn) {
 
 // Under the store's lock, so that no tab has its files open. A suspended tab keeps them, and the next open() tries again.
 async function erase(store) {
-  const start = encodeURIComponent(store), removeAll = () => deleteStoredData(store);
+  const start = encodeURIComponent(store), removeAll = () => deleteStoredData(store, wasInOpfs(store));
   const mayHaveData = await navigator.locks?.query().then(() => true, ({ name }) => name !== 'SecurityError');
   for (let left = mayHaveData ? 50 : 0; left > 0; left--) {
     const trouble = await navigator.locks.request(`hhs ${store}`, { signal: AbortSignal.timeout(EraseMs) }, removeAll).then(() => null, failure => failure);
     if (!trouble) break;
+    if (trouble instanceof OpfsUnavailableError) {
+      throw new HhsError('NotStored', `you are signed out, but your data is not deleted, because ${trouble.message}: reload the page to try again`);
+    }
     if (left === 1 || trouble.name === 'TimeoutError') throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
     await new Promise(next => setTimeout(next, EraseMs / 50));
   }
   for (const key of remembered.keys().filter(key => key === ToErase + store || key.includes(start))) remembered.set(key, null);
 }
+
+const storesToErase = () => remembered.keys().filter(key => key.startsWith(ToErase)).map(key => key.slice(ToErase.length));
+const opfsKey = store => `hhs opfs ${encodeURIComponent(store)}`;   // erase() removes each key that has the encoded name
+const wasInOpfs = store => remembered.get(opfsKey(store)) !== null;
 
 // A browser can refuse localStorage. Then nobody is remembered offline.
 const guarded = (use, otherwise) => { try { return use(); } catch { return otherwise; } };

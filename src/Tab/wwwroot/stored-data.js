@@ -1,7 +1,10 @@
 // Finds and deletes the data of a store from the page: its files in OPFS, or its database in IndexedDB.
 
 const DatabasePrefix = 'hhs store ';   // as in store.js, which a bundled page cannot import
-const BlockedMs = 10_000;
+const BlockedMs = 10_000, RetryMs = 100, OpfsAttempts = 5;
+
+/** OPFS cannot be opened now, and it may have files of the store. */
+export class OpfsUnavailableError extends Error {}
 
 /**
  * @param {string} store
@@ -17,19 +20,37 @@ export async function hasDatabase(store) {
   }
 }
 
-/** @param {string} store */
-export async function hasStoredData(store) {
-  const { files } = await findFiles(store);
-  return files.length > 0 || hasDatabase(store);
+/**
+ * @param {string} store
+ * @param {boolean} [wasInOpfs] Whether the store is known to have been opened in OPFS.
+ * @returns {Promise<boolean>} Also true if files may exist, but cannot be listed now.
+ */
+export async function hasStoredData(store, wasInOpfs = false) {
+  try {
+    const { files } = await findFiles(store, wasInOpfs);
+    return files.length > 0 || await hasDatabase(store);
+  } catch (error) {
+    if (error instanceof OpfsUnavailableError) return true;
+    throw error;
+  }
 }
 
 /**
- * Fails if a tab has the store open. The caller holds the store's lock.
+ * Fails if a tab has the store open, or with an `OpfsUnavailableError`. The caller holds the store's lock.
  * @param {string} store
+ * @param {boolean} [wasInOpfs] Whether the store is known to have been opened in OPFS.
  */
-export async function deleteStoredData(store) {
-  const { folder, files } = await findFiles(store);
-  for (const file of files) await folder?.removeEntry(file);
+export async function deleteStoredData(store, wasInOpfs = false) {
+  try {
+    const { folder, files } = await findFiles(store, wasInOpfs);
+    for (const file of files) await folder?.removeEntry(file);
+  } finally {
+    await deleteDatabase(store);
+  }
+}
+
+/** @param {string} store */
+async function deleteDatabase(store) {
   if (!await hasDatabase(store)) return;
   await new Promise((resolve, reject) => {
     const request = indexedDB.deleteDatabase(DatabasePrefix + store);
@@ -39,12 +60,39 @@ export async function deleteStoredData(store) {
   });
 }
 
-/** @param {string} store */
-async function findFiles(store) {
-  const folder = await navigator.storage?.getDirectory?.().catch(() => null);
+/**
+ * @param {string} store
+ * @param {boolean} wasInOpfs
+ */
+async function findFiles(store, wasInOpfs) {
+  const folder = await openOpfs(wasInOpfs);
   const files = [];
   for await (const file of folder?.keys() ?? []) {
     if (file.startsWith(`${encodeURIComponent(store)}.`)) files.push(file);
   }
   return { folder, files };
+}
+
+/**
+ * A private window refuses OPFS with the same error as a temporary fault. So the error counts only if OPFS is known to have worked here.
+ * @param {boolean} wasInOpfs
+ * @returns {Promise<FileSystemDirectoryHandle | undefined>} The root folder, or undefined in a browser without a working OPFS.
+ */
+async function openOpfs(wasInOpfs) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await navigator.storage?.getDirectory?.();
+    } catch (error) {
+      if (!wasInOpfs && !await reportsOpfsUsage()) return undefined;
+      if (attempt === OpfsAttempts) throw new OpfsUnavailableError(`the browser cannot open its files (${error})`, { cause: error });
+    }
+    await new Promise(resolve => setTimeout(resolve, RetryMs));
+  }
+}
+
+/** Only Chromium reports the usage of OPFS separately. The total proves nothing, because it includes caches and IndexedDB. */
+async function reportsOpfsUsage() {
+  /** @type {StorageEstimate & { usageDetails?: { fileSystem?: number } } | undefined} */
+  const estimate = await navigator.storage.estimate?.().catch(() => undefined);
+  return !!estimate?.usageDetails?.fileSystem;
 }
