@@ -35,6 +35,7 @@ export class Binding {
   #heard = null;         // the version of the latest news, until it is asked for
   #news = null;          // the latest news, with the version that its splices lead from
   #access;               // to a private text; 'none' for an open one
+  #isViewer = false;     // the app's server lets this user only read
   #isReadOnly = true;
   #typing = null;        // when the first and the last key came that are not taken yet, and whether they continue an undo step
   #stepEndsAt = 0;       // a later key begins a new step; never while an input method composes
@@ -100,12 +101,13 @@ export class Binding {
     if (this.#isOver) return;
     if (!text.edit) throw new HhsError('InvalidOperation', `object ${text.id} is no text, or it is private and this device is no member`);
     [this.#text, this.#id] = [text, text.id];
+    if (text.isOfServer) this.#atEnd(text.onSync(({ access }) => this.#takeServerAccess(access)));
     const [{ access }, { version, splices }] = await Promise.all([text.status(), this.#edit([])]);
     if (this.#isOver) return;
     const all = splices[0]?.inserted ?? '';
     [this.#version, this.#length, this.#access] = [version, all.length, access];
     this.#editor.begin(all);
-    this.#setReadOnly(!mayWrite(access) || version.length === 0);
+    this.#setReadOnly(this.#isViewer || !mayWrite(access) || version.length === 0);
     this.#listen().catch(failure => this.#inTurn(() => this.#sync().then(() => Promise.reject(failure))));   // what was typed may still be taken
     this.#atEnd(text.onAccess(({ access }) => this.#takeAccess(access)));
     this.#atEnd(() => clearTimeout(this.#timer));
@@ -137,6 +139,14 @@ export class Binding {
     this.#access = access;
     if (!mayWrite(access)) this.#setReadOnly(true);
     this.#hear(Unknown);
+  }
+
+  /** @param {'none' | 'read' | 'write'} access With 'none' the editor stays as it is, and a write reports the reason to `onTrouble`. */
+  #takeServerAccess(access) {
+    if (access === 'none' || this.#isViewer === (access === 'read')) return;
+    this.#isViewer = access === 'read';
+    if (this.#isViewer) this.#setReadOnly(true);
+    else this.#hear(Unknown);
   }
 
   #writeWhenLeft() {
@@ -232,7 +242,7 @@ export class Binding {
     const isShown = splices.length === 0 || this.#editor.show(splices);
     if (isShown) [this.#version, this.#length] = [version, this.#length + growthOf(splices)];
     else this.#heard = Unknown;
-    if (isShown && access === this.#access) this.#setReadOnly(!mayWrite(access) || version.length === 0);
+    if (isShown && access === this.#access) this.#setReadOnly(this.#isViewer || !mayWrite(access) || version.length === 0);
     await Promise.all([this.#sendCursor(selection, written), this.#drawCursors()]);
   }
 
