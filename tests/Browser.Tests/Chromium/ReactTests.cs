@@ -178,7 +178,8 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     {
         var page = await PageAsync();
         // The page has a peer already, and a second one would take a second to start.
-        string samples = string.Concat(Checkout.Samples("docs/platforms/react.md", "jsx")).Replace("await open(", "(() => h)(", StringComparison.Ordinal);
+        var withoutServer = Checkout.Samples("docs/platforms/react.md", "jsx").Where(sample => !sample.Contains("'/sync'", StringComparison.Ordinal));
+        string samples = string.Concat(withoutServer).Replace("await open(", "(() => h)(", StringComparison.Ordinal);
         await page.EvaluateFunctionAsync("module => { window.samples = module; }", await CompileAsync($"{samples}\nexport {{ Notes, Search, store, stop }};"));
         await AssertAsync("""
             const app = Object.assign(document.body.appendChild(document.createElement('div')), { id: 'root' });
