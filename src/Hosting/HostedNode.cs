@@ -92,7 +92,11 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private async Task<HhsNode> StartNodeAsync()
     {
         var settings = options.Value.Settings;
-        settings = settings with { Checks = CheckFinder.Create(services, settings.Singletons.IsShared) };
+        settings = settings with
+        {
+            Checks = CheckFinder.Create(services, settings.Singletons.IsShared),
+            TryOpenInFamily = name => Served.TryOpenInFamilyAsync(name),
+        };
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
         var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);

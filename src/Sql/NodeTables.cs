@@ -41,7 +41,8 @@ public static class NodeTables
             foreach (var choice in chosen)
             {
                 await tables.TakeOverAsync(force: false, cancel).ConfigureAwait(false);
-                await tables.AddByNameAsync(choice, takeEdits, cancel).ConfigureAwait(false);
+                bool isInFamily = await node.TryOpenInFamilyAsync(choice.Name).WaitAsync(cancel).ConfigureAwait(false);
+                await tables.AddByNameAsync(isInFamily ? choice.ForFamily() : choice, takeEdits, cancel).ConfigureAwait(false);
             }
             tables.Start();
             await tables.WhenFilledAsync(cancel).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -147,7 +148,9 @@ internal sealed class TableBuilder(
             catalog.Tables.FirstOrDefault(table => table.Name == name && table.IsTyped && (table.Object, table.Member) != (id, member));
 
         if (Outdated() is not { } before) return;
-        if (!names.Contains(name) && !HasNoStoredRows(before))
+        // If the server has deleted the old object or forgotten its history, the old rows are meant to be erased.
+        bool isErased = FrozenObjects.Contains(node.Journal, before.Object);
+        if (!isErased && !names.Contains(name) && !HasNoStoredRows(before))
         {
             // The name was given to another object while no node was updating the table.
             // Switching discards the table's rows, so first sync them with the old object.

@@ -29,6 +29,9 @@ public sealed class TableChoice
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
+    // Creates the same choice with camelCase properties. Null if the columns do not come from a .NET type.
+    private Func<TableChoice>? WithWebNames { get; init; }
+
     /// <summary>Selects a map or list, and gives its table a column for each property of <typeparamref name="T"/>, even before there are items.</summary>
     /// <remarks>
     /// An edited value is converted to the type of its property, or refused. An existing table gets columns for new properties.
@@ -37,7 +40,11 @@ public sealed class TableChoice
     /// </remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
-    public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemSerializer<T>()) };
+    public static TableChoice Of<T>(string name) where T : notnull => new(name)
+    {
+        Columns = ColumnsOf(new ItemSerializer<T>()),
+        WithWebNames = () => new(name) { Columns = ColumnsOf(new ItemSerializer<T>(ItemOptions.ForWeb<T>(null))) },
+    };
 
     /// <summary>Selects a map, list or log as a typed table, which EF Core and Dapper can read and write without converters.</summary>
     /// <remarks>
@@ -50,7 +57,8 @@ public sealed class TableChoice
     /// <param name="type">The source-generated metadata with which the collection was opened; null to use reflection.</param>
     /// <exception cref="ArgumentException">The type has no stored properties.</exception>
     public static TableChoice Typed<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        TypedProperty.ColumnsOf(new ItemSerializer<T>(type)) is [_, ..] columns ? new(name) { TypedColumns = columns }
+        TypedProperty.ColumnsOf(new ItemSerializer<T>(type)) is [_, ..] columns
+            ? new(name) { TypedColumns = columns, WithWebNames = () => Typed(name, ItemOptions.ForWeb(type)) }
             : throw new ArgumentException($"{typeof(T).Name} has no properties that could be columns: use TableChoice.Of(name)", nameof(type));
 
     /// <summary>Returns the name and column type of each property of an item type.</summary>
@@ -78,7 +86,11 @@ public sealed class TableChoice
     public TableChoice Refers(string property, string table) => Refers(null, property, table);
 
     internal TableChoice Refers(string? sourceTable, string column, string target) =>
-        new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = [.. References, (sourceTable, column, target)] };
+        new(Name) { Columns = Columns, TypedColumns = TypedColumns, WithWebNames = WithWebNames, References = [.. References, (sourceTable, column, target)] };
+
+    /// <summary>Returns this choice for a collection of a family, whose items have camelCase properties.</summary>
+    internal TableChoice ForFamily() =>
+        WithWebNames?.Invoke() is { } web ? new(Name) { Columns = web.Columns, TypedColumns = web.TypedColumns, References = References } : this;
 
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };

@@ -774,6 +774,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Makes history, authors and changes carry user ids. The function finds the user for an object and a signing key.</summary>
     internal void UseUserIds(Func<ContentHash, KeyId, string?> userIdOf) => _client.UserIdOf = userIdOf;
 
+    /// <summary>Returns whether a name belongs to a family of the hosting app. If so, a missing collection is created, but a missing space is not.</summary>
+    internal Task<bool> TryOpenInFamilyAsync(string name) => _settings.TryOpenInFamily?.Invoke(name) ?? Task.FromResult(false);
+
     /// <summary>Subscribes to the ids of the objects that store new entries, on any node of the cluster.</summary>
     internal GrowthSubscription WatchGrowth() => new(System, () => [_client.Node, .. OtherNodes()]);
 

@@ -40,6 +40,9 @@ public sealed record HhsSettings
     /// <summary>Finds the app's rules for entries from peers. Null if no app hosts this node.</summary>
     internal FindCheck? Checks { get; init; }
 
+    /// <summary>Implements <c>HhsNode.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
+    internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }
+
     /// <summary>Whether the node works only on local data, and will never be given a peer.</summary>
     internal bool IsOffline { get; init; }
 

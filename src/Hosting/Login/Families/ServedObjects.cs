@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
 using Hhs.Protocols.Invitation;
 
@@ -61,6 +62,16 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         var router = _routers.GetOrAdd(name, _ => new(node, direct, () => OpenForAppAsync(node, name, served)));
         router.UpdateBinding();
         return router.Binding;
+    }
+
+    /// <inheritdoc cref="HhsNode.TryOpenInFamilyAsync"/>
+    public async Task<bool> TryOpenInFamilyAsync(string name)
+    {
+        if (Find(name) is not { IsFamily: true } served) return false;
+        // The table name "shops/a_seats" means an object in the space "shops/a", so it must not create a space.
+        if (served.Kind == ServedSpace.Kind) return true;
+        await OpenForAppAsync(await host.NodeAsync(CancellationToken.None).ConfigureAwait(false), name, served).ConfigureAwait(false);
+        return true;
     }
 
     public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
