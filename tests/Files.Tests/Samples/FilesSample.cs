@@ -19,7 +19,7 @@ public sealed class FilesSample : Scratch
         var report = await people.ImportAsync(csv, new() { Key = "email" });
         foreach (var (line, why) in report.Problems) Console.WriteLine($"line {line}: {why}");
 
-        await people.ExportAsync(csv);                               // also a log, and the Object of a set
+        await people.ExportAsync(csv);
         var record = await people.RecordAsync();
         await node.ExportArchiveAsync([record.Id], archive);
         await other.ImportArchiveAsync(archive);                     // checked entry by entry
