@@ -33,6 +33,28 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
+    public async Task A_new_device_updates_a_copy_from_before_its_user_was_a_member()
+    {
+        await using var devices = new Devices();
+        await using var laptop = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        await using var tablet = await HhsNode.StartAsync(new());
+        var owner = await devices.NewAsync();
+        var diary = await Devices.TextAsync(owner, "diary", "zebras");
+        await Devices.CarryAsync(owner, tablet, diary);
+        // With these entries, the diary takes longer to download than the user's list of objects.
+        for (int i = 0; i < 4000; i++) await Devices.WriteAsync(owner, diary, "x");
+        await (await owner.OpenAsync(diary, Cancel)).AddMemberAsync(await laptop.CardAsync(Cancel), MemberRight.Write, Cancel);
+        await Devices.CarryAsync(owner, laptop, diary);
+        new LocalNames(laptop.Journal).Assign("diary", diary);
+        await laptop.PrivateIndex.UpdateAsync();
+        string words = await Devices.WriteDownAsync(laptop);
+
+        tablet.AddPeer(laptop.Address());
+        Assert.Equal([diary], await tablet.AddDeviceAsync(words, Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task After_the_last_device_is_lost_the_words_bring_back_everything_from_a_relay()
     {
         await using var relay = await HhsNode.StartAsync(Relaying);

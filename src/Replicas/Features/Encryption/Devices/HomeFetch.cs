@@ -39,10 +39,13 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public bool ShouldFetch(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + one.Id, out _);
 
     /// <summary>Waits until the local private objects have received the new entries of the connected peers.</summary>
-    public async Task CatchUpAsync()
+    public Task CatchUpAsync() => CatchUpAsync(PrivateObjects.In(host.Journal));
+
+    /// <summary>Waits until the given local objects have received the new entries of the connected peers.</summary>
+    public async Task CatchUpAsync(IEnumerable<ContentHash> ids)
     {
         if (!await host.HasPeersAsync().ConfigureAwait(false)) return;
-        foreach (var batch in PrivateObjects.In(host.Journal).Chunk(BatchSize))
+        foreach (var batch in ids.Chunk(BatchSize))
         {
             var all = new List<ObjectHandle>();
             foreach (var id in batch) all.Add(await host.FollowAsync(id).ConfigureAwait(false));

@@ -58,6 +58,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
             yield return (missing, HomeFetch.NoPeerHasIt);
         foreach (var untrusted in record.Objects.Where(one => !one.IsTrusted && !fetch.IsStored(one.Id)))
             yield return (untrusted, UntrustedRejection(untrusted.Id));
+        // A copy that was already here can be outdated, or still downloading. It may then lack the user's membership, or the newest keys.
+        await fetch.CatchUpAsync(record.Objects.Select(one => one.Id).Where(fetch.IsStored)).ConfigureAwait(false);
         var person = new MemberSecret(words);
         foreach (var one in unused) await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
         await fetch.NameAllAsync(record).ConfigureAwait(false);
