@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands;
 
@@ -31,5 +32,10 @@ internal static class TypeNames
 
     /// <summary>Returns the error for a command that does not apply to the type of an object.</summary>
     public static CommandException WrongTypeError(ObjectHandle handle, string command, string supportedTypes) =>
-        CommandException.BadInput($"object {handle.Id} is a {Of(handle.TypeId)}: 'hhs {command}' is for a {supportedTypes}");
+        UnreadableError(handle) ?? CommandException.BadInput($"object {handle.Id} is a {Of(handle.TypeId)}: 'hhs {command}' is for a {supportedTypes}");
+
+    /// <summary>Returns the error for a private object whose type is unknown because this device cannot decrypt it, or null for other objects.</summary>
+    public static CommandException? UnreadableError(ObjectHandle handle) => handle.TypeId == SealedType.Id
+        ? CommandException.BadInput($"object {handle.Id} is end-to-end encrypted, and this device has no access, or no key yet")
+        : null;
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
@@ -34,6 +35,7 @@ internal sealed class DiaryDemo(DemoStage stage)
         await AddDeviceAsync(_tablet, (await _bobsLaptop.DoAsync("id --words")).Last.Text("words"));
         await All.AgreeAsync(_diary);
         await WriteAsync(_bobsLaptop, _diary, "2 penguins in the fridge");
+        await All.Except([_relay]).EachAsync(device => WaitUntilReadableAsync(device, _written[^1]));
         await All.AgreeAsync(_diary);
         ShowReaders(await ReadAsync(), lost: null);
 
@@ -56,7 +58,7 @@ internal sealed class DiaryDemo(DemoStage stage)
 
     private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
 
-    // Restores the user's private objects on a new device with the recovery phrase, and retries until the diary is among them.
+    // Restores the user's private objects on a new device with the recovery phrase, and retries until the device is in the diary.
     // The device finds the diary through the user's list of objects, and that list may reach the relay later than the diary.
     private Task AddDeviceAsync(DemoNode node, string phrase)
     {
@@ -66,9 +68,15 @@ internal sealed class DiaryDemo(DemoStage stage)
         {
             var added = await node.TryAsync($"device add --peer {_relay.Address}", input: phrase);
             bool isListed = added.Lines.Any(line => line.GetRawText().Contains(_diary, StringComparison.Ordinal));
-            return isListed && (await node.RunAsync($"show {_diary}")).IsOk;
+            return isListed && (await node.RunAsync($"members {_diary}")).Lines.Any(IsThisDevice);
         }
+
+        static bool IsThisDevice(JsonElement member) => member.TryGetProperty("you", out var you) && you.GetBoolean();
     }
+
+    // Equal entries do not prove that a device can read them: a guest's new device has no key until another member sends it one.
+    private Task WaitUntilReadableAsync(DemoNode node, DiaryPage page) => DemoSteps.UntilAsync(
+        async () => page.IsIn(string.Concat((await node.QueryAsync($"show {_diary}")).Lines)), () => $"{node.Name} did not get the key", stage.Cancel);
 
     private async Task WriteAsync(DemoNode node, string id, string text, bool isAfterLoss = false)
     {

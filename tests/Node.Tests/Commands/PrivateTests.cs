@@ -22,6 +22,8 @@ public sealed class PrivateTests
 
             await Done(phone, "join", id, "--name", "diary", "--peer", address, "--until-synced");
             Assert.DoesNotContain("zebra", (await Done(phone, "show", "diary")).Output, StringComparison.Ordinal);
+            Assert.Contains("no key yet", (await phone.HhsAsync("insert", "diary", "0", "x")).Errors, StringComparison.Ordinal);
+            Assert.Contains("no key yet", (await phone.HhsAsync("do", "diary", "add", "x")).Errors, StringComparison.Ordinal);
             await using (var adding = phone.Start("device", "add"))
             {
                 await adding.Input.WriteLineAsync(words);

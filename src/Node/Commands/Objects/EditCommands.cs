@@ -33,7 +33,7 @@ internal static class EditCommands
             string text = string.Join(' ', words);
             var parser = new OperationParser(value => Values.Parse(value, parsed.GetValue(json)), text);
             if (parser.Operation(handle.TypeId, words[0], words.Length == 1 ? null : text[(words[0].Length + 1)..]) is not var (known, given))
-                throw CommandException.BadInput(
+                throw TypeNames.UnreadableError(handle) ?? CommandException.BadInput(
                     $"a {TypeNames.Of(handle.TypeId)} has no operation '{text}'; it has {OperationParser.OperationsOf(handle.TypeId)}");
             return (await handle.ApplyAsync(new ObjectMessages.Do(known.Word, given)), $"did {text}");
         });
