@@ -18,7 +18,7 @@ public sealed partial class DocumentTests
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
-    [Refuses("README.md", "todos.Frobnicate(", Instead = "todos.AddAsync(", For = "README.md")]
+    [Refuses("README.md", "app.Frobnicate(", Instead = "app.MapHhs(", For = "README.md")]
     public void Every_line_of_a_sample_stands_in_the_test_that_runs_it(string document)
     {
         string text = Repository.Read(document);
