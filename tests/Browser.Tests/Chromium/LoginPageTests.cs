@@ -344,19 +344,42 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_dial_uses_a_fresh_token_when_the_first_has_expired_while_the_runtime_loaded()
+    public async Task A_page_asks_for_a_fresh_token_at_each_dial_and_after_a_refusal()
     {
         var ann = await VisitAsync(await StartAsync());
-        await RunAsync(ann, """
+        await RunAsync(ann, $$"""
             // The stale token passes the first GET only. Polling is off, so only a dial can request the next token.
-            const { accessToken } = await (await fetch('/token/ann')).json(), { fetch: send, setInterval: start } = window;
+            const { accessToken } = await (await fetch('/token/ann')).json(), { fetch: send, setInterval: start } = window, ticks = [];
             let requests = 0;
-            window.setInterval = (tick, ms) => ms === 5000 ? 0 : start(tick, ms);
+            window.token = accessToken;
+            window.setInterval = (tick, ms) => ms === 5000 ? ticks.push(tick) && 0 : start(tick, ms);
             window.fetch = (url, how) => send(url, requests === 1 ? { ...how, headers: { authorization: `Bearer ${accessToken}` } } : how);
-            await begin('a', { token: () => requests++ ? accessToken : 'stale' });
+            const { open } = window.hhs, loginButton = {}, getAccessToken = () => requests++ ? window.token : 'stale';
+            {{Assert.Single(Checkout.Samples("docs/server/authentication.md", "jsx"))}}
+            const board = await hhs.map('boards/a');
             await board.add({ title: 'by token' });
+            await until(() => loginButton.hidden);
+            Object.assign(window, { h: hhs, board, loginButton, poll: () => Promise.all(ticks.map(tick => tick())) });
             """);
-        await SavedAsync("a", "by token");
+
+        string expired = $"Bearer {await ann.EvaluateExpressionAsync<string>("token")}";
+        App.Intercept = (http, next) =>
+        {
+            if (http.Request.Headers.Authorization == expired) http.Request.Headers.Authorization = "Bearer stale";
+            return next(http);
+        };
+        await RunAsync(ann, """
+            await h.goOnline(false);
+            await h.goOnline();
+            await until(() => !loginButton.hidden);
+            await board.add({ title: 'waiting' });
+            window.token = (await (await fetch('/token/ann')).json()).accessToken;
+            """);
+        await Eventually.Holds(async () =>
+        {
+            await ann.EvaluateExpressionAsync("poll()");
+            return await App.TitlesAsync("a") == "by token,waiting";
+        }, "the page syncs with its new token, without a focus event");
     }
 
     private async Task<IBrowserContext> StartAsync()

@@ -41,6 +41,9 @@ internal sealed class TeamServer : IAsyncDisposable
 
     public AppAuthentication Authentication { get; init; } = new TeamAuthentication();
 
+    /// <summary>Maps all endpoints, in the place of the default <c>/sync</c> and those of <see cref="Authentication"/>.</summary>
+    public Action<WebApplication>? Endpoints { get; init; }
+
     public HhsNode Node => Services.GetRequiredService<HhsNode>();
 
     public IServiceProvider Services => _app.Services;
@@ -68,8 +71,7 @@ internal sealed class TeamServer : IAsyncDisposable
         Authentication.AddTo(builder.Services);
         configure(builder, hhs);
         _app = builder.Build();
-        Authentication.Map(_app);
-        _app.MapHhs("/sync", Callback ?? AnswerAsync).RequireAuthorization();
+        (Endpoints ?? MapDefaultEndpoints)(_app);
         await _app.StartAsync();
         Address = new($"{_app.Urls.Single()}/sync");
         return this;
@@ -105,6 +107,12 @@ internal sealed class TeamServer : IAsyncDisposable
     {
         await _app.StopAsync();
         await _app.DisposeAsync();
+    }
+
+    private void MapDefaultEndpoints(WebApplication app)
+    {
+        Authentication.Map(app);
+        app.MapHhs("/sync", Callback ?? AnswerAsync).RequireAuthorization();
     }
 
     private async Task<Access> AnswerAsync(ClaimsPrincipal user, string name)

@@ -5,9 +5,11 @@ internal static class CookieRequests
 {
     public static readonly HttpClient Http = new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false, PooledConnectionLifetime = default });
 
-    public static async Task<HttpResponseMessage> GetAsync(Uri address, string? cookies = null)
+    public static Task<HttpResponseMessage> GetAsync(Uri address, string? cookies = null) => SendAsync(HttpMethod.Get, address, cookies);
+
+    public static async Task<HttpResponseMessage> SendAsync(HttpMethod method, Uri address, string? cookies)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        using var request = new HttpRequestMessage(method, address);
         if (cookies is not null) request.Headers.Add("Cookie", cookies);
         return await Http.SendAsync(request);
     }

@@ -28,6 +28,11 @@ internal sealed class MockProvider : IAsyncDisposable
     /// <summary>Whether a user stays logged in here until <see cref="EndSessions"/>. Tokens then have the session's <c>auth_time</c>.</summary>
     public bool HasSessions { get; init; }
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Adds to the claims of each token.</summary>
+    public Action<Dictionary<string, object>>? AddClaims { get; init; }
+
     public async Task<MockProvider> StartAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -36,8 +41,12 @@ internal sealed class MockProvider : IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         _app = builder.Build();
-        _app.MapGet("/.well-known/openid-configuration", () =>
-            new { issuer = Address, authorization_endpoint = $"{Address}/authorize", token_endpoint = $"{Address}/token", jwks_uri = $"{Address}/keys" });
+        _app.MapGet("/.well-known/openid-configuration", () => new
+        {
+            issuer = Address, jwks_uri = $"{Address}/keys",
+            authorization_endpoint = $"{Address}/authorize", token_endpoint = $"{Address}/token", end_session_endpoint = $"{Address}/logout",
+        });
+        _app.MapGet("/logout", LogOut);
         _app.MapGet("/keys", () => new { keys = new[] { PublicKey() } });
         _app.MapGet("/authorize", Authorize);
         _app.MapPost("/token", ExchangeAsync);
@@ -47,10 +56,13 @@ internal sealed class MockProvider : IAsyncDisposable
 
     public void EndSessions() => _sessions.Clear();
 
+    public bool HasSession(string user) => _sessions.ContainsKey(user);
+
     public string TokenOf(string user, string nonce = "")
     {
-        long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        long now = Time.GetUtcNow().ToUnixTimeSeconds();
         var claims = new Dictionary<string, object> { ["sub"] = user, ["name"] = user, ["nonce"] = nonce, ["iat"] = now, ["exp"] = now + 3600 };
+        AddClaims?.Invoke(claims);
         if (HasSessions) claims["auth_time"] = _sessions.GetOrAdd(user, now);
         var key = new ECDsaSecurityKey(_key) { KeyId = KeyId, CryptoProviderFactory = new() { CacheSignatureProviders = false } };
         return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(new SecurityTokenDescriptor
@@ -78,6 +90,12 @@ internal sealed class MockProvider : IAsyncDisposable
         _tokensByCode[code] = TokenOf($"{request.Query["login_hint"]}", $"{request.Query["nonce"]}");
         var answer = new Dictionary<string, string?> { ["code"] = code, ["state"] = request.Query["state"] };
         return Results.Redirect(QueryHelpers.AddQueryString($"{request.Query["redirect_uri"]}", answer));
+    }
+
+    private IResult LogOut(HttpRequest request)
+    {
+        _sessions.TryRemove(new JsonWebToken($"{request.Query["id_token_hint"]}").Subject, out _);
+        return Results.Redirect(QueryHelpers.AddQueryString($"{request.Query["post_logout_redirect_uri"]}", "state", $"{request.Query["state"]}"));
     }
 
     private async Task<object> ExchangeAsync(HttpRequest request)
