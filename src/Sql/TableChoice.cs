@@ -29,7 +29,7 @@ public sealed class TableChoice
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
-    // Creates the same choice with camelCase properties. Null if the columns do not come from a .NET type.
+    // Creates the same choice with camelCase properties. Null if the table is not typed.
     private Func<TableChoice>? WithWebNames { get; init; }
 
     /// <summary>Selects a map or list, and gives its table a column for each property of <typeparamref name="T"/>, even before there are items.</summary>
@@ -40,11 +40,7 @@ public sealed class TableChoice
     /// </remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
-    public static TableChoice Of<T>(string name) where T : notnull => new(name)
-    {
-        Columns = ColumnsOf(new ItemSerializer<T>()),
-        WithWebNames = () => new(name) { Columns = ColumnsOf(new ItemSerializer<T>(ItemOptions.ForWeb<T>(null))) },
-    };
+    public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemSerializer<T>()) };
 
     /// <summary>Selects a map, list or log as a typed table, which EF Core and Dapper can read and write without converters.</summary>
     /// <remarks>
@@ -89,8 +85,13 @@ public sealed class TableChoice
         new(Name) { Columns = Columns, TypedColumns = TypedColumns, WithWebNames = WithWebNames, References = [.. References, (sourceTable, column, target)] };
 
     /// <summary>Returns this choice for a collection of a family, whose items have camelCase properties.</summary>
-    internal TableChoice ForFamily() =>
-        WithWebNames?.Invoke() is { } web ? new(Name) { Columns = web.Columns, TypedColumns = web.TypedColumns, References = References } : this;
+    internal TableChoice ForFamily()
+    {
+        if (WithWebNames?.Invoke().TypedColumns is not { } webColumns) return this;
+        // The names inside a JSON column stay those of the class, because the app's EF Core model reads them.
+        var columns = TypedColumns!.Zip(webColumns, (column, web) => column with { Property = web.Property });
+        return new(Name) { TypedColumns = [.. columns], References = References };
+    }
 
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };

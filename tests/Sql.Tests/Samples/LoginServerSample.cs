@@ -130,6 +130,20 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
         await app.StopAsync();
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_JSON_column_has_the_names_of_the_class_unless_the_app_passes_other_metadata()
+    {
+        await using var app = await StartAsync();
+        var tours = app.Services.GetRequiredService<IReplicatedMaps<Tour>>();
+        foreach (string team in (string[])["north", "south"]) await tours[team].PutAsync("1", new(new Job("boiler", 80)));
+        var other = databases.New("sqlite");
+        TableChoice[] chosen = [TableChoice.Typed<Tour>("tours/north"), TableChoice.Typed("tours/south", JobJson.Default.Tour)];
+        await (await app.Services.GetRequiredService<HhsNode>().TablesAsync(other.Target, chosen)).DisposeAsync();
+        Assert.Equal(["boiler"], other.Ask("select Job ->> 'Title' from tours_north"));
+        Assert.Equal(["boiler"], other.Ask("select Job ->> 'title' from tours_south"));
+        await app.StopAsync();
+    }
+
     // Returns the map's items as they are stored.
     private async Task<string> InsertAsync(WebApplication app)
     {
@@ -154,7 +168,8 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
             login.Success();
             return Task.CompletedTask;
         });
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs").Check((Change<Job> change) => $"{change.Key} is refused.");
+        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Tour>("tours")
+            .AddMaps<Job>("jobs").Check((Change<Job> change) => $"{change.Key} is refused.");
         builder.Services.AddTables(file, [TableChoice.Typed<Job>("jobs/north")], takeEdits: true);
         var app = builder.Build();
         app.MapHhs("/sync", (ClaimsPrincipal user, string name) => Access.Write).RequireAuthorization();
@@ -164,7 +179,9 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
 
     internal sealed record Job(string Title, int Price);
 
-    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase), JsonSerializable(typeof(Job))]
+    internal sealed record Tour(Job Job);
+
+    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase), JsonSerializable(typeof(Tour))]
     internal sealed partial class JobJson : JsonSerializerContext;
 
     private sealed record JobRow(int Id, string Team, string Title, int Price);
