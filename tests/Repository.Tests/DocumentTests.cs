@@ -105,10 +105,13 @@ public sealed partial class DocumentTests
 
     [Fact]
     [Refuses("docs/peer-to-peer/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
+    [Refuses("docs/server/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     public void Every_message_that_is_explained_is_one_of_the_code()
     {
-        string code = string.Concat(Repository.Sources("src").Select(Repository.Read));
-        string[] messages = [.. Repository.Read("docs/peer-to-peer/troubleshooting.md").Split('\n')
+        var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
+        string code = string.Concat(Repository.Sources("src").Concat(scripts).Select(Repository.Read));
+        string[] pages = ["docs/peer-to-peer/troubleshooting.md", "docs/server/troubleshooting.md"];
+        string[] messages = [.. pages.SelectMany(page => Repository.Read(page).Split('\n'))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .SelectMany(line => Quoted().Matches(line.Split(" | ")[0]).SelectMany(message => Filled().Split(message.Groups["text"].Value)))
             .Select(words => words.Trim(' ', ':', '(', ')', ',', ';'))
