@@ -41,7 +41,8 @@ internal sealed class AcceptedReplays(ReplicatedObject target)
         var (after, upTo) = _indexed ?? (version, version);
         foreach (int entry in Log.EntriesBetween(version, after).Concat(Log.EntriesBetween(upTo, Log.FrontierVersion)))
         {
-            if (WriteIds.InReplay(target.Scope.PayloadOf(entry)) is not { } writeId) continue;
+            // Originals are indexed too, because a teammate can bring one back to a restored server after its author has replayed it.
+            string writeId = WriteIds.Of(target, entry);
             _byWriteId.TryAdd(writeId, []);
             // The bound keeps a client that reuses one id from making each search longer.
             if (_byWriteId[writeId].Count < PartsMax) _byWriteId[writeId].Add(entry);
