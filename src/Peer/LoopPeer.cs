@@ -383,7 +383,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task<IReadOnlySet<ContentHash>> FilterOwnEntriesAsync(IEnumerable<ContentHash> entries) =>
         Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.OwnEntries.Contains).ToHashSet());
 
-    // Attachments. Source: docs/data/attachments.md, docs/data/attachments-storage.md.
+    // Attachments. Source: docs/data/attachments.md, docs/data/attachments.md#automatic-downloads.
 
     /// <summary>The background service that downloads attachments, sends them to peers, and deletes them.</summary>
     public AttachmentManager Attachments => Device.Attachments;

@@ -673,7 +673,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
-    // The following members store and transfer attached files. Source: docs/data/attachments.md and docs/data/attachments-storage.md.
+    // The following members store and transfer attached files. Source: docs/data/attachments.md and docs/data/attachments.md#automatic-downloads.
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Allow-list check for attachments: a peer gets a file only if it may download an object that refers to the file.</summary>
 /// <remarks>
 /// The check reads the store instead of asking the attachment manager, because every node of a cluster serves files, but only one scans objects.
-/// Source: docs/data/attachments-storage.md.
+/// Source: docs/data/attachments.md#automatic-downloads.
 /// </remarks>
 internal static class AttachmentAudience
 {

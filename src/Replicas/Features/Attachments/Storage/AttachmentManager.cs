@@ -17,7 +17,7 @@ namespace Hhs.Actors.Attachments;
 /// <para>Any thread may call this class. The parts run on one serial queue, <see cref="SerialQueue"/>, so they need no locks.</para>
 /// <para>
 /// Background work starts with <see cref="Start"/>. A short command never calls that method, and the manager then only answers calls.
-/// In a cluster, one node's manager is started, and the others forward their events to it. Source: docs/data/attachments-storage.md.
+/// In a cluster, one node's manager is started, and the others forward their events to it. Source: docs/data/attachments.md#automatic-downloads.
 /// </para>
 /// </remarks>
 internal sealed class AttachmentManager : IAttachmentManager

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Messages that ask an object which attachments it refers to. Source: docs/data/attachments-storage.md.</summary>
+/// <summary>Messages that ask an object which attachments it refers to. Source: docs/data/attachments.md#automatic-downloads.</summary>
 internal static class NamingMessages
 {
     /// <summary>
