@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -85,19 +86,26 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         try
         {
-            if (!await WaitWithoutLoadingAsync(id, cancel).ConfigureAwait(false))
-            {
-                // Check that the object still exists, and request it, in one work item of the event loop.
-                // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
-                if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return;
-                await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
-            }
+            if (!await WaitForEntriesAsync().ConfigureAwait(false)) return;
             while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)
                 await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
+            // The search for attachments reads the object, and so can find damaged entries, which the peers must send again.
+            if (peer.Journal.QuarantinedOf(id) > 0) await WaitForEntriesAsync().ConfigureAwait(false);
         }
         catch (HhsException) when (!IsStillNamed())
         {
             // The object was deleted during the sync.
+        }
+
+        // Returns false if the object has been deleted.
+        async Task<bool> WaitForEntriesAsync()
+        {
+            if (await WaitWithoutLoadingAsync(id, cancel).ConfigureAwait(false)) return true;
+            // Check that the object still exists, and request it, in one work item of the event loop.
+            // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
+            if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return false;
+            await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
+            return true;
         }
 
         bool IsStillNamed() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.PrivateIndex.Home.Id;

@@ -52,13 +52,16 @@ internal sealed class DamageRecovery(OpenObjects objects)
     }
 
     /// <summary>Returns an object's status. For a private object, that reads all entries.</summary>
-    public object StatusOf(ObjectDriver driver)
+    public object StatusOf(ObjectDriver driver) => Read(driver, current => current.Machine.Status);
+
+    /// <summary>Runs a read of an object. If the read meets damage, it runs again on the reloaded object.</summary>
+    public T Read<T>(ObjectDriver driver, Func<ObjectDriver, T> read)
     {
         while (true)
         {
             try
             {
-                return driver.Machine.Status;
+                return read(driver);
             }
             catch (Exception failure) when (IsDamage(failure))
             {

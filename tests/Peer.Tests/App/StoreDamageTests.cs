@@ -33,6 +33,15 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_sync_that_finds_damage_in_an_unused_private_map_fetches_the_lost_items()
+    {
+        var relay = await FillAsync(isPrivate: true);
+        DamageLongestPayload();
+
+        await AssertHealsAsync(relay, 3, isPrivate: true);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_live_list_that_meets_damage_while_connected_gets_all_items_without_a_restart()
     {
         var relay = await FillAsync();

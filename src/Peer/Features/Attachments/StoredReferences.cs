@@ -16,13 +16,14 @@ internal static class StoredReferences
         if (objects.Loading.IsPinned(id) || !objects.Has(id)) return false;
         var unloaded = objects.Unloaded.Find(id);
         if (unloaded is null && scan.Since is not null) return false;
-        var found = objects.Results.Find(id, Kind) is { } words ? Parse(words) with { Version = unloaded!.Heads } : ScanAndStore(objects, id, scan);
+        var found = objects.Results.Find(id, Kind) is { } words
+            ? Parse(words) with { Version = unloaded!.Heads }
+            : objects.Recovery.Read(objects.GetOrOpen(id), driver => ScanAndStore(objects, driver, scan));
         return found is not null && response.TrySetResult(new ObjectProtocol.Answered(found));
     }
 
-    private static NamingMessages.Naming? ScanAndStore(OpenObjects objects, ContentHash id, NamingMessages.GetNamed scan)
+    private static NamingMessages.Naming? ScanAndStore(OpenObjects objects, ObjectDriver driver, NamingMessages.GetNamed scan)
     {
-        var driver = objects.GetOrOpen(id);
         if (driver.TryAnswerNow(scan with { Since = null }) is not NamingMessages.Naming found) return null;
         if (found.IsWhole) objects.Results.TryPut(driver, Kind, found.Ids.Zip(found.Sizes, (file, size) => $"{file}{size:x}"));
         return found;

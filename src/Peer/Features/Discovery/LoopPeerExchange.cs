@@ -138,8 +138,13 @@ internal sealed class LoopPeerExchange
     private HashSet<KeyId> MembersOf(ContentHash id)
     {
         if (_objects.Results.Find(id, MembersKind) is { } stored) return [.. stored.Select(key => KeyId.Parse(key))];
-        if (_objects.Find(id) is not { } driver || driver.TryAnswerNow(new MemberMessages.GetMembers()) is not MemberList members) return [];
-        if (!_objects.Loading.IsPinned(id)) _objects.Results.TryPut(driver, MembersKind, members.Keys().Select(key => $"{key}"));
+        return _objects.Find(id) is { } driver ? _objects.Recovery.Read(driver, ReadAndStoreMembers) : [];
+    }
+
+    private HashSet<KeyId> ReadAndStoreMembers(ObjectDriver driver)
+    {
+        if (driver.TryAnswerNow(new MemberMessages.GetMembers()) is not MemberList members) return [];
+        if (!_objects.Loading.IsPinned(driver.Id)) _objects.Results.TryPut(driver, MembersKind, members.Keys().Select(key => $"{key}"));
         return [.. members.Keys()];
     }
 
