@@ -23,6 +23,7 @@ internal sealed class CustomerEraser(IReplicatedMaps<Customer> customers, IRepli
     public async Task WaitForWorkerAsync(string id, CancellationToken cancel)
     {
         var cursor = db.Cursors.Where(row => row.Name == "jobs/" + id).Select(row => row.At);
-        while ((await cursor.SingleOrDefaultAsync(cancel) ?? "") != await jobs.CursorAsync(id, cancel)) await Task.Delay(100, cancel);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while ((await cursor.SingleOrDefaultAsync(cancel) ?? "") != await jobs.CursorAsync(id, cancel)) await poll.WaitForNextTickAsync(cancel);
     }
 }
