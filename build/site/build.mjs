@@ -49,7 +49,7 @@ function copyFiles(from, names, to) {
 function linkCommentsToManual(folder) {
   for (const name of readdirSync(folder).filter(file => /^Hhs\..*\.xml$/.test(file))) {
     const comments = readFileSync(`${folder}/${name}`, 'utf8');
-    const linked = comments.replace(/(docs\/[\w/-]+\.md)(#[\w-]+)?/g, (text, page, anchor = '') => `<a href="~/${pagePath(page)}${anchor}">${text}</a>`);
+    const linked = comments.replace(/(docs\/[\w/-]+\.md)(#[\w-]+)?/g, (text, page, anchor = '') => `<a href="../../${pagePath(page)}${anchor}">${text}</a>`);
     writeFileSync(`${folder}/${name}`, linked);
   }
 }
