@@ -127,7 +127,9 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
         socket.Progress.SetOpen(name, id);
         socket.Collections.Set(open with { Request = request });
-        await socket.SendAsync(open.Response).ConfigureAwait(false);
+        // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.
+        bool isGrantUnknown = type is not null && open.Response.Access == Access.None && request.Copy is { HasGrant: true };
+        await socket.SendAsync(open.Response with { IsGrantUnknown = isGrantUnknown }).ConfigureAwait(false);
         if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(name).ConfigureAwait(false);
     }
 

@@ -66,6 +66,7 @@ internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
         var state = states.ComputeState(collection);
         if (state is { Rejected.Count: > 0 } or { Refused.Count: > 0 } || collection.Refused.All.Count > 0) return HasRejected;
         if (!states.IsDownloaded(collection)) return null;
+        if (collection.MayBeOnlyCopy) return LoginClient.OnlyCopy;
         if (login.Failure?.Status == SyncStatus.OtherServer) return NotSaved;
         if (!collection.MayHaveWritten) return null;
         if (state is not { Unsaved: 0 } || IsAwaitingServer(collection)) return NotSaved;

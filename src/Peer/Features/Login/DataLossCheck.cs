@@ -101,6 +101,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
         return () =>
         {
+            if (collections.FirstOrDefault(collection => collection.MayBeOnlyCopy) is { } copy) return $"'{copy.Name}': {LoginClient.OnlyCopy}";
             var states = collections.Select(collection => (collection.Name, State: tracker.ComputeState(collection))).ToList();
             int unsaved = unsavedFiles + states.Sum(item => item.State?.Unsaved ?? 0);
             if (unsaved > 0) return $"the server has not saved {unsaved} of your changes and files yet: connect first";

@@ -363,7 +363,8 @@ internal sealed class LoginClient
 
     private void OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
-        (collection.IsAnswered, collection.Error, collection.Access) = (true, null, opened.Access);
+        (collection.IsAnswered, collection.Error) = (true, null);
+        collection.UpdateAccess(opened);
         _isRevoked = false;
         if (opened.Access != Access.Write) collection.Keys.ReplacedCount = 0;
         DisconnectOn(Copies.OnOpened(collection, opened));
@@ -392,7 +393,7 @@ internal sealed class LoginClient
     private void RevokeAccess(ServerCollection collection)
     {
         if (collection.Access == Access.Write) collection.Keys.Retire(mayReplay: false);
-        collection.Access = Access.None;
+        (collection.Access, collection.HasForgottenGrant) = (Access.None, false);
         collection.Save();
     }
 
@@ -409,6 +410,7 @@ internal sealed class LoginClient
 
     public const string NoAccess = "you have no access to it";
     public const string Revoked = "your login was revoked: log in again";
+    public const string OnlyCopy = "the server was restored from a backup, and this may be the only copy: ask its operator for write access";
 
     private const string OwnerKey = StoreKeys.Login + "server";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);

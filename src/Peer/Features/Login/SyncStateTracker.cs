@@ -116,6 +116,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         bool hasOneKey = collection.Keys.Ids.Count == 1;
         if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
         var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
+        // The number of entries that the server has lost is unknown, but the state must not say that everything is saved.
+        if (collection.MayBeOnlyCopy && state is { Unsaved: 0 }) return state with { Unsaved = 1 };
         if (state is { Unsaved: 0, Rejected.Count: 0, Refused.Count: 0 }) _cleanStates[collection] = (inputs, state);
         return state;
     }
@@ -199,6 +201,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         if (collection.State is not { } state) return null;
         if (ConnectionStatus is var (status, trouble)) return state with { Status = status, Trouble = trouble };
         if (collection.Replayer.Error is { } error) return state with { Trouble = error };
+        if (collection.MayBeOnlyCopy) return state with { Trouble = collection.Error ?? LoginClient.OnlyCopy };
         return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
     }
 

@@ -64,7 +64,11 @@ internal abstract record LoginMessage
     /// The server reports the device's current access to a collection.
     /// <c>Objects</c> has the ids of the objects that hold the collection's data and permissions. That list is empty if the device has no access.
     /// </summary>
-    public sealed record Opened(string Name, Access Access, string Kind, IReadOnlyList<ContentHash> Objects) : LoginMessage;
+    public sealed record Opened(string Name, Access Access, string Kind, IReadOnlyList<ContentHash> Objects) : LoginMessage
+    {
+        /// <summary>True if the device has no access, and its copy has a grant that this server has not revoked. Only a restore causes that.</summary>
+        public bool IsGrantUnknown { get; init; }
+    }
 
     /// <summary>
     /// The server reports that the key which signs the device's writes to a collection has permanently lost its permission.

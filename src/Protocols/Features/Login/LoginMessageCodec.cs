@@ -29,7 +29,7 @@ internal static class LoginMessageCodec
             ["open", var name, var key, { Length: ProofUnits } proof, .. var rest]
                 when proof.All(char.IsAsciiHexDigit) && PublicKey.TryDecodeBase64(key, out var writer, out _) =>
                 new Open(name, writer, proof) { Copy = ReadCopy(rest) },
-            ["opened", var name, "0", ..] => new Opened(name, Access.None, "", []),
+            ["opened", var name, "0", .. var rest] => new Opened(name, Access.None, "", []) { IsGrantUnknown = rest is ["", "1", ..] },
             ["opened", var name, ("1" or "2") and var access, var kind, .. { Length: > 0 } ids] when ReadHashes(ids) is { } objects =>
                 new Opened(name, access == "1" ? Access.Read : Access.Write, kind, objects),
             ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
@@ -90,6 +90,7 @@ internal static class LoginMessageCodec
         Hello(var version) => ["hello", $"{version}"],
         Open(var name, var writer, var proof) { Copy: { } copy } => ["open", name, writer?.ToBase64() ?? "", proof, .. PartsOf(copy)],
         Open(var name, var writer, var proof) => writer is null ? ["open", name] : ["open", name, writer.ToBase64(), proof],
+        Opened { IsGrantUnknown: true } opened => ["opened", opened.Name, "0", "", "1"],
         Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
         Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
         Retired(var name, var writer) => ["retired", name, $"{writer}"],

@@ -22,6 +22,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.Open("boards/a"), """["open","boards/a"]"""),
             (new LoginMessage.Opened("boards/a", Access.Write, "map", [id]), $"""["opened","boards/a","2","map","{id}"]"""),
             (new LoginMessage.Opened("boards/a", Access.None, "", []), """["opened","boards/a","0",""]"""),
+            (new LoginMessage.Opened("boards/a", Access.None, "", []) { IsGrantUnknown = true }, """["opened","boards/a","0","","1"]"""),
             (new LoginMessage.Retired("boards/a", Writer.KeyId), $"""["retired","boards/a","{Writer.KeyId}"]"""),
             (new LoginMessage.Trouble("", "busy"), """["trouble","","busy"]"""),
             (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 }, $"""["welcome","u","{Device.KeyId}","2"]"""),

@@ -93,7 +93,13 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
     /// <summary>Whether this device has write access now, or had it earlier.</summary>
-    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1;
+    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || HasForgottenGrant;
+
+    /// <summary>Whether the server denies writing without having retired this device's key, because its backup is older than the key's grant.</summary>
+    public bool HasForgottenGrant { get; set; }
+
+    /// <summary>Whether a restored server may lack entries of this copy, and the user has no access to send them. Such a copy must stay.</summary>
+    public bool MayBeOnlyCopy => HasForgottenGrant && Access == Access.None;
 
     public int RefreshCount { get; set; }
 
@@ -113,11 +119,11 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public StoredCollection Stored => new(Id!.Value, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
     {
-        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId,
+        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = HasForgottenGrant,
     };
 
     /// <summary>Whether the collection is not loaded, and is known to have no unsaved and no rejected writes.</summary>
-    public bool IsUnloadedAndClean => CleanMark is not null;
+    public bool IsUnloadedAndClean => !MayBeOnlyCopy && CleanMark is not null;
 
     /// <summary>Reads all collections that the store knows.</summary>
     public static IEnumerable<ServerCollection> ReadAll(OpenObjects objects, Connections connections)
@@ -149,6 +155,15 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// </summary>
     public void OutdateState() => (IsStateCurrent, IsReplayed, RefreshCount) = (false, false, RefreshCount + 1);
 
+    /// <summary>Takes over the access in the server's answer.</summary>
+    public void UpdateAccess(LoginMessage.Opened opened)
+    {
+        // Without access, the server's mark is needed: a server also retires no key for a name that the app no longer registers.
+        bool expectsNoGrant = opened.Access == Access.Read || opened.IsGrantUnknown;
+        HasForgottenGrant = expectsNoGrant && DescribeCopy() is { HasGrant: true } && HasPermissions();
+        Access = opened.Access;
+    }
+
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void UpdateSaved(Position announced, DagLog log)
     {
@@ -172,6 +187,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
         (Id, Kind, Access, DismissedUpTo, Saved) = (state.Id, state.Kind, state.Access, state.DismissedUpTo, state.Saved);
         while (Keys.Ids.Count < state.KeyCount) Keys.Retire(mayReplay: false);
         (Keys.ReplacedCount, Generation, IsGone, IncomingId) = (state.ReplacedKeys, state.Generation, state.IsGone, state.IncomingId);
+        HasForgottenGrant = state.HasForgottenGrant;
         _receipts = null;
         OutdateState();
     }
@@ -207,6 +223,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     // The values besides the log on which the sync state depends.
     private string CleanInputs =>
         $"{(int)Access} {Keys.Ids[^1]} {Keys.ReplacedCount} {DismissedUpTo} {IsGone} {IncomingId} {Refused.All.Count} {string.Join(' ', Saved)}";
+
+    private bool HasPermissions() => objects.Find(Id!.Value) is not { Object: GuardedObject { Authority: null } };
 
     // Returns whether the log has a grant for the current key, even one that was revoked later.
     private bool HasGrant()

@@ -7,7 +7,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Peer.Login;
 
 /// <summary>The stored part of a <see cref="ServerCollection"/>, which describes the values.</summary>
-/// <remarks>The positional values share a setting that earlier releases read. The others have a second setting, which most collections lack.</remarks>
+/// <remarks>The positional values share a setting that earlier releases read. The others have further settings, which most collections lack.</remarks>
 internal sealed record StoredCollection(ContentHash Id, string Kind, Access Access, int KeyCount, int DismissedUpTo, Position Saved)
 {
     public int ReplacedKeys { get; init; }
@@ -17,6 +17,8 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
     public bool IsGone { get; init; }
 
     public ContentHash? IncomingId { get; init; }
+
+    public bool HasForgottenGrant { get; init; }
 
     public static IEnumerable<(string Name, StoredCollection State)> ReadAll(IJournal journal)
     {
@@ -31,11 +33,13 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
                 Generation = long.Parse(extra[1], null),
                 IsGone = bool.Parse(extra[2]),
                 IncomingId = extra.Length > 3 ? ContentHash.Parse(extra[3]) : null,
+                HasForgottenGrant = journal.TryGetSetting(ForgottenGrantPrefix + name, out _),
             });
         }
     }
 
-    public static (string Name, byte[]? Value)[] RemovalOf(string name) => [(Prefix + name, null), (ExtraPrefix + name, null)];
+    public static (string Name, byte[]? Value)[] RemovalOf(string name) =>
+        [(Prefix + name, null), (ExtraPrefix + name, null), (ForgottenGrantPrefix + name, null)];
 
     public (string Name, byte[]? Value)[] ToSettings(string name)
     {
@@ -44,10 +48,12 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
         [
             (Prefix + name, Encoding.UTF8.GetBytes($"{Id} {Kind} {(int)Access} {KeyCount} {DismissedUpTo} {string.Join(' ', Saved)}")),
             (ExtraPrefix + name, extra == NoExtra ? null : Encoding.UTF8.GetBytes(extra)),
+            (ForgottenGrantPrefix + name, HasForgottenGrant ? "1"u8.ToArray() : null),
         ];
     }
 
     private static string[] Split(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private const string Prefix = StoreKeys.Login + "name/", ExtraPrefix = StoreKeys.Login + "copy/", NoExtra = "0 0 False";
+    private const string ForgottenGrantPrefix = StoreKeys.Login + "forgotten-grant/";
 }

@@ -29,7 +29,10 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         var rejected = collection.Refused.All.Concat(old?.Reject(old.MissingFrom(old.Confirmed), reason) ?? []);
         if (old is not null && ReferenceMarkers.Has(Journal, id)) rejected = rejected.Concat(old.RejectUnsentFiles(IsUnsent));
         var removed = Journal.ReadIndex(id).Select(entry => entry.Header.Hash).Where(entry => entry != id).ToHashSet();
-        var state = collection.Stored with { Access = Access.None, Saved = Position.Empty, DismissedUpTo = 0, ReplacedKeys = 0, IsGone = true };
+        var state = collection.Stored with
+        {
+            Access = Access.None, Saved = Position.Empty, DismissedUpTo = 0, ReplacedKeys = 0, IsGone = true, HasForgottenGrant = false,
+        };
         var views = driver is { IsStored: true } ? OpenViews.Capture(driver.Machine, removed) : null;
         var error = Commit(new(id, removed, [],
         [
