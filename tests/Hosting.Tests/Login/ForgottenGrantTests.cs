@@ -63,7 +63,7 @@ public sealed class ForgottenGrantTests : IDisposable
     [InlineData(Access.None), InlineData(Access.Read)]
     public async Task Without_a_restore_a_reassigned_board_leaves_the_device(Access left)
     {
-        await SaveAfterBackupAsync();
+        await SaveAfterBackupAsync(withFile: true);
         await using var server = await StartAsync(_folder, kept: []);
         server.Rights[("tina", Board)] = left;
         await using var tina = await UserDevice.LogInAsync(server, "tina", _journal);

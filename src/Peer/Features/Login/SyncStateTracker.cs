@@ -155,9 +155,13 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public bool HasFiles(ServerCollection collection) => collection.MayHaveWritten && ReferenceMarkers.Has(Journal, collection.Id!.Value);
 
     /// <summary>Counts the attachments of a collection that the server has not confirmed.</summary>
+    /// <remarks>
+    /// The server is asked only after it has reported the user's access on this connection.
+    /// It refuses a user without access, and that refusal would replace its earlier confirmation.
+    /// </remarks>
     public Task<int> CountUnsavedFilesAsync(ServerCollection collection) =>
         device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
-            collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None);
+            collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None, askNow: collection.IsAnswered);
 
     /// <summary>Schedules a refresh of all states, and wakes all waiting callers.</summary>
     public void RefreshAll()

@@ -206,9 +206,10 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// </param>
     /// <param name="ignored">The attachments to leave out.</param>
     /// <param name="canAsk">Whether the peer can still be asked about the object. If false, its confirmations from before a restart remain valid.</param>
-    public Task<int> CountUnconfirmedAsync(ContentHash objectId, KeyId peer, Dictionary<ContentHash,
-        int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk) =>
-        _queue.RunAsync(() => _lossChecks.CountUnconfirmedAsync(objectId, peer, confirmed, ignored, canAsk), CancellationToken.None);
+    /// <param name="askNow">Whether to ask the peer about the unconfirmed attachments now.</param>
+    public Task<int> CountUnconfirmedAsync(
+        ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk, bool askNow) =>
+        _queue.RunAsync(() => _lossChecks.CountUnconfirmedAsync(objectId, peer, confirmed, ignored, canAsk, askNow), CancellationToken.None);
 
     /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>
     public Task<int> CountUnreferencedAsync() => _queue.RunAsync(_lossChecks.CountUnreferencedAsync, CancellationToken.None);

@@ -37,7 +37,7 @@ internal sealed class LossChecks(
     /// It also asks the peer again in the background, so that a later call sees the answers.
     /// </summary>
     public async Task<int> CountUnconfirmedAsync(
-        ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk)
+        ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk, bool askNow)
     {
         // Update the object's references, and ignore a failure (WhenAny does not throw).
         // If the disk is full, the scan cannot save its records, but it still finds the references.
@@ -53,7 +53,7 @@ internal sealed class LossChecks(
                 confirmed[record.Id] = confirmation.Restarts;
             else unconfirmed.Add(record.Id);
         }
-        if (canAsk) queue.Start(copies.RefreshAsync(unconfirmed.Where(id => !uploader.IsPlanned(id, peer))));
+        if (canAsk && askNow) queue.Start(copies.RefreshAsync(unconfirmed.Where(id => !uploader.IsPlanned(id, peer))));
         return unconfirmed.Count;
     }
 
