@@ -27,8 +27,10 @@ public sealed class UnansweredTests
             var written = await Assert.ThrowsAsync<HhsException>(() => link.AskAsync<ObjectProtocol.Applied>(write, Soon));
             Assert.Equal(RejectCode.TimedOut, written.Why.Code);
             Assert.Contains("not known whether the write was applied", written.Message, StringComparison.Ordinal);
-            // Who has it by now is told that nobody waits for it.
-            Assert.True(Assert.IsType<ObjectProtocol.Awaited>((await silent.NextAsync<ObjectsProtocol.ToObject>()).Message).Left <= TimeSpan.Zero);
+            // The request carries the caller's deadline. Timers use a coarser clock, so the timeout can come a few milliseconds before it.
+            var request = Assert.IsType<ObjectProtocol.Awaited>((await silent.NextAsync<ObjectsProtocol.ToObject>()).Message);
+            Assert.True(request.Left < Soon / 2, $"{request.Left} is left");
+            await Eventually.Holds(() => request.IsLate, "the deadline has passed");
 
             var asked = await Assert.ThrowsAsync<HhsException>(() => link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.ToObject(Id, ObjectProtocol.GetStatus.Instance), Soon));
             Assert.Equal(RejectCode.TimedOut, asked.Why.Code);
