@@ -21,7 +21,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task All_nodes_are_announced_together_and_those_that_are_left_when_one_dies()
     {
         var (tracker, address) = await TrackAsync();

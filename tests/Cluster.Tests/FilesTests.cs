@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class FilesTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_file_goes_through_each_node_into_the_same_objects()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-cluster-files-").FullName;

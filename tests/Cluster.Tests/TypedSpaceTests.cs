@@ -10,6 +10,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class TypedSpaceTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Both_nodes_add_one_counter_and_read_the_review()
     {
         await using var cluster = await TestCluster.OfAsync(2);

@@ -5,6 +5,7 @@ namespace Hhs.Network.Tests;
 public sealed class IntroductionTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Friends_of_a_friend_go_on_when_she_has_left_and_find_each_other_again_without_her()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");

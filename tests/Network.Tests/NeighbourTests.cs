@@ -12,6 +12,7 @@ public sealed class NeighbourTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("10.78.0.1", "10.78.0.2")]
     [InlineData(null, null)]   // IPv6 alone, with the addresses that hosts give themselves
+    [Trait("Category", "Release")]
     public async Task Who_was_invited_finds_the_other_and_finds_him_again_and_nobody_else_learns_of_it(string? ann, string? bob)
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");

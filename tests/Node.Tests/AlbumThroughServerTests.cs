@@ -14,6 +14,7 @@ public sealed class AlbumThroughServerTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData("relay")]
     [InlineData("serve")]
+    [Trait("Category", "Release")]
     public Task A_small_album_arrives(string server) => PassAsync(server, photos: 10, videoBytes: 600_000, fetchMax: 200_000, bytesPerSecond: 2_000_000);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Soak")]

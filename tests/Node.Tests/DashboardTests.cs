@@ -11,7 +11,7 @@ public sealed class DashboardTests
     private static readonly string Compose = Procedure.Read("samples/Dashboard/docker-compose.yml");
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Every_panel_has_something_to_show_and_can_change_nothing()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -63,6 +63,7 @@ public sealed class RecoveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Two_copies_of_a_folder_that_both_seal_are_told_everywhere_and_the_page_has_the_way_out()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");

@@ -12,7 +12,7 @@ public class OriginalTests
     public static TheoryData<int> FewSeeds => [.. Enumerable.Range(1, 20)];
 
     [Theory]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
     public void Native_and_original_replicas_agree_after_links_have_broken(int seed) => AgreeAfterLinksHaveBroken(seed, _ => false);
 

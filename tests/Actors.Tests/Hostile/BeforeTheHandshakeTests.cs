@@ -28,6 +28,7 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     [InlineData("")]
     [InlineData("GET / HT")]
     [InlineData("GET / HTTP/1.1\r\nHost: x\r\nX-Slow: ")]
+    [Trait("Category", "Release")]
     public async Task A_connection_that_asks_for_nothing_is_closed_in_time(string begun)
     {
         long before = Under.Metrics[Refused];

@@ -94,7 +94,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Theory]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Who_is_not_read_for_long_is_not_gone_and_who_answers_no_ping_is(bool dialledSidePauses)

@@ -12,6 +12,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     private const string Write = "async () => { const h = await hhs.open(), set = await h.set('x'); await set.add('written'); return [h.notKept, ...await set.all()]; }";
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_peer_that_takes_connections_and_says_nothing_is_given_up()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -65,6 +66,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     [InlineData("InvalidStateError", int.MaxValue, 2, "-,kept")]
     [InlineData("UnknownError", 3, 0, "-,kept")]
     [InlineData("UnknownError", int.MaxValue, 20, "the store 'hhs' does not open, its data is not touched: UnknownError, says the test")]
+    [Trait("Category", "Release")]
     public async Task A_store_that_does_not_open_at_once_is_never_taken_for_none(string error, int times, int seconds, string expected)
     {
         await using var site = await Site.StartAsync(workerBegins: $$"""

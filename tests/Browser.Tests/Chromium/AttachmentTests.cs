@@ -13,6 +13,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_picked_photo_is_shown_in_another_page_that_is_reloaded_while_it_comes()
     {
         byte[] picture = Bitmap(width: 1200, height: 200);

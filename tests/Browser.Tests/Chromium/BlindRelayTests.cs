@@ -8,6 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class BlindRelayTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Two_pages_have_a_list_together()
     {
         var (annsBrowser, bobsBrowser) = (await chromium.StartAsync(), await chromium.StartAsync());

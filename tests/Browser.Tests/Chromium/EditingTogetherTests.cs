@@ -12,6 +12,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public Task Both_editors_end_with_one_text_and_the_relay_learns_nothing_of_a_private_one() => RunAsync(seed: 1, actions: 15, killsAll: false);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]

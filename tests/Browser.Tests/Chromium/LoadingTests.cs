@@ -107,6 +107,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     [InlineData(0)]   // no answer at all
     [InlineData(200)]
     [InlineData(404)]
+    [Trait("Category", "Release")]
     public async Task A_kept_app_survives_a_network_that_is_silent_or_answers_with_another_page(int status)
     {
         bool isBroken = false;
@@ -143,6 +144,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_kept_app_survives_a_page_that_stalls_after_its_headers()
     {
         bool isStalling = false;

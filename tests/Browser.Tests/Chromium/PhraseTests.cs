@@ -36,6 +36,7 @@ public sealed class PhraseTests(ChromiumFixture chromium) : IClassFixture<Chromi
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Release")]
     public async Task The_phrase_outlasts_a_reload_and_is_in_no_file_once_it_is_written_down(bool isOfOlderRelease)
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());

@@ -232,6 +232,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task An_invitation_opens_the_same_object_in_another_browser()
     {
         var browsers = (await chromium.StartAsync(), await chromium.StartAsync());

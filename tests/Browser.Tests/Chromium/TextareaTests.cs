@@ -404,6 +404,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Letters_are_written_once_when_the_tab_with_the_store_goes_before_it_has_answered()
     {
         var browser = await chromium.StartAsync();

@@ -16,6 +16,7 @@ public sealed class BootstrapTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Nodes_without_seeds_form_one_cluster_but_never_alone()
     {
         using var data = new DataFolder();

@@ -18,6 +18,7 @@ public sealed class ComposeOverrideTests : IDisposable
     public void Dispose() => _work.Dispose();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Its_three_nodes_share_a_store_in_Akka_Persistence()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -14,6 +14,7 @@ namespace Hhs.Cluster.Tests.Executable;
 public sealed class ServeTests(SharedPostgres postgres)
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_node_comes_says_how_the_cluster_stands_is_put_out_and_another_leaves()
     {
         using var data = new DataFolder();

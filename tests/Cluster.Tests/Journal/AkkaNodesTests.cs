@@ -68,7 +68,7 @@ public sealed class AkkaNodesTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Callers_that_hold_all_threads_of_the_dispatcher_are_answered()
     {
         using var journal = _sqlite.Open();

@@ -10,6 +10,7 @@ public sealed partial class ImportTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Release")]
     public async Task What_is_told_of_an_interrupted_import_is_how_to_go_on(bool served)
     {
         using var data = new DataFolder();

@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed partial class LostAndSeenTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task The_device_that_you_sit_at_is_removed_only_after_a_question()
     {
         using var laptop = new DataFolder();
@@ -47,7 +47,7 @@ public sealed partial class LostAndSeenTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task After_a_phrase_was_seen_the_diary_moves_and_its_member_follows()
     {
         using DataFolder ann = new(), bob = new(), fresh = new(), relay = new();

@@ -34,6 +34,7 @@ public sealed class TablesCrashTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task No_transaction_of_a_space_is_lost_written_twice_or_torn()
     {
         var random = new Random(8);

@@ -72,6 +72,7 @@ public sealed class DemoTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_part_of_an_archive_that_was_edited_offline_meets_the_whole_again()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "archive", "--entries", "3000", "--json");

@@ -9,7 +9,7 @@ public sealed class PartTests(ITestOutputHelper output)
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 50)];
 
     [Theory]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
     public void A_part_ends_as_the_same_range_of_the_whole(int seed)
     {

@@ -245,7 +245,7 @@ public sealed class NewWordsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_move_that_is_cut_off_at_any_step_is_finished_by_repeating_it()
     {
         int steps = 0;

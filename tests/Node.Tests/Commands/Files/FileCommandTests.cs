@@ -110,6 +110,7 @@ public sealed class FileCommandTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Release")]
     public async Task One_that_is_interrupted_says_what_is_stored_and_goes_on(bool served)
     {
         using var data = new DataFolder();
