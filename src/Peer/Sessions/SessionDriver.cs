@@ -81,6 +81,9 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     /// <summary>Called with the topic and the plain bytes of each outgoing sync message. A simulated server issues its receipts here.</summary>
     public Action<string, ReadOnlyMemory<byte>>? BeforeSend { get; set; }
 
+    /// <summary>How often the peer may still leave a topic without a penalty. A simulated server raises this when it makes a device reopen an object.</summary>
+    public int ExpectedLeaves { get; set; }
+
     public void Start()
     {
         Apply(_session.Start);
@@ -207,6 +210,13 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         AttachmentAudience.MayDownload(_objects.Journal, ContentHash.Parse(topic), isVisited, id => IsOffered(id) && _objects.Has(id));
 
     bool IOpenTopics.MayFetch(string topic) => false;
+
+    bool IOpenTopics.TryExcuseLeave()
+    {
+        if (ExpectedLeaves == 0) return false;
+        ExpectedLeaves--;
+        return true;
+    }
 
     private bool IsReplaced(ISyncTarget joined) => _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 

@@ -17,6 +17,7 @@ internal sealed class ServerSocket
     private readonly LoginFrames _frames;
     private readonly List<LoginMessage.Receipt> _receipts = [];
     private LoginMessage.Open? _request;
+    private SessionDriver? _session;
     private bool _isClosed;
 
     public ServerSocket(ServerWorld world, SimulatedDevice device, IFrameTransport wire)
@@ -36,7 +37,11 @@ internal sealed class ServerSocket
         Server.UpdateAllowLists();
         _frames.Send(Server.WelcomeFor(_device));
         Server.Peer.Accept(_frames, null);
-        Server.Post(() => Server.Peer.Sessions[^1].BeforeSend = SendReceipts);
+        Server.Post(() =>
+        {
+            _session = Server.Peer.Sessions[^1];
+            _session.BeforeSend = SendReceipts;
+        });
     }
 
     public void Close(string reason)
@@ -54,6 +59,7 @@ internal sealed class ServerSocket
     public void SendRefusals(RefusalRound round) => Server.Enqueue(() =>
     {
         if (round.IsKeyRetired) Recheck();
+        _session?.ExpectedLeaves += 1;
         _world.Limits.OnRefused(_device, round.Root);
         foreach (var (index, (entry, key, reason)) in round.Refusals.Index())
         {
@@ -70,7 +76,10 @@ internal sealed class ServerSocket
             case null: _isClosed = true; break;
             case LoginMessage.Receipt receipt: _receipts.Add(receipt); break;
             case LoginMessage.Open open: Open(open); break;
-            case LoginMessage.Close: SetOpen(null, []); break;
+            case LoginMessage.Close:
+                _session?.ExpectedLeaves += OpenedIds.Length;
+                SetOpen(null, []);
+                break;
         }
     }
 
