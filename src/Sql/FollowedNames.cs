@@ -6,7 +6,7 @@ using Hhs.Sql.Kept;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Remembers the object name for which each typed table was created, and detects when that name is given to another object.
+/// Remembers the object name of each typed table and each family's table, and detects when that name is given to another object.
 /// The table must then switch to the other object.
 /// </summary>
 /// <param name="node">The node whose store has the names.</param>
@@ -39,7 +39,7 @@ internal sealed class FollowedNames(HhsNode node)
     public const string LostNameError = "another object has its name now, and the table waits to show that one";
 }
 
-/// <summary>The object name that one typed table is bound to. If the name is given to another object, the table switches to that object.</summary>
+/// <summary>The object name that one table is bound to. If the name is given to another object, the table switches to that object.</summary>
 /// <param name="Choice">The choice from which the table was created.</param>
 /// <param name="IsWritable">Whether the table accepts edits.</param>
 /// <param name="Name">The name of the object, or of its space.</param>

@@ -35,12 +35,13 @@ public sealed class ObjectTables : IAsyncDisposable
     internal ObjectTables(HhsNode node, TablesDatabase database, string databaseArgument = "FILE")
     {
         var names = new FollowedNames(node);
+        var deleted = new DeletedCollections(node, database, names);
         _database = database;
         _catalog = new(node, database);
         _sources = new(node, database, _signals);
-        _synchronizer = new(node, database, _catalog, _sources, names, _outcomes, _signals);
+        _synchronizer = new(node, database, _catalog, _sources, names, deleted, _outcomes, _signals);
         _builder = new(node, database, _catalog, _sources, _synchronizer, names, databaseArgument);
-        _resolver = new(node, database, _catalog, _sources, _builder, names, _signals);
+        _resolver = new(node, database, _catalog, _sources, _builder, names, deleted, _signals);
         _transactions = new(database, _catalog, _synchronizer, _outcomes, _signals);
         _disposal = new(CloseAsync);
     }
@@ -58,7 +59,7 @@ public sealed class ObjectTables : IAsyncDisposable
             {
                 Refused = EditStore.CountRefused(_database.Connection, table.Name),
                 Waiting = EditStore.Count(_database.Connection, table.Name),
-                IsCurrent = ownershipError is null && await _sources.AreCurrentAsync([table], cancel).ConfigureAwait(false),
+                IsCurrent = ownershipError is null && await _synchronizer.AreCurrentAsync([table], cancel).ConfigureAwait(false),
             });
         }
         return all;
@@ -217,6 +218,7 @@ public sealed class ObjectTables : IAsyncDisposable
         {
             foreach (var group in TableCatalog.Groups(_catalog.Tables))
             {
+                if (group.All(table => table.Version is null)) continue;   // The tables of a deleted collection have no object to compare with.
                 var update = await _sources.OpenGroupAsync(group, cancel).ConfigureAwait(false);
                 differences.AddRange(await update.CheckAsync(repair, cancel).ConfigureAwait(false));
             }

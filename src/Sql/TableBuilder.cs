@@ -14,7 +14,7 @@ namespace Hhs.Sql;
 /// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
 /// <param name="sources">Opens the objects.</param>
 /// <param name="synchronizer">Applies pending edits before a table is changed.</param>
-/// <param name="names">The object names that typed tables follow.</param>
+/// <param name="names">The object names that tables follow.</param>
 /// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
 internal sealed class TableBuilder(
     HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableSynchronizer synchronizer, FollowedNames names,
@@ -91,7 +91,7 @@ internal sealed class TableBuilder(
         // Two objects in one space (a group of objects) can have the same name. The later one's table gets a suffix such as _2.
         for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Member != member); i++)
             name = $"{baseName}_{i}";
-        if (choice.TypedColumns is not null) await RetargetAsync(name, id, member, cancel).ConfigureAwait(false);
+        await RetargetAsync(choice, name, id, member, cancel).ConfigureAwait(false);
         // A definition from an earlier release does not say which part of an item each column shows. Sync once, which fills that in.
         if (Existing() is { Kind: null, Version: not null }) await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
         var references = choice.References.Where(each => each.Table is null || database.NameOf(each.Table) == name);
@@ -140,16 +140,18 @@ internal sealed class TableBuilder(
         }
     }
 
-    // If the name of a typed table now belongs to another object, switches the table to that object.
+    // If the name of a typed table, or of a family's erased collection, now belongs to another object, switches the table to that object.
     // The table is refilled in the same transaction, so no edit of an old row reaches the new object.
-    private async Task RetargetAsync(string name, ContentHash id, ContentHash? member, CancellationToken cancel)
+    private async Task RetargetAsync(TableChoice choice, string name, ContentHash id, ContentHash? member, CancellationToken cancel)
     {
         TableDefinition? Outdated() =>
-            catalog.Tables.FirstOrDefault(table => table.Name == name && table.IsTyped && (table.Object, table.Member) != (id, member));
+            catalog.Tables.FirstOrDefault(table => table.Name == name && (table.Object, table.Member) != (id, member));
 
         if (Outdated() is not { } before) return;
         // If the server has deleted the old object or forgotten its history, the old rows are meant to be erased.
         bool isErased = FrozenObjects.Contains(node.Journal, before.Object);
+        bool maySwitch = (before.IsTyped && choice.TypedColumns is not null) || (isErased && choice.IsInFamily);
+        if (!maySwitch) return;
         if (!isErased && !names.Contains(name) && !HasNoStoredRows(before))
         {
             // The name was given to another object while no node was updating the table.

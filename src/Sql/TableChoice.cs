@@ -29,6 +29,9 @@ public sealed class TableChoice
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
+    /// <summary>Whether the name belongs to a family of an app's server, which can delete the collection or replace it with a copy.</summary>
+    internal bool IsInFamily { get; private init; }
+
     // Creates the same choice with camelCase properties. Null if the table is not typed.
     private Func<TableChoice>? WithWebNames { get; init; }
 
@@ -87,17 +90,18 @@ public sealed class TableChoice
     /// <summary>Returns this choice for a collection of a family, whose items have camelCase properties.</summary>
     internal TableChoice ForFamily()
     {
-        if (WithWebNames?.Invoke().TypedColumns is not { } webColumns) return this;
+        if (WithWebNames?.Invoke().TypedColumns is not { } webColumns)
+            return new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = References, IsInFamily = true };
         // The names inside a JSON column stay those of the class, because the app's EF Core model reads them.
         var columns = TypedColumns!.Zip(webColumns, (column, web) => column with { Property = web.Property });
-        return new(Name) { TypedColumns = [.. columns], References = References };
+        return new(Name) { TypedColumns = [.. columns], References = References, IsInFamily = true };
     }
 
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
     /// <summary>Returns a choice for one member of the space (group of objects) that this choice selects. The references are copied.</summary>
-    internal TableChoice ForMember(string member) => new(member) { References = References };
+    internal TableChoice ForMember(string member) => new(member) { References = References, IsInFamily = IsInFamily };
 
     /// <inheritdoc cref="Of(string)"/>
     public static implicit operator TableChoice(string name) => Of(name);

@@ -8,16 +8,19 @@ namespace Hhs.Sql;
 /// <remarks>
 /// A typed table always shows the object that currently has its name, as the app's collections do.
 /// A name changes hands when the user joins a peer's object under that name, when an encrypted object is replaced, or through <c>hhs rename</c>.
+/// The tables of a family follow their names too, because erasing a collection's history gives its name to a copy.
 /// </remarks>
 /// <param name="node">The node whose store has the names.</param>
 /// <param name="database">The database that contains the tables.</param>
 /// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
 /// <param name="sources">Reports which objects are stored locally.</param>
 /// <param name="builder">Creates a table, or switches it to another object.</param>
-/// <param name="names">The object name that each typed table is bound to.</param>
+/// <param name="names">The object name that each table is bound to.</param>
+/// <param name="deleted">Handles the tables of deleted collections.</param>
 /// <param name="signals">Receives the requests to sync the tables, and stops the polling.</param>
 internal sealed class TableNameResolver(
-    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableBuilder builder, FollowedNames names, TableSignals signals)
+    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableBuilder builder, FollowedNames names,
+    DeletedCollections deleted, TableSignals signals)
 {
     /// <summary>Adds the tables of the object that the choice identifies, by its current name or by its id.</summary>
     /// <exception cref="HhsException">There is no such object, or the database has another table with that name.</exception>
@@ -39,12 +42,14 @@ internal sealed class TableNameResolver(
             names.Set(previous.Name, new(choice, isWritable, only.Name, previous.Object));
             return;
         }
-        var table = (await builder.AddAsync(choice, found, isWritable, cancel).ConfigureAwait(false))[0];
-        if (choice.TypedColumns is not null && candidates.Find(each => each.Id == table.Object).Name is { } followed)
-            names.Set(table.Name, new(choice, isWritable, followed, table.Object));
+        if (choice.IsInFamily && candidates.Count == 0 && await TryFollowDeletedSpaceAsync(choice, isWritable, cancel).ConfigureAwait(false)) return;
+        var tables = await builder.AddAsync(choice, found, isWritable, cancel).ConfigureAwait(false);
+        bool followsName = choice.TypedColumns is not null || choice.IsInFamily;
+        if (!followsName || candidates.Find(each => each.Id == tables[0].Object).Name is not { } followed) return;
+        foreach (var table in tables) names.Set(table.Name, new(choice, isWritable, followed, table.Object));
     }
 
-    /// <summary>Finds the typed tables whose object name now belongs to another object, and switches each table to that other object.</summary>
+    /// <summary>Finds the tables whose object name now belongs to another object, and switches each table to that other object.</summary>
     /// <param name="waitForPeers">Whether to wait for an object that is not stored locally yet. Otherwise its table is skipped.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public async Task FollowNamesAsync(bool waitForPeers, CancellationToken cancel)
@@ -80,6 +85,19 @@ internal sealed class TableNameResolver(
             await signals.DelayAsync(delay).ConfigureAwait(false);
             delay = await TryFollowNamesAsync(signals.Stopping).ConfigureAwait(false) ? PollInterval : TableSignals.NextBackoff(delay);
         }
+    }
+
+    // Lets an app start although the space that it has chosen was deleted. The tables stay empty until the name is used again.
+    private async Task<bool> TryFollowDeletedSpaceAsync(TableChoice choice, bool isWritable, CancellationToken cancel)
+    {
+        if (deleted.FindSpace(choice.Name) is not { } space) return false;
+        bool IsChosen(TableDefinition table) =>
+            space == choice.Name ? MemberRows.HasSpacePrefix(table.Name, space) : table.Name == database.NameOf(choice.Name);
+
+        using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
+        var tables = catalog.Tables.Where(IsChosen).Where(deleted.IsDeleted).ToList();
+        foreach (var table in tables) names.Set(table.Name, new(choice, isWritable, space, table.Object));
+        return tables.Count > 0;
     }
 
     // Returns the existing typed table with this name, if its object is stored locally.

@@ -13,10 +13,12 @@ namespace Hhs.Sql;
 /// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
 /// <param name="sources">Opens the objects.</param>
 /// <param name="names">Detects tables whose name now belongs to another object.</param>
+/// <param name="deleted">Handles the tables of deleted collections.</param>
 /// <param name="outcomes">Receives the outcomes of the edits after each commit.</param>
 /// <param name="signals">Is notified of each commit.</param>
 internal sealed class TableSynchronizer(
-    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, FollowedNames names, EditOutcomes outcomes, TableSignals signals)
+    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, FollowedNames names, DeletedCollections deleted,
+    EditOutcomes outcomes, TableSignals signals)
 {
     // For each failed table, the id of its newest edit at the time of the failure.
     private readonly Dictionary<string, string> _lastTriedEdit = new(StringComparer.Ordinal);
@@ -75,7 +77,8 @@ internal sealed class TableSynchronizer(
             // Writing a row can fire a user's trigger or cascade, which records a new edit in another table.
             // That edit must not be applied yet, because it is not committed.
             var applied = new List<(TableDefinition[] Group, TableGroupUpdate Update)>();
-            foreach (var group in await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false))
+            var byDeleted = (await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false)).ToLookup(group => deleted.IsDeleted(group[0]));
+            foreach (var group in byDeleted[false])
             {
                 await RunIsolatedAsync(group, async () =>
                 {
@@ -90,6 +93,7 @@ internal sealed class TableSynchronizer(
                 await RunIsolatedAsync(group, () => update.UpdateRowsAsync(node.KeyId.ToString(), cancel)).ConfigureAwait(false);
                 database.OnStep?.Invoke(RoundStep.Shown);
             }
+            foreach (var group in byDeleted[true]) await ClearAsync(group).ConfigureAwait(false);
             database.UpdateDanglingView(DanglingReferences.QueryFor(before));
             last?.Invoke();
             var after = catalog.RefreshCache();
@@ -106,6 +110,16 @@ internal sealed class TableSynchronizer(
     /// <summary>Returns whether the table has a pending edit. For a failed table, only an edit that was made after the failure counts.</summary>
     public bool HasNewEdit(TableDefinition table, bool hasFailed) =>
         EditStore.LastId(database.Connection, table.Name) is { Length: > 0 } last && !(hasFailed && last == _lastTriedEdit.GetValueOrDefault(table.Name));
+
+    /// <summary>Returns whether the tables of a group need no sync. The caller must hold the catalog's lock.</summary>
+    public async Task<bool> AreCurrentAsync(TableDefinition[] group, CancellationToken cancel) =>
+        group.All(deleted.IsCleared) || await sources.AreCurrentAsync(group, cancel).ConfigureAwait(false);
+
+    private Task ClearAsync(TableDefinition[] group) => RunIsolatedAsync(group, () =>
+    {
+        foreach (var table in group) deleted.Clear(table);
+        return Task.CompletedTask;
+    });
 
     // If the work fails, only its own changes are rolled back, and the error is stored with each table of the group.
     private async Task RunIsolatedAsync(TableDefinition[] group, Func<Task> work)
@@ -130,7 +144,7 @@ internal sealed class TableSynchronizer(
         {
             bool isDue = group.Any(table => table.Error is not null)
                 ? retryFailed || group.Any(table => HasNewEdit(table, hasFailed: true))
-                : !await sources.AreCurrentAsync(group, cancel).ConfigureAwait(false);
+                : !await AreCurrentAsync(group, cancel).ConfigureAwait(false);
             if (isDue) due.Add(group);
         }
         return due;

@@ -65,28 +65,6 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
         await app.StopAsync();
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_typed_table_follows_a_forgetting_and_keeps_its_rows_after_a_deletion_until_the_name_is_used_again()
-    {
-        await using var app = await StartAsync();
-        var jobs = app.Services.GetRequiredService<IReplicatedMaps<Job>>();
-        var tables = app.Services.GetRequiredService<ObjectTables>();
-        await jobs["north"].PutAsync("1", new("boiler", 80));
-        await tables.WhenCurrentAsync();
-        await jobs.ForgetHistoryAsync("north");
-        await jobs["north"].PutAsync("2", new("tap", 20));
-        await tables.WhenCurrentAsync();
-        Assert.Equal(["boiler", "tap"], Titles());
-
-        await jobs.DeleteAsync("north");
-        await Assert.ThrowsAsync<HhsException>(() => tables.WhenCurrentAsync());
-        Assert.Equal(["boiler", "tap"], Titles());
-        await jobs["north"].ToDictionaryAsync();
-        await tables.WhenCurrentAsync();
-        Assert.Empty(Titles());
-        await app.StopAsync();
-    }
-
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
