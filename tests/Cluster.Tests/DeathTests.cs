@@ -14,7 +14,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class DeathTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Who_listens_to_an_object_of_a_node_that_dies_is_told_and_who_is_judged_by_it_follows_it_to_its_new_place()
     {
         await using var cluster = await TestCluster.OfAsync(3);

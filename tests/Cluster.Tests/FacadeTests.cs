@@ -68,6 +68,7 @@ public sealed class FacadeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Collections_of_an_apps_own_types()
     {
         IReplicatedList<Step> steps;

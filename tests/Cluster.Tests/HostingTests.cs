@@ -16,6 +16,7 @@ public sealed class HostingTests
     private readonly HandClock _clock = new();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_one_node_is_asked_to_host_is_had_from_any()
     {
         await using var cluster = await StartAsync(3, new());
@@ -42,6 +43,7 @@ public sealed class HostingTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_keys_share_counts_over_all_nodes_also_when_the_one_that_decides_dies()
     {
         await using var cluster = await StartAsync(3, new() { Quotas = new() { ObjectsPerKeyMax = 3 } });
@@ -99,6 +101,7 @@ public sealed class HostingTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_a_private_relay_hosts_is_for_its_keys_alone_at_every_node()
     {
         var (alice, bob) = (SecretKey.Generate(SystemRandom.Instance), SecretKey.Generate(SystemRandom.Instance));

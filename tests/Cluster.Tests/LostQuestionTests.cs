@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class LostQuestionTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_question_that_was_lost_is_asked_again_and_a_write_is_not()
     {
         using var system = ActorSystem.Create("lost", Remote);
@@ -23,6 +23,7 @@ public sealed class LostQuestionTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_object_whose_opening_was_lost_is_asked_for_again()
     {
         using var system = ActorSystem.Create("lost", Remote);

@@ -16,6 +16,7 @@ public sealed class PassivationTests
     private static async Task<int> EntitiesAsync(TestCluster cluster) => await TestCluster.EntitiesAtAsync(cluster[0]) + await TestCluster.EntitiesAtAsync(cluster[1]);
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_nobody_uses_is_let_go_of_and_comes_back_with_the_next_question()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);

@@ -8,6 +8,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class PlacementTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_object_made_at_one_node_is_read_and_written_through_any()
     {
         await using var cluster = await TestCluster.OfAsync(2);

@@ -20,6 +20,7 @@ public sealed class SpaceTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Members_of_every_type_are_written_by_transactions_and_read()
     {
         var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed));
@@ -55,6 +56,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Refusals_reviews_and_fates_come_whole()
     {
         var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed));
@@ -88,6 +90,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Capabilities_of_a_space_hold_through_every_node()
     {
         var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(new SpaceOptions

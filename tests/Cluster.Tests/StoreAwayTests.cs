@@ -9,6 +9,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class StoreAwayTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Objects_asked_for_while_the_store_is_away_wait_and_the_node_stays_a_member_that_answers()
     {
         var ids = new List<ContentHash>();

@@ -57,6 +57,7 @@ public sealed class NeighbourTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Who_gets_another_address_is_back_without_waiting_for_an_answer_or_a_pause()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
@@ -84,6 +85,7 @@ public sealed class NeighbourTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Who_is_not_there_or_behind_a_firewall_is_told_apart_with_what_to_do()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");

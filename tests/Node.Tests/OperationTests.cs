@@ -11,6 +11,7 @@ namespace Hhs.Node.Tests;
 public sealed class OperationTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_new_node_exports_its_counters_as_0_and_dates_its_log()
     {
         using var data = new DataFolder();

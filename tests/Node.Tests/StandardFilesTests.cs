@@ -38,7 +38,7 @@ public sealed class StandardFilesTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("serve --listen ws://127.0.0.1:0 >/dev/full 2>/dev/full")]
     [InlineData("serve --listen ws://127.0.0.1:0 <&- >&- 2>&-")]
     public async Task A_node_runs_on_when_the_disk_of_its_log_is_full(string command)

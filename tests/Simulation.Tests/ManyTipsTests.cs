@@ -11,6 +11,7 @@ namespace Hhs.Simulation.Tests;
 public class ManyTipsTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void A_further_entry_takes_less_time_than_putting_all_names_in_order()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("wide"));

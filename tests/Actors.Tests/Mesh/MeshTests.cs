@@ -152,6 +152,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_peer_that_never_reads_is_closed_by_the_keep_alive()
     {
         var node = await Start(new() { Listen = [Loopback], Transport = new() { KeepAlive = TimeSpan.FromSeconds(2) } });

@@ -16,6 +16,7 @@ namespace Hhs.Actors.Tests.Objects;
 public sealed class FollowingTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task One_that_ends_without_a_word_is_followed_anew()
     {
         using var journal = new MemoryJournal();

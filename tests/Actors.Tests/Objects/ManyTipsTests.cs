@@ -124,7 +124,7 @@ public sealed class ManyTipsTests
     [InlineData("capabilities")]
     [InlineData("original capabilities")]
     [InlineData("space")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public void What_is_written_shows_the_same_as_if_it_named_all_tips(string type)
     {
         int wide = 0;

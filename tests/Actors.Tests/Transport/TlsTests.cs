@@ -172,6 +172,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Who_connects_and_begins_no_TLS_is_let_go_in_time()
     {
         await using var server = await new WebSocketTransport(new() { RequestTimeout = TimeSpan.FromSeconds(2) }, _certificates.Tls).ListenAsync(Addresses.Free, _ => { });

@@ -10,7 +10,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class CallOrderTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Calls_of_two_tabs_that_wait_for_nothing_answer_what_they_answer_one_after_the_other()
     {
         var browser = await chromium.StartAsync();

@@ -6,7 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ChangesTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Loops_take_the_rounds_that_they_need_and_go_on_when_the_data_of_the_site_are_deleted()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());

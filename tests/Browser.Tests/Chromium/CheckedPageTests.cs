@@ -92,6 +92,7 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task The_lists_forms_and_undo_of_a_second_tab_stay_usable_when_writes_vanish()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);

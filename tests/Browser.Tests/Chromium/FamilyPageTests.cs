@@ -14,6 +14,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_family_is_watched_and_searched_as_one_also_offline_and_after_a_tab_takes_over()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);

@@ -13,6 +13,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     private const string Add = "async element => { const set = await (await hhs.open()).set('notes'); await set.add(element); return (await set.all()).sort().join(); }";
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task An_app_that_keeps_itself_for_offline_use_at_each_start_starts_without_its_server()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());

@@ -10,6 +10,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task The_tour_by_keys_ends_with_equal_replicas()
     {
         await using var page = await OpenAsync();
@@ -44,6 +45,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Under_the_documented_policy_nobody_types_over_others_and_keys_stay_with_their_rows()
     {
         var browser = await chromium.StartAsync();

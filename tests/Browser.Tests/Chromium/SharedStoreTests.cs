@@ -69,7 +69,7 @@ public sealed class SharedStoreTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("a/b")]
     [InlineData("Küche ..")]
     public async Task A_store_is_found_again_by_any_name_and_has_what_was_written_when_it_was_closed(string name)

@@ -120,7 +120,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Steps_stay_when_the_tab_with_the_store_goes_before_it_answers_an_undo_and_go_with_the_data_of_the_site()
     {
         var browser = await chromium.StartAsync();

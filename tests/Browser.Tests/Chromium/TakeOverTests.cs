@@ -10,6 +10,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     private const string Open = "async () => { window.h = await hhs.open(); window.set = await h.set('shared'); }";
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task A_tab_that_was_suspended_acknowledges_nothing_once_another_has_taken_over()
     {
         var browser = await chromium.StartAsync();

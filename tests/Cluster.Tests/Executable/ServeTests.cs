@@ -70,6 +70,7 @@ public sealed class ServeTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task Over_TLS_one_that_has_another_identity_ends_and_says_so()
     {
         using var certificates = new Certificates();

@@ -44,6 +44,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     [InlineData(StoreKind.Postgres)]
     [InlineData(StoreKind.PostgresOfTwoHosts)]
     [InlineData(StoreKind.AkkaPersistence)]
+    [Trait("Category", "Long")]
     public async Task Calls_fail_meanwhile_and_then_the_node_is_ready_and_takes_what_a_peer_wrote_without_being_asked(StoreKind kind)
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);

@@ -16,6 +16,7 @@ public sealed class RestoredGenerationTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task A_device_that_is_ahead_keeps_its_data_until_the_operator_repeats_the_call(bool deletes)
     {
         await using (var first = await StartAsync(_folder)) await first.Boards["a"].AddAsync(new("in the backup"));

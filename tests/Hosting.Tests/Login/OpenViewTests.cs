@@ -127,6 +127,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData(1), InlineData(2), InlineData(3)]
+    [Trait("Category", "Long")]
     public async Task Live_lists_and_queries_equal_their_collections_after_random_writes_and_refusals(int seed)
     {
         var random = new Random(seed);

@@ -54,6 +54,7 @@ public sealed class RefusalTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task A_callback_that_throws_or_hangs_changes_no_right_and_the_writes_arrive_afterwards(bool hangs)
     {
         await using var server = await new TeamServer().StartAsync();

@@ -41,6 +41,7 @@ public sealed partial class SignOutTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task An_object_that_the_server_does_not_keep_prevents_signing_out(bool isPrivate)
     {
         await using var server = await new TeamServer().StartAsync();

@@ -84,6 +84,7 @@ public sealed partial class AdviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_rows_of_a_dropped_object_are_deleted_by_an_address_without_its_password()
     {
         using var folder = new DataFolder();

@@ -133,6 +133,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_logs_damage_when_it_finds_it()
     {
         await DamageAsync();
@@ -151,6 +152,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_with_quarantined_entries_logs_them_and_is_degraded()
     {
         await QuarantineAsync();

@@ -24,6 +24,7 @@ public sealed class DropCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_file_that_the_peer_has_not_fetched_is_told_by_a_sync_and_named_by_a_drop()
     {
         using DataFolder phone = new(), laptop = new();

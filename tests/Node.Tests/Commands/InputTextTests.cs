@@ -45,6 +45,7 @@ public sealed class InputTextTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Standard_input_is_read_so_by_a_command_and_for_a_running_node()
     {
         using var data = new DataFolder();
@@ -79,6 +80,7 @@ public sealed class InputTextTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Of_a_file_that_turns_bad_at_its_end_nothing_is_written_and_of_a_pipe_it_is_said_what(bool served)
     {
         Platform.NeedsUnix("sh");

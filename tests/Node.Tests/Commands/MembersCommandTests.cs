@@ -9,6 +9,7 @@ public sealed class MembersCommandTests
     private static readonly string Patience = $"{Hang.Wait.TotalSeconds}";
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Bob_is_invited_over_a_relay_and_removed_by_name_and_his_late_text_comes_back_without_him()
     {
         using DataFolder ann = new(), bob = new(), relay = new();
@@ -72,6 +73,7 @@ public sealed class MembersCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_peer_that_has_not_the_object_counts_neither_as_asked_nor_as_having_the_invitation()
     {
         using DataFolder ann = new(), bob = new(), other = new();

@@ -47,6 +47,7 @@ public sealed class PassphraseTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_a_running_node_carries_out_needs_no_passphrase()
     {
         using var data = Locked();
@@ -59,7 +60,7 @@ public sealed class PassphraseTests
         }
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_new_passphrase_is_read_twice_and_an_empty_one_removes_it()
     {
         using var data = Locked();

@@ -43,6 +43,7 @@ public sealed class PermissionCommandsTests
 
     // Released peers judge so. Bob is offline, and writes on a version in which he has the permission.
     [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task A_write_beside_a_revocation_counts_if_it_arrives_after_a_new_grant_and_that_grant_warns(bool arrivesFirst)
     {
         using DataFolder alice = new(), bob = new();

@@ -7,6 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed partial class PhraseTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_running_node_warns_of_the_phrase_and_gets_what_any_command_reads()
     {
         using var laptop = new DataFolder();

@@ -61,6 +61,7 @@ public sealed class PostgresTablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Names_that_are_too_long_there_are_cut_and_stay_apart()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -5,6 +5,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PostgresTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Commands_work_on_the_database_that_the_configuration_names()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -57,7 +57,7 @@ public sealed class RemovalTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Where_nobody_could_be_asked_before_a_device_was_removed_its_work_comes_back_by_the_words()
     {
         using DataFolder laptop = new(), phone = new();

@@ -16,6 +16,7 @@ public sealed class ServeAndJoinTests
     private static readonly HttpClient Http = new();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_set_is_joined_by_its_id_and_arrives_whole()
     {
         using DataFolder alice = new(), bob = new();
@@ -194,6 +195,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Ctrl_C_ends_a_command_that_waits_for_a_file()
     {
         Platform.NeedsUnix("mkfifo");

@@ -55,6 +55,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_invitation_that_names_only_a_tracker_leads_to_the_object()
     {
         using DataFolder alice = new(), bob = new(), tracking = new();
@@ -114,6 +115,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_with_a_certificate_is_joined_by_those_who_trust_it()
     {
         using DataFolder alice = new(), bob = new();

@@ -33,6 +33,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_starts_without_the_disk_of_a_file_and_goes_on_with_it_when_that_is_there()
     {
         using var folder = new DataFolder();

@@ -7,6 +7,7 @@ namespace Hhs.Node.Tests.Control;
 public sealed class ControlTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_is_asked_of_a_store_while_a_node_serves_it_that_node_does()
     {
         using var data = new DataFolder();
@@ -43,6 +44,7 @@ public sealed class ControlTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Mistakes_have_the_same_codes_and_messages_as_without_a_running_node()
     {
         using var data = new DataFolder();
@@ -73,6 +75,7 @@ public sealed class ControlTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_socket_of_a_node_that_was_killed_is_in_nobodys_way()
     {
         using var data = new DataFolder();
@@ -91,6 +94,7 @@ public sealed class ControlTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(1)]
     [InlineData(100)]
+    [Trait("Category", "Long")]
     public async Task A_node_serves_where_no_socket_can_be_and_says_what_is_missing(int nameLength)
     {
         using var data = new DataFolder();

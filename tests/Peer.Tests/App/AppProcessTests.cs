@@ -9,6 +9,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class AppProcessTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public Task An_app_that_is_killed_while_it_writes_has_every_write_that_has_returned() => KillAsync(3);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]

@@ -52,6 +52,7 @@ public sealed class LiveListTests : Apps
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public Task Views_of_a_list_and_a_log_end_as_these_are_whatever_two_devices_did_apart(int seed) => UiThread.RunAsync(async () =>
     {
         var (random, relay) = (new Random(seed), await RelayAsync());
@@ -138,6 +139,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public Task A_cancellation_in_a_handler_is_reported_and_does_not_end_the_list() => UiThread.RunAsync(async () =>
     {
         var todos = Start("ann").Map("todos", TodoJson.Default.Todo);

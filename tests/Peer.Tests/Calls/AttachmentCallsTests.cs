@@ -30,6 +30,7 @@ public sealed class AttachmentCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Attachments_that_nobody_reads_are_closed_and_open_again()
     {
         await using var tab = NewTab();

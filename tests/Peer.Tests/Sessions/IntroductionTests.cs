@@ -24,6 +24,7 @@ public sealed class IntroductionTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _relay.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Friends_of_a_friend_go_on_when_she_has_closed_her_page_and_find_each_other_again_without_her()
     {
         using var cidsFile = new MemoryJournal();

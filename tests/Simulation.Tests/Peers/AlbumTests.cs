@@ -15,6 +15,7 @@ public class AlbumTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void No_named_file_loses_its_last_copy_behind_a_hub() => Assert.All(Enumerable.Range(Plan.FirstWithHub + 1, 6), IsClean);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]

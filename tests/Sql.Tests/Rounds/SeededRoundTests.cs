@@ -6,6 +6,7 @@ namespace Hhs.Sql.Tests.Rounds;
 public sealed class SeededRoundTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public Task No_edit_is_lost_doubled_or_misplaced() => RunAsync(1, 4 * Subject.Count);
 
     /// <remarks>HHS_SEEDS=FIRST,COUNT runs others.</remarks>

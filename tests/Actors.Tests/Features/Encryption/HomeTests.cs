@@ -33,7 +33,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_new_device_updates_a_copy_from_before_its_user_was_a_member()
     {
         await using var devices = new Devices();

@@ -43,6 +43,7 @@ public sealed class OwedUpkeepTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_invitation_that_let_in_two_is_closed_after_a_restart_and_the_log_names_both()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), bob = await OfflineDevice.StartAsync(), eve = await OfflineDevice.StartAsync();

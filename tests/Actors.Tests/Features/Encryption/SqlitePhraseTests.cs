@@ -48,6 +48,7 @@ public sealed class SqlitePhraseTests : PhraseContract
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_cleaning_that_a_reader_holds_up_is_told_and_done_at_the_next_opening()
     {
         var traces = Released(isForgotten: true);

@@ -12,6 +12,7 @@ public sealed class UndoTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_owner_sees_what_comes_back_and_goes_and_then_undoes_it()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });

@@ -86,6 +86,7 @@ public sealed class PermissionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_question_waits_for_a_capability_object_that_takes_its_time()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
@@ -116,6 +117,7 @@ public sealed class PermissionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Whoever_asks_a_set_whose_capability_object_nobody_has_is_told_so()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = TimeSpan.FromSeconds(1) } });

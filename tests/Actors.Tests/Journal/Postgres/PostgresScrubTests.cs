@@ -12,6 +12,7 @@ public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
     private readonly string _schema = SharedPostgres.NewSchema();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Scrubbing_fails_while_an_open_transaction_can_see_the_old_rows()
     {
         using var journal = (IScrubbingJournal)Open();

@@ -11,6 +11,7 @@ namespace Hhs.Hosting.Tests.Login.Previews;
 public sealed class PreviewPropertyTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void No_honest_write_is_refused_and_each_merges_as_previewed() => ForSeeds(0, 10, RunHonestDevices);
 
     [Fact]

@@ -88,6 +88,7 @@ public sealed class FileCommandTests
     [InlineData("-", false)]
     [InlineData("-", true)]
     [InlineData("/dev/stdin", true)]
+    [Trait("Category", "Release")]
     public async Task Standard_input_is_a_file_like_others(string name, bool served)
     {
         if (name != "-") Platform.NeedsUnix(name);

@@ -114,6 +114,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Who_is_not_named_is_not_believed_and_the_message_has_the_key()
     {
         using DataFolder tracking = new(), alice = new(), bob = new();

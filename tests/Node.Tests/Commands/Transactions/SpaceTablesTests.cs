@@ -8,6 +8,7 @@ namespace Hhs.Node.Tests.Commands.Spaces;
 public sealed class SpaceTablesTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_last_seat_is_sold_once_and_who_has_lost_reads_to_whom()
     {
         using var ann = new DataFolder();

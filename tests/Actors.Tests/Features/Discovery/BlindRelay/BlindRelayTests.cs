@@ -66,6 +66,7 @@ public sealed class BlindRelayTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Crowds_of_callers_and_one_who_reads_nothing_hold_up_nobody_else()
     {
         await using var relay = await StartRelayAsync();

@@ -22,6 +22,7 @@ public sealed class RandomSpaceStateTests
     [Theory]
     [InlineData(0, 30)]
     [InlineData(30, 30)]
+    [Trait("Category", "Long")]
     public void A_state_is_the_same_however_it_came_about(int first, int histories)
     {
         for (int seed = first; seed < first + histories; seed++)

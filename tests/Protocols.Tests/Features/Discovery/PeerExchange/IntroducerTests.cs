@@ -203,6 +203,7 @@ public class IntroducerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_teller_who_lies_causes_few_dials_and_takes_nobodys_place()
     {
         var cid = New(Cid, Shopping);

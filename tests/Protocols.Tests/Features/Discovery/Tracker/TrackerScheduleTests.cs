@@ -69,6 +69,7 @@ public sealed class TrackerScheduleTests
 
     /// <summary>A node of very many objects starts: each is asked for and announced, and the tracker is not flooded.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Very_many_topics_are_all_asked_for_and_announced_in_turn_and_no_faster_than_a_tracker_takes()
     {
         string[] topics = [.. Enumerable.Range(0, 40_000).Select(i => $"{i:000000}")];
