@@ -59,10 +59,9 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
 
     private async Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel)
     {
+        // Fail at once if the object is not stored locally. Opening it would wait for peers, while the database stays locked for other writers.
         if (!IsStored(id)) throw EditPlanner.Refusal(ObjectMissing);
-        // The node's OpenAsync would wait for peers if the object is dropped right now, and the database would stay locked for other writers.
-        var source = new ObjectHandle(node.ObjectHost, id);
-        source.TypeId = (await source.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
+        var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
         if (_isWatching && _watchers.GetValueOrDefault(id) is not { IsCompleted: false }) _watchers[id] = WatchAsync(source);
         return source;
     }
