@@ -1,5 +1,8 @@
 using System.Text;
 using System.Threading.Channels;
+using Hhs.Node.Output;
+
+[assembly: AssemblyFixture(typeof(Hhs.Node.Tests.InProcess.ConsoleRedirection))]
 
 namespace Hhs.Node.Tests;
 
@@ -9,11 +12,16 @@ internal static class InProcess
 {
     private static readonly AsyncLocal<Streams?> Current = new();
 
-    static InProcess()
+    /// <summary>Redirects the console before any test can write to it. <see cref="CommandIo.Install"/> gives the reason.</summary>
+    internal sealed class ConsoleRedirection
     {
-        Console.SetIn(new Input(Console.In));
-        Console.SetOut(new Output(Console.Out, streams => streams.Output));
-        Console.SetError(new Output(Console.Error, streams => streams.Errors));
+        public ConsoleRedirection()
+        {
+            Console.SetIn(new Input(Console.In));
+            Console.SetOut(new Output(Console.Out, streams => streams.Output));
+            Console.SetError(new Output(Console.Error, streams => streams.Errors));
+            CommandIo.Install();
+        }
     }
 
     public static Task<HhsProcess.Outcome> RunAsync(params string[] arguments) => RunAsync(arguments, Hang.Wait, TestContext.Current.CancellationToken);

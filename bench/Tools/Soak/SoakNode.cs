@@ -24,6 +24,7 @@ internal static class SoakNode
         {
             DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(200) },
         };
+        Hhs.Node.Output.CommandIo.Install();
         await using var node = await HhsNode.StartAsync(settings);
         await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.ResolveForwarded)
             ?? throw new InvalidOperationException($"no control socket can be in {folder}");

@@ -45,6 +45,7 @@ internal sealed class ControlServer : IAsyncDisposable
     /// Starts listening. Returns null if the node has no data folder, or if the socket cannot be created.
     /// In the second case <c>warn</c> gets the reason, and the node runs without the socket.
     /// </summary>
+    /// <remarks>Call <see cref="CommandIo.Install"/> before you start the node.</remarks>
     public static ControlServer? Start(HhsNode node, HhsSettings settings, StoreCommands commands, Action<string>? warn = null)
     {
         if (settings.DataDirectory is not { } folder) return null;
@@ -66,7 +67,6 @@ internal sealed class ControlServer : IAsyncDisposable
                 + "Stop the node before you write or ask for its peers, or move the data folder to a short path on a local disk");
             return null;
         }
-        CommandIo.Install();
         return new(node, settings, commands, listener, path);
     }
 

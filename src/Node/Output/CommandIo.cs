@@ -17,6 +17,7 @@ namespace Hhs.Node.Output;
 internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error, HhsNode Node, HhsSettings Settings)
 {
     private static readonly AsyncLocal<CommandIo?> Ambient = new();
+    private static bool _isInstalled;
 
     private readonly ConcurrentQueue<Action> _cleanups = new();
 
@@ -62,8 +63,13 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     public void AtEnd(Action cleanup) => _cleanups.Enqueue(cleanup);
 
     /// <summary>Redirects the console, so that each forwarded command reads and writes its own caller's streams.</summary>
+    /// <remarks>
+    /// Call this before starting a node, or anything else that writes in the background. Only the first call has an effect.
+    /// On Unix, each console write locks <see cref="Console.Out"/> twice. If it is replaced in between, two writing threads can deadlock.
+    /// </remarks>
     public static void Install()
     {
+        if (Interlocked.Exchange(ref _isInstalled, true)) return;
         Console.SetIn(new AmbientReader(Console.In));
         Console.SetOut(new AmbientWriter(Console.Out, io => io.Out));
         Console.SetError(new AmbientWriter(Console.Error, io => io.Error));

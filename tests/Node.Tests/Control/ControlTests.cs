@@ -28,6 +28,18 @@ public sealed class ControlTests
         Assert.Contains("bread", (await data.HhsAsync("show", "s")).Output);
     }
 
+    // Replacing the console while another thread writes to it can deadlock the process.
+    [Fact(Timeout = Hang.Test)]
+    public async Task Opening_the_control_socket_does_not_replace_the_console()
+    {
+        using var data = new DataFolder();
+        await data.CreateSetAsync("s");
+        var console = Console.Out;
+        await using var serving = data.StartHere(Serve);
+        await serving.LineWithAsync("listening");
+        Assert.Same(console, Console.Out);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Standard_input_and_every_line_of_output_pass_through()
     {

@@ -39,6 +39,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             if (path is not null && !Directory.Exists(path)) throw CommandException.NotFound($"there is no folder {path}: make it first, or name another one");
             _ = Peers.Parse(parsed.GetValue(peer)!);
             var context = new CommandContext(parsed);
+            CommandIo.Install();
             using var bar = new TransferBar(parsed);
             var fetch = new FetchCommand(context.Report, bar, path is null ? null : new(path), cancel);
             bool needsAll = parsed.GetValue(all) && path is not null && !parsed.GetValue(accept);

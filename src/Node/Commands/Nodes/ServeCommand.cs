@@ -65,6 +65,7 @@ internal static class ServeCommand
     public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands,
         IPEndPoint? healthAddress, CancellationToken cancel)
     {
+        CommandIo.Install();
         // Start collecting metrics before the node starts, so that the first events are counted too.
         using var metrics = healthAddress is null ? null : new PrometheusMetrics();
         using var exporter = TelemetryExporter.Start();

@@ -24,6 +24,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     public static async Task RunAsync(
         CommandContext context, HhsSettings settings, StoreCommands commands, ContentHash id, KeyId[] inviters, Func<SyncNode, Task> work)
     {
+        CommandIo.Install();
         using var progressLine = new SyncProgressLine(context.Report);   // Create this before the node, so that it counts the first bytes too.
         // Give the node the longest possible fetch timeout, because the command enforces its own timeout.
         // Start without peers and trackers, and add them after subscribing to their failures, so that no failure is missed.
