@@ -21,8 +21,10 @@ internal sealed class DeletedCollections(HhsNode node, TablesDatabase database, 
         // The server moves a name before it drops the old object, so the name must be read last.
         if (!IsErased(table)) return false;
         if (table.Member is not null) return true;   // A space cannot forget its history, so only a deletion erases it.
-        if (names.Contains(table.Name)) return !names.HasLostName(table);
-        return new LocalNames(node.Journal).All.All(each => database.NameOf(each.Name) != table.Name);
+        var localNames = new LocalNames(node.Journal);
+        if (names.ObjectNameOf(table.Name) is { } name) return !localNames.TryFind(name, out _);
+        // The app has not chosen this table, or not yet, so only its SQL name is known.
+        return localNames.All.All(each => database.NameOf(each.Name) != table.Name);
     }
 
     /// <summary>Returns whether <see cref="Clear"/> has emptied the table, and no program has written to it since.</summary>

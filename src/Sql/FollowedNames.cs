@@ -23,6 +23,9 @@ internal sealed class FollowedNames(HhsNode node)
     /// <summary>Returns whether the table is bound to an object name, so that it switches to whichever object has that name.</summary>
     public bool Contains(string table) => _byTable.ContainsKey(table);
 
+    /// <summary>Returns the object name that the table is bound to; null if there is none.</summary>
+    public string? ObjectNameOf(string table) => _byTable.GetValueOrDefault(table)?.Name;
+
     /// <summary>Binds the table to an object name, so that it switches to whichever object has that name.</summary>
     public void Set(string table, FollowedName followed) => _byTable[table] = followed;
 

@@ -77,8 +77,9 @@ internal sealed class TableSynchronizer(
             // Writing a row can fire a user's trigger or cascade, which records a new edit in another table.
             // That edit must not be applied yet, because it is not committed.
             var applied = new List<(TableDefinition[] Group, TableGroupUpdate Update)>();
-            var byDeleted = (await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false)).ToLookup(group => deleted.IsDeleted(group[0]));
-            foreach (var group in byDeleted[false])
+            var dueGroups = await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false);
+            var deletedGroups = dueGroups.FindAll(group => deleted.IsDeleted(group[0]));
+            foreach (var group in dueGroups.Except(deletedGroups))
             {
                 await RunIsolatedAsync(group, async () =>
                 {
@@ -93,7 +94,7 @@ internal sealed class TableSynchronizer(
                 await RunIsolatedAsync(group, () => update.UpdateRowsAsync(node.KeyId.ToString(), cancel)).ConfigureAwait(false);
                 database.OnStep?.Invoke(RoundStep.Shown);
             }
-            foreach (var group in byDeleted[true]) await ClearAsync(group).ConfigureAwait(false);
+            foreach (var group in deletedGroups) await ClearAsync(group).ConfigureAwait(false);
             database.UpdateDanglingView(DanglingReferences.QueryFor(before));
             last?.Invoke();
             var after = catalog.RefreshCache();

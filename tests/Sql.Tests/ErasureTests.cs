@@ -140,6 +140,26 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_updater_that_is_two_forgettings_behind_does_not_take_them_for_a_deletion()
+    {
+        await StartAsync(Choose("jobs/north", isTyped: true));
+        await Jobs["north"].PutAsync("1", new("boiler"));
+        await Tables.WhenCurrentAsync();
+        await using var slow = NodeTables.Open(_app!.Services.GetRequiredService<HhsNode>(), _database.Target);
+        await slow.AddByNameAsync(Choose("jobs/north", isTyped: true).ForFamily(), isWritable: true, CancellationToken.None);
+        await Jobs.ForgetHistoryAsync("north");
+        await Tables.WhenCurrentAsync();
+        await Tables.DisposeAsync();
+        await Jobs.ForgetHistoryAsync("north");
+        _database.Ask(InsertLateJob);
+
+        await slow.SyncAsync(CancellationToken.None);
+        Assert.Equal(["1", "4"], Keys("jobs_north"));
+        await slow.WhenCurrentAsync();
+        Assert.Equal(2, (await Jobs["north"].ToDictionaryAsync()).Count);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_trigger_that_keeps_the_rows_of_a_deleted_collection_is_reported()
     {
         await StartAsync("jobs/north");
