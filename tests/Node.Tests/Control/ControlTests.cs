@@ -30,7 +30,7 @@ public sealed class ControlTests
 
     // Replacing the console while another thread writes to it can deadlock the process.
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_the_control_socket_does_not_replace_the_console()
+    public async Task A_node_does_not_replace_a_console_that_is_already_redirected()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
