@@ -200,6 +200,7 @@ public sealed class HhsBuilder
     private static ServedName ItemsNamed<T>(string name, string kind, bool isFamily, JsonTypeInfo<T>? type) where T : notnull => new(name, kind, isFamily)
     {
         CreateReader = options => new ItemChangeReader<T>(new(isFamily ? ItemOptions.ForWeb(type) : type), isList: kind == "list", options),
+        Schema = kind == "map" ? new Lazy<string>(() => ItemSchemaWriter.Write(() => isFamily ? ItemOptions.ForWeb(type) : type)) : null,
     };
 
     private HhsBuilder Add<TCollection>(

@@ -26,6 +26,7 @@ public static class HhsEndpointExtensions
         var options = services.GetRequiredService<HhsUsers>().Options;
         served.Callback = new(access, services, options);
         WebFiles.Map(endpoints, pattern, options.WebFolder);
+        LoginProbe.Map(endpoints, pattern);
         var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
         pipeline.Run(ActivatorUtilities.CreateInstance<LoginEndpoint>(services).HandleAsync);
         return endpoints.Map(pattern, pipeline.Build()).DisableRequestTimeout();

@@ -34,7 +34,7 @@ internal static class FamilyCalls
     /// <summary>Streams the result of a query. After a change, only the changed map is searched again.</summary>
     public static async IAsyncEnumerable<Literal> ResultsAsync(CallArguments call, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var query = new PageFamilyQuery(call, isLive: true);
+        var query = await call.Peer.Loop.GetAsync(() => new PageFamilyQuery(call, isLive: true)).ConfigureAwait(false);
         var watch = new FamilyWatch(call.Peer, call.Text("family"), (name, map, stop) => LiveQuery.ResultsAsync(map, query.For(name), stop));
         await foreach (var updates in watch.UpdatesAsync(cancel).ConfigureAwait(false))
         {

@@ -47,6 +47,37 @@ internal static class LoginCalls
     /// <summary>Returns true if a collection that a page has opened is no longer on this device. Call it on the event loop.</summary>
     public static bool IsClosed(LoopPeer peer, ContentHash id) => !peer.Replicas.Has(peer.Replicas.Redirects.Resolve(id));
 
+    /// <summary>Returns the server's schema for the map or family of a call, or null. Call it on the event loop.</summary>
+    public static Literal.Array? SchemaOf(CallArguments call)
+    {
+        if (call.Has("family")) return call.Peer.Login.Schemas.Find($"{call.Text("family")}/");
+        if (!call.Flag("isOfServer")) return null;
+        var collection = call.Peer.Login.Collections.GetValueOrDefault(call.Peer.Replicas.Redirects.Resolve(call.Id("id")));
+        return collection is null ? null : call.Peer.Login.Schemas.Find(collection.Name);
+    }
+
+    /// <summary>Streams the results of a live query, and starts it again whenever the server has sent a new schema.</summary>
+    public static async IAsyncEnumerable<Literal> RestartOnNewSchemaAsync(
+        LoopPeer peer, Func<CancellationToken, IAsyncEnumerable<Literal>> start, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        while (true)
+        {
+            Task changed = null!;
+            await peer.Loop.InvokeAsync(() => changed = peer.Login.Schemas.Changed).ConfigureAwait(false);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            var results = start(stop.Token).GetAsyncEnumerator(stop.Token);
+            await using var disposal = results.ConfigureAwait(false);
+            var next = results.MoveNextAsync().AsTask();
+            for (; await Task.WhenAny(changed, next).ConfigureAwait(false) == next; next = results.MoveNextAsync().AsTask())
+            {
+                if (!await next.ConfigureAwait(false)) yield break;
+                yield return results.Current;
+            }
+            await stop.CancelAsync().ConfigureAwait(false);
+            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private static void Dismiss(LoopPeer peer, string? name)
     {
         if (name is null) peer.Login.States.Store.DismissAll();
@@ -60,6 +91,7 @@ internal static class LoginCalls
     // arguments. No login token is passed, because the web worker's JavaScript sends the token itself.
     private static Literal Begin(CallArguments call)
     {
+        call.Peer.Login.Schemas.AreWanted = true;
         if (call.Flag("isNew")) call.Peer.Login.Reconnect();
         call.Peer.Login.Start(new(call.Text("address")), call.Has("user") ? new LoginMessage.Welcome(call.Text("user"), call.Key("key")) : null);
         if (call.Flag("isExpired")) call.Peer.Login.Expire();

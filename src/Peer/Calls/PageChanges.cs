@@ -21,7 +21,8 @@ internal static class PageChanges
     public static IAsyncEnumerable<Literal> WatchAsync(LoopPeer peer, Literal.Map arguments, CancellationToken cancel) => arguments.Text("as") switch
     {
         "family" => FamilyCalls.ChangesAsync(new(peer, arguments), cancel),
-        "familyQuery" => FamilyCalls.ResultsAsync(new(peer, arguments), cancel),
+        "familyQuery" => LoginCalls.RestartOnNewSchemaAsync(peer, stop => FamilyCalls.ResultsAsync(new(peer, arguments), stop), cancel),
+        "query" when arguments.Has("isOfServer") => LoginCalls.RestartOnNewSchemaAsync(peer, stop => WatchObjectAsync(peer, arguments, stop), cancel),
         "storeSync" => LoginCalls.StoreStatesAsync(peer, cancel),
         _ => WatchObjectAsync(peer, arguments, cancel),
     };
@@ -33,7 +34,7 @@ internal static class PageChanges
         var call = new CallArguments(peer, arguments);
         var items = new PageItems(call);
         // Parse the query first, so that an invalid query fails without waiting.
-        var find = call.TextOrNull("as") == "query" ? MapCalls.ParseFind(call, isLive: true) : null;
+        var find = call.TextOrNull("as") == "query" ? await peer.Loop.GetAsync(() => MapCalls.ParseFind(call, isLive: true)).ConfigureAwait(false) : null;
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (call.TextOrNull("as") == "access")

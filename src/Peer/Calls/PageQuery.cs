@@ -6,10 +6,14 @@ using Hhs.Model.Json;
 namespace Hhs.Peer.Calls;
 
 /// <summary>Parses a page's query, such as <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
-/// <remarks>Any unknown part throws an <see cref="HhsException"/>, because a mistyped query would otherwise find the wrong items.</remarks>
+/// <remarks>
+/// Any unknown part throws an <see cref="HhsException"/>, because a mistyped query would otherwise find the wrong items.
+/// Create it on the event loop, where it reads the server's schema.
+/// </remarks>
 internal sealed class PageQuery(CallArguments call)
 {
     private readonly string? _versionProperty = new PageItems(call).VersionProperty;
+    private readonly PageSchema _schema = new(call);
 
     /// <summary>
     /// Parses the call's <c>query</c> argument. Stricter limits apply if <paramref name="isLive"/> is true, which means that the results
@@ -51,7 +55,7 @@ internal sealed class PageQuery(CallArguments call)
                 throw CallArguments.InvalidArgument(argument, $"is not known: all conditions have to hold. {UseInHint}");
             var field = ParseField(argument, name);
             if (expected is not Literal.Map comparisons || expected.Equals(ItemJson.Null))
-                conditions.Add(ItemCondition.Of(field, ItemTest.Equal, ParseScalar(argument, expected)));
+                conditions.Add(ConditionOf(field, ItemTest.Equal, ParseScalar(argument, expected)));
             else if (comparisons.Count == 0) throw CallArguments.InvalidArgument(argument, $"is an empty object: give it a value, or some of {Comparisons}");
             else foreach (var (test, value) in comparisons.Entries) conditions.Add(ParseComparison($"{argument}.{Reject.Excerpt(test)}", field, test, value));
         }
@@ -60,16 +64,30 @@ internal sealed class PageQuery(CallArguments call)
 
     private static ItemCondition ParseComparison(string argument, ItemField field, string test, Literal value) => test switch
     {
-        "$ne" => ItemCondition.Of(field, ItemTest.NotEqual, ParseScalar(argument, value)),
-        "$gt" => ItemCondition.Of(field, ItemTest.Greater, ParseBound(argument, value)),
-        "$gte" => ItemCondition.Of(field, ItemTest.AtLeast, ParseBound(argument, value)),
-        "$lt" => ItemCondition.Of(field, ItemTest.Less, ParseBound(argument, value)),
-        "$lte" => ItemCondition.Of(field, ItemTest.AtMost, ParseBound(argument, value)),
-        "$in" => ItemCondition.Of(field, ItemTest.In, ParseScalars(argument, value)),
-        "$startsWith" => ItemCondition.Of(field, ItemTest.StartsWith, ParseText(argument, value)),
-        "$contains" => ItemCondition.Of(field, ItemTest.ContainsIgnoringCase, ParseText(argument, value)),
+        "$ne" => ConditionOf(field, ItemTest.NotEqual, ParseScalar(argument, value)),
+        "$gt" => ConditionOf(field, ItemTest.Greater, ParseBound(argument, value)),
+        "$gte" => ConditionOf(field, ItemTest.AtLeast, ParseBound(argument, value)),
+        "$lt" => ConditionOf(field, ItemTest.Less, ParseBound(argument, value)),
+        "$lte" => ConditionOf(field, ItemTest.AtMost, ParseBound(argument, value)),
+        "$in" => ConditionOf(field, ItemTest.In, ParseScalars(argument, value)),
+        "$startsWith" => ConditionOf(field, ItemTest.StartsWith, ParseText(argument, value)),
+        "$contains" => ConditionOf(field, ItemTest.ContainsIgnoringCase, ParseText(argument, value)),
         _ => throw CallArguments.InvalidArgument(argument, $"is not a comparison: use one of {Comparisons}. A nested property is written as 'address.city'"),
     };
+
+    private static ItemCondition ConditionOf(ItemField field, ItemTest test, params Literal[] operands)
+    {
+        if (field is not PageField known) return ItemCondition.Of(field, test, operands);
+        bool comparesStoredJson = test switch
+        {
+            ItemTest.Equal or ItemTest.NotEqual or ItemTest.In => false,
+            ItemTest.StartsWith or ItemTest.ContainsIgnoringCase => true,
+            // A bound can be a mere prefix, such as '2027' for a date.
+            _ => known.Kind?.Accepts(operands[0]) == false,
+        };
+        if (comparesStoredJson) known = known.As(null);
+        return new(known, test, Array.ConvertAll(operands, known.KeyOf));
+    }
 
     private static Literal.String ParseText(string argument, Literal value) =>
         value as Literal.String ?? throw CallArguments.InvalidArgument(argument, "is to be a text");
@@ -103,7 +121,8 @@ internal sealed class PageQuery(CallArguments call)
     {
         string[] path = name.Split('.');
         if (Array.IndexOf(path, "") >= 0) throw CallArguments.InvalidArgument(argument, "is to name a property, such as 'due' or 'address.city'");
-        return path[0] == _versionProperty ? throw CallArguments.InvalidArgument(argument, "names the version, which is not stored") : new(path);
+        if (path[0] == _versionProperty) throw CallArguments.InvalidArgument(argument, "names the version, which is not stored");
+        return _schema.FieldOf(path);
     }
 
     private static int ParseCount(CallArguments parts, string name, int defaultValue) =>

@@ -21,6 +21,9 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     /// <summary>Creates the reader for the app's check. It is null if this kind of collection cannot be checked.</summary>
     public Func<CheckOptions, IChangeReader>? CreateReader { get; init; }
 
+    /// <summary>The description of the item class for the queries of pages. It is null for all kinds except maps.</summary>
+    public Lazy<string>? Schema { get; init; }
+
     /// <summary>The check of the writes from devices, or null if there is none. It is set only while the app registers its services.</summary>
     public CheckRule? Rule { get; set; }
 

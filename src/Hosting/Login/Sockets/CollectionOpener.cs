@@ -20,6 +20,7 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
 {
     private readonly LoginRecords _records = new(node.Journal);
     private readonly GenerationStore _generations = new(node.Journal);
+    private readonly HashSet<string> _sentSchemas = new(StringComparer.Ordinal);
     private volatile string? _answering;
 
     private LoginSession Session => socket.Session;
@@ -112,6 +113,7 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
         var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
         if (id is not null) await PrepareCheckAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
+        if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
         if (type is not null && WhyErase(open) is { } why)
         {
             request = request with { Copy = null };
@@ -131,6 +133,13 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         bool isGrantUnknown = type is not null && open.Response.Access == Access.None && request.Copy is { HasGrant: true };
         await socket.SendAsync(open.Response with { IsGrantUnknown = isGrantUnknown }).ConfigureAwait(false);
         if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(name).ConfigureAwait(false);
+    }
+
+    private Task SendSchemaAsync(ServedName type)
+    {
+        string name = type.IsFamily ? $"{type.Name}/" : type.Name;
+        if (!socket.WantsSchemas || type.Schema is null || !_sentSchemas.Add(name)) return Task.CompletedTask;
+        return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value));
     }
 
     // A deletion is also reported without access, because an app usually deletes the rights together with the collection.

@@ -63,6 +63,9 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
 
+    /// <summary>Whether the device has asked for the schemas of its maps.</summary>
+    public bool WantsSchemas { get; private set; }
+
     // A collection has one object for its data, and one for its permissions.
     public long TopicsMax => 2L * _users.Options.NamesMax;
 
@@ -154,7 +157,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         switch (message)
         {
             case LoginMessage.Hello hello:
-                Version = hello.Version;
+                (Version, WantsSchemas) = (hello.Version, hello.WantsSchemas);
                 _ = Session.EnqueueAsync("", Kept.RefreshAsync);
                 break;
             case LoginMessage.Receipt receipt:

@@ -56,6 +56,7 @@ internal sealed class LoginClient
         _states = new(this, objects, device);
         _lossCheck = new(this, _states, objects, device);
         (Closer, Kept, Clean) = (new(this, objects), new(this, objects), new(this, objects));
+        Schemas = new(objects.Journal);
         objects.Loading.TryRelease = Clean.TryRelease;
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
         Copies = new(this, objects, device.Attachments);
@@ -79,6 +80,8 @@ internal sealed class LoginClient
     public CollectionCloser Closer { get; }
 
     public CleanCopies Clean { get; }
+
+    public StoredSchemas Schemas { get; }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
     public IEnumerable<string> OpenedNames => _byId.Values.Select(collection => collection.Name);
@@ -300,6 +303,9 @@ internal sealed class LoginClient
             case LoginMessage.Gone gone:
                 DisconnectOn(Copies.OnGone(gone));
                 break;
+            case LoginMessage.Schema schema:
+                Schemas.Add(schema);
+                return;
             case LoginMessage.Moved moved when _byName.TryGetValue(moved.Name, out var collection):
                 collection.AnnouncedMove = moved;
                 return;
@@ -354,7 +360,7 @@ internal sealed class LoginClient
         }
         (_socket, _failure) = (socket, null);
         _isServerCurrent = welcome.Version > LoginMessage.FirstVersion;
-        if (_isServerCurrent) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion));
+        if (_isServerCurrent) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
         Copies.Scrubber.StartAll();
         foreach (var collection in _byName.Values) collection.OutdateState();
         foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);

@@ -28,7 +28,20 @@ internal abstract record LoginMessage
     }
 
     /// <summary>The device's protocol version, in response to the welcome. A server of the first version closes the socket if it gets this message.</summary>
-    public sealed record Hello(int Version) : LoginMessage;
+    public sealed record Hello(int Version) : LoginMessage
+    {
+        /// <summary>True if the device asks for <see cref="Schema"/> messages, as a page does.</summary>
+        public bool WantsSchemas { get; init; }
+    }
+
+    /// <summary>Describes the class of a map's items. It precedes the first <see cref="Opened"/> that gives access to such a map.</summary>
+    /// <param name="Name">The name of the map, or of its family with a slash at the end.</param>
+    /// <param name="Json">The description.</param>
+    public sealed record Schema(string Name, string Json) : LoginMessage
+    {
+        /// <summary>The maximum size of a description. With the longest name, a message fits its size limit even if every byte is escaped.</summary>
+        public const int JsonBytesMax = 25_000;
+    }
 
     /// <summary>
     /// The device requests a collection. It signs its writes to the collection with <paramref name="Writer"/>, or with its own key if that is null.

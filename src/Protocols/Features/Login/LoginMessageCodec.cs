@@ -23,7 +23,8 @@ internal static class LoginMessageCodec
         {
             ["welcome", var user, var key, .. var rest] when KeyId.TryParse(key, out var server) =>
                 new Welcome(user, server) { Version = ReadVersion(rest) ?? FirstVersion, KeptFamilies = [.. rest.Skip(1)] },
-            ["hello", .. var rest] when ReadVersion(rest) is { } version => new Hello(version),
+            ["hello", .. var rest] when ReadVersion(rest) is { } version => new Hello(version) { WantsSchemas = rest is [_, "schemas", ..] },
+            ["schema", var name, var schema, ..] => new Schema(name, schema),
             ["open", var name] => new Open(name),
             ["open", var name, "", "", .. var rest] when ReadCopy(rest) is { } copy => new Open(name) { Copy = copy },
             ["open", var name, var key, { Length: ProofUnits } proof, .. var rest]
@@ -48,7 +49,7 @@ internal static class LoginMessageCodec
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Receipt or Moved or Keep)) message = null;
+        if (json.Length > BytesMax && message is not (Receipt or Moved or Keep or Schema)) message = null;
         return message is not null;
     }
 
@@ -87,7 +88,9 @@ internal static class LoginMessageCodec
     {
         Welcome(var user, var server) { Version: FirstVersion } => ["welcome", user, $"{server}"],
         Welcome(var user, var server) welcome => ["welcome", user, $"{server}", $"{welcome.Version}", .. welcome.KeptFamilies],
+        Hello(var version) { WantsSchemas: true } => ["hello", $"{version}", "schemas"],
         Hello(var version) => ["hello", $"{version}"],
+        Schema(var name, var schema) => ["schema", name, schema],
         Open(var name, var writer, var proof) { Copy: { } copy } => ["open", name, writer?.ToBase64() ?? "", proof, .. PartsOf(copy)],
         Open(var name, var writer, var proof) => writer is null ? ["open", name] : ["open", name, writer.ToBase64(), proof],
         Opened { IsGrantUnknown: true } opened => ["opened", opened.Name, "0", "", "1"],

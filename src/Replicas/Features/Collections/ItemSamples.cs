@@ -58,16 +58,8 @@ internal static class ItemSamples
     /// <summary>Returns the stored form of a property's value, or null if the app's converter rejects the value.</summary>
     public static Literal? Serialize(JsonPropertyInfo property, object value) => Serialize(property.PropertyType, ItemOptions.ForValueOf(property), value);
 
-    private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)
-    {
-        if (ValueOf(type, sample) is { } value) return Serialize(type, options, value);
-        if (depth > DepthMax || !options.TryGetTypeInfo(QueryExpressions.NonNullable(type), out var typeInfo)) return null;
-        if (typeInfo is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return RecordOf(typeInfo, sample, null, depth);
-        if (typeInfo.ElementType is null || NestedOf(typeInfo.ElementType, options, sample, depth + 1) is not { } element) return null;
-        return typeInfo.Kind == JsonTypeInfoKind.Enumerable ? new Literal.Array(element) : null;
-    }
-
-    private static Literal? Serialize(Type type, JsonSerializerOptions options, object value)
+    /// <summary>Returns the stored form of a value, or null if the app's converter rejects the value.</summary>
+    public static Literal? Serialize(Type type, JsonSerializerOptions options, object value)
     {
         try
         {
@@ -77,6 +69,15 @@ internal static class ItemSamples
         {
             return null;
         }
+    }
+
+    private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)
+    {
+        if (ValueOf(type, sample) is { } value) return Serialize(type, options, value);
+        if (depth > DepthMax || !options.TryGetTypeInfo(QueryExpressions.NonNullable(type), out var typeInfo)) return null;
+        if (typeInfo is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return RecordOf(typeInfo, sample, null, depth);
+        if (typeInfo.ElementType is null || NestedOf(typeInfo.ElementType, options, sample, depth + 1) is not { } element) return null;
+        return typeInfo.Kind == JsonTypeInfoKind.Enumerable ? new Literal.Array(element) : null;
     }
 
     public const int Last = 3;

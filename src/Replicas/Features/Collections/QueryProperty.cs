@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Model.Json;
 
@@ -66,6 +67,11 @@ internal sealed class QueryProperty
         TypedValues.Add(value, key);
     }
 
+    /// <summary>Returns true if a converter from outside this library decides how values of a type are stored.</summary>
+    public static bool HasConverter(Type type, JsonSerializerOptions options) => options.Converters
+        .Where(converter => converter.GetType().Assembly != typeof(QueryProperty).Assembly)
+        .Any(converter => converter.CanConvert(type) || converter.CanConvert(QueryExpressions.NonNullable(type)));
+
     private static JsonPropertyInfo[]? PathOf(JsonTypeInfo? type, IReadOnlyList<MemberInfo> members)
     {
         var path = new List<JsonPropertyInfo>();
@@ -83,9 +89,8 @@ internal sealed class QueryProperty
     private static bool IsFieldOrAutoProperty(MemberInfo member) =>
         member is not PropertyInfo property || property.GetAccessors(nonPublic: true).All(accessor => accessor.IsDefined(typeof(CompilerGeneratedAttribute)));
 
-    private static bool HasConverter(JsonPropertyInfo property) => property.CustomConverter is not null || property.Options.Converters
-        .Where(converter => converter.GetType().Assembly != typeof(QueryProperty).Assembly)
-        .Any(converter => converter.CanConvert(property.PropertyType) || converter.CanConvert(NonNullableTypeOf(property)));
+    private static bool HasConverter(JsonPropertyInfo property) =>
+        property.CustomConverter is not null || HasConverter(property.PropertyType, property.Options);
 
     private static Type NonNullableTypeOf(JsonPropertyInfo property) => QueryExpressions.NonNullable(property.PropertyType);
 

@@ -27,6 +27,8 @@ public sealed class LoginMessageTests
             (new LoginMessage.Trouble("", "busy"), """["trouble","","busy"]"""),
             (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 }, $"""["welcome","u","{Device.KeyId}","2"]"""),
             (new LoginMessage.Hello(2), """["hello","2"]"""),
+            (new LoginMessage.Hello(2) { WantsSchemas = true }, """["hello","2","schemas"]"""),
+            (new LoginMessage.Schema("boards/", "[{}]"), """["schema","boards/","[{}]"]"""),
             (new LoginMessage.Retired("boards/a", Writer.KeyId) { MayReplay = true }, $"""["retired","boards/a","{Writer.KeyId}","1"]"""),
             (new LoginMessage.Refused("boards/a", id, "k", "No.", More: true), $"""["refused","boards/a","{id}","k","No.","1"]"""),
             (new LoginMessage.Receipt("boards/a", $"{id}", Position.Of(id)), $"""["receipt","boards/a","{id}","{id}"]"""),
@@ -68,6 +70,10 @@ public sealed class LoginMessageTests
         Assert.True(LoginMessage.TryRead(refusal.ToBytes(), out var read));
         Assert.Equal(sentLength, Assert.IsType<LoginMessage.Refused>(read).Key.Length);
     }
+
+    [Fact]
+    public void The_largest_schema_fits_the_size_limit() =>
+        Assert.True(LoginMessage.TryRead(new LoginMessage.Schema(new('\u20ac', 129), new('"', LoginMessage.Schema.JsonBytesMax)).ToBytes(), out _));
 
     [Fact]
     public void The_widest_receipt_is_read_again_and_holds_only_for_its_server_object_and_heads()

@@ -16,7 +16,7 @@ internal class ItemField
         _names = new byte[path.Length][];
         for (int i = 0; i < path.Length; i++)
         {
-            _names[i] = [.. JsonText.Write((Literal)path[i]), (byte)':'];
+            _names[i] = MemberStart(path[i]);
             Id += Convert.ToBase64String(_names[i]) + ".";
         }
     }
@@ -43,7 +43,11 @@ internal class ItemField
         return true;
     }
 
-    private static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> json, byte[] name)
+    /// <summary>Returns a property's name as it appears in an item's JSON, with quotes and colon.</summary>
+    protected static byte[] MemberStart(string name) => [.. JsonText.Write((Literal)name), (byte)':'];
+
+    /// <summary>Returns the JSON of the member that begins with the result of <see cref="MemberStart"/>. It is empty if there is no such member.</summary>
+    protected static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> json, byte[] name)
     {
         int at = json[0] == '{' ? json.IndexOf(name) : -1;
         if (at < 0) return default;

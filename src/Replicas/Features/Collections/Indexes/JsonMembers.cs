@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
@@ -52,5 +53,30 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         }
         while (depth > 0);
         return at;
+    }
+
+    /// <summary>Finds the value of the last member that has a name, ignoring case. Returns the number of such members.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static int FindIgnoringCase(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> found)
+    {
+        found = default;
+        int count = 0;
+        var members = new JsonMembers(json);
+        while (members.TryNext(out var memberName, out var value))
+        {
+            if (!IsName(memberName, name)) continue;
+            found = value;
+            count++;
+        }
+        return count;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static bool IsName(ReadOnlySpan<byte> json, string name)
+    {
+        var unquoted = json[1..^1];
+        if (unquoted.Length < name.Length) return false;
+        bool isPlain = Ascii.IsValid(unquoted) && !unquoted.Contains((byte)'\\');
+        return isPlain ? Ascii.EqualsIgnoreCase(unquoted, name) : TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 }

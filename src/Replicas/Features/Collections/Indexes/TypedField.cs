@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text;
 
 namespace Hhs.Actors.Collections;
 
@@ -24,7 +23,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         {
             int count = 0;
             var value = item;
-            for (int i = 0; i < step.Names.Length && count == 0; i++) count = Find(item, step.Names[i], out value);
+            for (int i = 0; i < step.Names.Length && count == 0; i++) count = JsonMembers.FindIgnoringCase(item, step.Names[i], out value);
             if (count > 1) return false;
             if (count == 0) return TryAddKnown(step.IfMissing, key);
             if (JsonMembers.IsNull(value)) return TryAddKnown(step.IfNull, key);
@@ -55,31 +54,6 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
     {
         if (known is not null) key.Add(known);
         return known is not null;
-    }
-
-    // Returns the number of members that have the name, ignoring case.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> found)
-    {
-        found = default;
-        int count = 0;
-        var members = new JsonMembers(json);
-        while (members.TryNext(out var memberName, out var value))
-        {
-            if (!IsName(memberName, name)) continue;
-            found = value;
-            count++;
-        }
-        return count;
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static bool IsName(ReadOnlySpan<byte> json, string name)
-    {
-        var unquoted = json[1..^1];
-        if (unquoted.Length < name.Length) return false;
-        bool isPlain = Ascii.IsValid(unquoted) && !unquoted.Contains((byte)'\\');
-        return isPlain ? Ascii.EqualsIgnoreCase(unquoted, name) : JsonMembers.TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
     private static string IdOf(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone)
