@@ -82,6 +82,7 @@ internal sealed class OpenObjects(
         Checks = environment.Checks,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => WriterOf is null ? identity : WriterOf(id),
+        BeforeUndo = (local, undo) => BeforeUndo?.Invoke(local, undo),
         StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasStoppedWaiting = sender => sender is TaskCompletionSource<object> { Task.IsCompleted: true },
         DelaysResponse = sender => CallWrites.Of(sender) is not null,
@@ -103,6 +104,9 @@ internal sealed class OpenObjects(
 
     /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
     public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
+
+    /// <inheritdoc cref="ObjectMachineSetup.BeforeUndo"/>
+    public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; set; }
 
     /// <summary>Called before each read or write of an object. If it returns true, it has taken over the action that submits the request later.</summary>
     public Func<ContentHash, Action, bool>? TryHoldRequest { get; set; }

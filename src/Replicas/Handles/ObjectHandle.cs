@@ -447,7 +447,7 @@ public sealed partial class ObjectHandle
     /// </summary>
     internal Task<IReadOnlyList<ContentHash>> UndoAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
-        RootHandle.ApplyAllAsync([new PatchMessages.Undo([.. entries])], new Byline(), cancel);
+        RootHandle.ApplyAllAsync([new PatchMessages.Undo([.. entries])], new Byline(Mark: Stamp.NewMark(SystemRandom.Instance)), cancel);
 
     // Methods that list, add and remove the members of a private object (docs/protocol/private.md).
 

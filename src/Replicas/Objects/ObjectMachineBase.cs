@@ -126,6 +126,9 @@ internal abstract class ObjectMachineBase
         {
             case ObjectProtocol.GetStatus: Answer(request.Caller, Status); break;
             case ObjectProtocol.Apply apply: Write([apply.Command], apply.By, request); break;
+            case ObjectProtocol.ApplyAll { Commands: [PatchMessages.Patching] } undo when Setup.BeforeUndo?.Invoke(Local!, undo) is { } why:
+                Answer(request.Caller, new ObjectProtocol.Refused(why));
+                break;
             case ObjectProtocol.ApplyAll all: Write(all.Commands, all.By, request); break;
             case ObjectProtocol.Ask ask: OnAsk(ask, request); break;
             case ObjectProtocol.Subscribe subscribe: OnSubscribe(subscribe, request.Caller); break;

@@ -20,6 +20,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns the signing key for an object, or null to refuse writes to it. If this is not set, <see cref="Identity"/> signs all writes.</summary>
     public Func<ContentHash, SecretKey?>? WriterOf { get; init; }
 
+    /// <summary>Called before an undo, revert or restore is written. If it returns a reason, the request is refused. Optional.</summary>
+    public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; init; }
+
     /// <summary>On an app's server, finds the app's rules for entries from peers. If this is null, all valid entries are admitted.</summary>
     public FindCheck? Checks { get; init; }
 

@@ -87,10 +87,12 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         var old = objects.Find(oldId) is { IsStored: true } stored ? stored : null;
         var copy = Replayer.CopyWithout(objects, next.Id, log, []);
         List<RejectedWrite> rejected = [.. collection.Refused.All];
+        UndoRecords? undos = null;
         if (old is not null && !collection.IsGone)
         {
             if (ServerCollection.ReadableObjectOf(old) is not { } source) return new(RejectCode.Declined, "the permissions have not arrived");
-            rejected.AddRange(Replay(collection, source, move.Heads, new(copy, collection.Keys.Current)));
+            undos = new(objects.Journal, source);
+            rejected.AddRange(Replay(collection, source, move, undos, new(copy, collection.Keys.Current)));
         }
 
         var state = new StoredCollection(next.Id, collection.Kind, collection.Access, collection.Keys.Ids.Count, 0, log.Frontier)
@@ -101,7 +103,7 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         List<(string, byte[]?)> settings =
         [
             .. dropped.SelectMany(eraser.SettingsOf), eraser.NoteFor(oldId), .. objects.Redirects.SettingsFor(oldId, next.Id),
-            .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log),
+            .. state.ToSettings(collection.Name), collection.Receipts.SettingFor(log), .. undos?.SettingsFor(next.Id) ?? [],
             .. RefusedWrites.SettingsFor(next.Id, storedCount: null, rejected.ConvertAll(write => write.WithOwnValues()), []),
             (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
         ];
@@ -122,17 +124,25 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
     }
 
     // Writes the entries that the server's copy lacks, and returns those that are rejected.
-    private static IEnumerable<RejectedWrite> Replay(ServerCollection collection, ReplicatedObject source, Position heads, ReplayWriter writer)
+    private static IEnumerable<RejectedWrite> Replay(
+        ServerCollection collection, ReplicatedObject source, LoginMessage.Moved move, UndoRecords undos, ReplayWriter writer)
     {
-        var old = new OldCopy(collection, source);
-        // An unknown head was written by a copy of this store. It may follow any of the unconfirmed writes, so a replay could count them twice.
-        if (!source.Scope.Log.TryVersion(heads, out var copied)) return old.Reject(old.MissingFrom(old.Confirmed), Uncertain);
-        var missing = old.MissingFrom(copied).ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
+        var old = new OldCopy(collection, source, undos);
+        // An unknown head was written by a copy of this store. It may follow unconfirmed writes, so a replay could count them twice.
+        // But no copy has saved a write that is newer than all saved writes of this device.
+        var missing = old.MissingFrom(source.Scope.Log.TryVersion(move.Heads, out var copied) ? copied : old.Confirmed);
+        int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
+        var uncertain = missing[..uncertainCount];
+        var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
         var replayedIds = Enumerable.Range(0, writer.Target.Scope.Log.Count)
             .Where(entry => collection.RoleOf(writer.Target, entry) != KeyRole.Foreign)
             .Select(entry => collection.Rules.WriteIdOf(writer.Target, entry));
-        new GenerationReplay(source, collection.Rules, writer, replayedIds.ToHashSet()).Run([.. missing[true]]);
-        return old.Reject(missing[false], LogReplay.RightLost).Concat(writer.Rejected);
+        var replay = new GenerationReplay(source, collection.Rules, undos, writer);
+        replay.Skip(uncertain);
+        replay.Run([.. byRight[true]], replayedIds.ToHashSet());
+        return [.. old.Reject(uncertain, Uncertain), .. old.Reject(byRight[false], LogReplay.RightLost), .. writer.Rejected];
+
+        bool IsNewer(int entry) => source.Scope.StampOf(entry)?.Time > move.LastWriteTime;
     }
 
     private const string Uncertain = "the history was erased, and it is unknown whether a copy of this device has saved this write";

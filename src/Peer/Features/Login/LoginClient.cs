@@ -3,6 +3,8 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -59,6 +61,7 @@ internal sealed class LoginClient
         Schemas = new(objects.Journal);
         objects.Loading.TryRelease = Clean.TryRelease;
         (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
+        objects.BeforeUndo = RecordUndo;
         Copies = new(this, objects, device.Attachments);
         objects.OnSyncActivity += Copies.Mover.OnSyncActivity;
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
@@ -279,6 +282,12 @@ internal sealed class LoginClient
         return collection is { Access: Access.Write, IsGone: false } ? collection.Keys.Signing : null;
     }
 
+    private Reject? RecordUndo(LocalObject local, ObjectProtocol.ApplyAll request)
+    {
+        if (request is not { Commands: [PatchMessages.Patching undo], By.Mark: { } mark } || local.Replica.Object is not { } target) return null;
+        return _byId.ContainsKey(target.Id) ? OpenObjects.TryStore(() => new UndoRecords(Journal, target).Add(mark, undo)) : null;
+    }
+
     private string? GetOpenError(ServerCollection collection)
     {
         if (Find(collection.Name) != collection) return "it was closed meanwhile";
@@ -308,6 +317,9 @@ internal sealed class LoginClient
                 return;
             case LoginMessage.Moved moved when _byName.TryGetValue(moved.Name, out var collection):
                 collection.AnnouncedMove = moved;
+                return;
+            case LoginMessage.LastWrite(var name, var time) when Find(name) is { AnnouncedMove: { } move } collection:
+                collection.AnnouncedMove = move with { LastWriteTime = time };
                 return;
             // These messages are frequent, so they do not refresh the states of other collections.
             case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):

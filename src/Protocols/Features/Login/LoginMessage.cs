@@ -137,7 +137,15 @@ internal abstract record LoginMessage
         /// If the device has moved on meanwhile, it must request the collection again.
         /// </summary>
         public long? From { get; init; }
+
+        /// <summary>The time of the <see cref="LastWrite"/> that has followed this message, or null. The device sets it.</summary>
+        public long? LastWriteTime { get; init; }
     }
+
+    /// <summary>Follows <see cref="Moved"/>. It is a message of its own, because earlier releases take all further parts of that one for heads.</summary>
+    /// <param name="Name">The collection.</param>
+    /// <param name="Time">The latest time that the device's entries in the forgotten generations claim, in Unix milliseconds.</param>
+    public sealed record LastWrite(string Name, long Time) : LoginMessage;
 
     /// <summary>The device must erase its copy of a collection, or of all collections if <paramref name="Name"/> is empty.</summary>
     /// <remarks>Unless the login has ended, the response for a device without a copy follows.</remarks>

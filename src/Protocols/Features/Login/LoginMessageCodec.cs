@@ -42,6 +42,7 @@ internal static class LoginMessageCodec
             ["moved", var name, var number, var origin, .. var ids]
                 when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
                 new Moved(name, generation, id, Position.Of(heads)) { From = ReadGeneration(origin) },
+            ["last-write", var name, var text, ..] when ReadTime(text) is { } time => new LastWrite(name, time),
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
             ["keep", var family, ("0" or "1") and var more, .. var names] => new Keep(family, names, more == "1"),
@@ -56,8 +57,9 @@ internal static class LoginMessageCodec
     private static int? ReadVersion(string[] parts) =>
         parts is [var text, ..] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : null;
 
-    private static long? ReadGeneration(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long generation) ? generation : null;
+    private static long? ReadGeneration(string text) => ReadTime(text);
+
+    private static long? ReadTime(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long time) ? time : null;
 
     private static HeldCopy? ReadCopy(string[] parts)
     {
@@ -102,6 +104,7 @@ internal static class LoginMessageCodec
         Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],
         Moved(var name, var generation, var id, var heads) moved =>
             ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
+        LastWrite(var name, var time) => ["last-write", name, $"{time}"],
         Gone(var name, var why) => ["gone", name, Shorten(why)],
         Close(var name) => ["close", name],
         Keep(var family, var names, var more) => ["keep", family, more ? "1" : "0", .. names],

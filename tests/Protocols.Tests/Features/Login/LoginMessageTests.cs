@@ -35,6 +35,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2, KeptFamilies = ["jobs"] }, $"""["welcome","u","{Device.KeyId}","2","jobs"]"""),
             (new LoginMessage.Open("boards/a") { Copy = new(7, true, [Writer.KeyId]) }, $"""["open","boards/a","","","7","1","0","{Writer.KeyId}"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Of(id)) { From = 0 }, $"""["moved","boards/a","7","0","{id}","{id}"]"""),
+            (new LoginMessage.LastWrite("boards/a", 8), """["last-write","boards/a","8"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),
             (new LoginMessage.Gone("boards/a", "deleted"), """["gone","boards/a","deleted"]"""),
             (new LoginMessage.Close("boards/a"), """["close","boards/a"]"""),

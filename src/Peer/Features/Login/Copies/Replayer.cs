@@ -129,7 +129,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         var (log, keys, rules) = (driver.Local.Replica.Log, collection.Keys, collection.Rules);
         var copy = CopyWithout(objects, driver.Id, log, plan.Removed);
         var writer = new ReplayWriter(copy, keys.Current);
-        new LogReplay(plan, rules, writer)
+        new LogReplay(plan, rules, new(objects.Journal, plan.Source), writer)
         {
             Grant = keys.ReplacedCount > 0 && !rules.WritesAtHeads ? rules.FindGrant(plan.Source, keys.Current.KeyId) : null,
             IsSettled = entry => entry < collection.DismissedUpTo || collection.Refused.Repeated.Contains(log.HashOf(entry)),

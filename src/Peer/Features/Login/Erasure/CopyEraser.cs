@@ -2,6 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -25,7 +26,8 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (collection is not { Id: { } id, IsGone: false }) return null;
         if (objects.Commit() is { } unstored) return unstored;
         var driver = objects.Find(id) as FullCopyDriver;
-        var old = driver is not null && ServerCollection.ReadableObjectOf(driver) is { } source ? new OldCopy(collection, source) : null;
+        var source = driver is null ? null : ServerCollection.ReadableObjectOf(driver);
+        var old = source is null ? null : new OldCopy(collection, source, new(Journal, source));
         var rejected = collection.Refused.All.Concat(old?.Reject(old.MissingFrom(old.Confirmed), reason) ?? []);
         if (old is not null && ReferenceMarkers.Has(Journal, id)) rejected = rejected.Concat(old.RejectUnsentFiles(IsUnsent));
         var removed = Journal.ReadIndex(id).Select(entry => entry.Header.Hash).Where(entry => entry != id).ToHashSet();
@@ -125,7 +127,10 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
 
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
-        [.. new RefusedWrites(id, Journal).Removal, .. objects.Results.RemovalOf(id), (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null)];
+    [
+        .. new RefusedWrites(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
+        (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null),
+    ];
 
     // A negative answer does not count, because the server also gives one for a file that it has just erased.
     private bool IsUnsent(ContentHash file) => new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };

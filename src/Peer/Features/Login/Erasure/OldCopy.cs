@@ -11,7 +11,7 @@ using Hhs.Protocols.Login;
 namespace Hhs.Peer.Login;
 
 /// <summary>Finds the user's own work in a copy that is about to be erased.</summary>
-internal sealed class OldCopy(ServerCollection collection, ReplicatedObject source)
+internal sealed class OldCopy(ServerCollection collection, ReplicatedObject source, UndoRecords undos)
 {
     private readonly Func<int, bool> _isIgnored = collection.Rules.FindIgnored(source);
 
@@ -39,7 +39,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         from intent in collection.Rules.Read(source, entry)
         let write = intent.ToRejected(RoleOf(entry) == KeyRole.Former ? LogReplay.RightLost : reason)
         where write is not null
-        select write;
+        select undos.IsUndo(entry) ? write.WithoutOwnValues() : write;
 
     /// <summary>Describes the attachments of saved writes that have not reached the server. Each write keeps only the properties with such a file.</summary>
     public IEnumerable<RejectedWrite> RejectUnsentFiles(Func<ContentHash, bool> isUnsent)

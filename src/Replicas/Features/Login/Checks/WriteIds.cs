@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
@@ -27,6 +28,18 @@ internal static class WriteIds
         var stamp = Stamp.In(source.Scope.PayloadOf(entry)) ?? new(Time: 0, Mark: "replayed", Name: null);
         return (stamp with { Prefix = Of(source, entry) }).ToNonce();
     }
+
+    /// <summary>Returns the nonce of a replay with another revision of its id. The server takes that for a new write, and the device for the same.</summary>
+    public static string WithNextRevision(string nonce)
+    {
+        var stamp = Stamp.Read(nonce)!.Value;
+        string id = WithoutRevision(stamp.Prefix!);
+        int revision = int.TryParse(stamp.Prefix.AsSpan(id.Length), CultureInfo.InvariantCulture, out int last) ? last + 1 : 1;
+        return (stamp with { Prefix = id + revision.ToString(CultureInfo.InvariantCulture) }).ToNonce();
+    }
+
+    /// <summary>Returns the part of an id that all revisions of a write share.</summary>
+    public static string WithoutRevision(string id) => id[..Math.Min(id.Length, 1 + HashUnits)];
 
     private const char Marker = '^';
     private const int HashUnits = 10;

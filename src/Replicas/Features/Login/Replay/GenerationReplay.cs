@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Text;
@@ -7,19 +8,34 @@ namespace Hhs.Actors.Replay;
 
 /// <summary>Writes a device's unsaved writes into a collection's next generation, after the server has forgotten the history.</summary>
 /// <remarks>
-/// The two objects share no entries, so the writes follow all entries of the new object, and overwrite the properties that they changed.
-/// Only the user's own values are written. An edit of an item that is gone is rejected, because it would bring erased data back.
+/// The two objects share no entries, so the writes follow all entries of the new object, and overwrite the values that they changed.
+/// Only the user's own values are written: see <see cref="ItemRebaser"/> and <see cref="TextReplay"/>.
+/// An edit of an item that is gone is rejected, because it would bring erased data back.
 /// </remarks>
 /// <param name="source">The object of the device's generation.</param>
 /// <param name="rules">The rules for the kind of collection.</param>
+/// <param name="undos">The records of the undos in <paramref name="source"/>.</param>
 /// <param name="writer">The writer for the new object.</param>
-/// <param name="replayedIds">The ids of the writes that the new object already has, from a copy or backup of this store.</param>
-internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rules, ReplayWriter writer, IReadOnlySet<string> replayedIds)
+internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rules, UndoRecords undos, ReplayWriter writer)
 {
     private readonly Dictionary<string, bool> _isGone = new(StringComparer.Ordinal);
+    private readonly UndoFilter _undoFilter = new(undos);
+    private readonly ItemRebaser _items = new();
+
+    /// <summary>Notes entries that the caller rejects, so that their undos go with them. Call it before <see cref="Run"/>.</summary>
+    public void Skip(IEnumerable<int> rejected)
+    {
+        foreach (int entry in rejected)
+        {
+            string writeId = rules.WriteIdOf(source, entry);
+            _undoFilter.Record(writeId, _undoFilter.Filter(entry, writeId, rules.Read(source, entry)), isKeyRejected: _ => true);
+        }
+    }
 
     /// <summary>Replays the given entries of the old log, which are in ascending order.</summary>
-    public void Run(IReadOnlyList<int> unsaved)
+    /// <param name="unsaved">The entries.</param>
+    /// <param name="replayedIds">The ids of the writes that the new object already has, from a copy or backup of this store.</param>
+    public void Run(IReadOnlyList<int> unsaved, IReadOnlySet<string> replayedIds)
     {
         // A text's edits are replayed together, under the id of the last one. So a replayed write stands for its ancestors too.
         var done = Log.MinimalVersionOf(unsaved.Where(entry => replayedIds.Contains(rules.WriteIdOf(source, entry))));
@@ -29,33 +45,54 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
         var before = Log.Meet(written, Log.VersionWithout(entries.Select(Log.HashOf), Log.Count));
         if (source is ReplicatedText text)
         {
-            Begin(entries[^1]);
-            TextReplay.Run(text.View(before, written), text.View(written), writer);
+            Begin(entries[^1], isUndo: false);
+            new TextReplay(text, text.View(before, written), text.View(written), writer).Run();
         }
         else foreach (int entry in entries) Replay(entry, before);
     }
 
     private DagLog Log => source.Scope.Log;
 
-    private void Begin(int entry) => writer.Begin(Log.HashOf(entry), WriteIds.NonceFor(source, entry), writer.Target.Scope.Log.FrontierVersion);
+    private void Begin(int entry, bool isUndo) =>
+        writer.Begin(Log.HashOf(entry), WriteIds.NonceFor(source, entry), writer.Target.Scope.Log.FrontierVersion, isUndo);
 
     private void Replay(int entry, DagVersion before)
     {
-        Begin(entry);
-        var remaining = new List<WriteIntent>();
-        foreach (var intent in rules.Read(source, entry))
-        {
-            if (source is ReplicatedRecord record && WhyRejected(intent, record, before) is { } reason) writer.Reject(intent, reason);
-            else remaining.Add(intent);
-        }
+        Begin(entry, undos.IsUndo(entry));
+        string writeId = rules.WriteIdOf(source, entry);
+        var intents = _undoFilter.Filter(entry, writeId, rules.Read(source, entry));
+        var remaining = source is ReplicatedRecord record ? [.. intents.Select(intent => Rebase(intent, record, before)).OfType<WriteIntent>()] : intents;
         if (remaining.Count > 0) rules.Write(remaining, writer);
+        _undoFilter.Record(writeId, intents, writer.HasRejected);
     }
 
-    private string? WhyRejected(WriteIntent intent, ReplicatedRecord record, DagVersion before)
+    // Returns the write for the new object, or null if there is none.
+    private WriteIntent? Rebase(WriteIntent intent, ReplicatedRecord record, DagVersion before)
+    {
+        var target = (ReplicatedRecord)writer.Target;
+        var current = ItemHistory.FieldsOf(target, target.View(writer.At), intent.Key).Read();
+        if (WhyRejected(intent, current is not null, record, before) is { } reason)
+        {
+            writer.Reject(WithRemovedItem(intent, record, before), reason);
+            return null;
+        }
+        if (intent is ItemRemoval removal) _items.OnRemoval(removal, current);
+        if (intent is not ItemPut put) return intent;
+
+        var (write, rejection, lacksEarlierValues) = _items.Rebase(put, current, writer.IsUndo);
+        if (rejection is not null) writer.Reject(WithRemovedItem(put, record, before), rejection);
+        if (lacksEarlierValues) writer.Report(new(put.Key, Literal.Map.Empty, ItemRebaser.NotRestored));
+        return write;
+    }
+
+    // An app can add a removed item again with its old values. Those are not the user's own, so the rejected write must not keep them.
+    private static WriteIntent WithRemovedItem(WriteIntent intent, ReplicatedRecord record, DagVersion before) =>
+        intent is ItemPut { Before: null } put ? put with { Before = ItemHistory.FieldsOf(record, record.View(before), put.Key).Read() } : intent;
+
+    private string? WhyRejected(WriteIntent intent, bool exists, ReplicatedRecord record, DagVersion before)
     {
         if (intent is OperationIntent) return "the history was erased, and only writes of items can be kept";
         if (intent is OrderCreation) return null;
-        bool exists = ItemHistory.Exists(((ReplicatedRecord)writer.Target).View(writer.At), intent.Key);
         // The first write of a key decides whether the server has erased its item. An undone removal would otherwise count as a new item.
         if (!_isGone.TryGetValue(intent.Key, out bool isGone))
             _isGone[intent.Key] = isGone = !exists && ItemHistory.Exists(record.View(before), intent.Key);

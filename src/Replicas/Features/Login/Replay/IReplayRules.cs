@@ -23,7 +23,7 @@ internal interface IReplayRules
     IEnumerable<(int Entry, RejectedWrite Write)> FindRolledBack(ReplicatedObject source, IReadOnlyCollection<string> keys) => [];
 
     /// <summary>Returns a text that is the same for an entry and all its replays, and differs for any other write.</summary>
-    string WriteIdOf(ReplicatedObject source, int entry) => WriteIds.Of(source, entry);
+    string WriteIdOf(ReplicatedObject source, int entry) => WriteIds.WithoutRevision(WriteIds.Of(source, entry));
 
     /// <summary>Reads the changes that an entry makes.</summary>
     IReadOnlyList<WriteIntent> Read(ReplicatedObject source, int entry);

@@ -11,14 +11,17 @@ internal static class ItemIntentReader
     public static IReadOnlyList<WriteIntent>? Read(ReplicatedRecord record, int entry, Literal.Map operation) => operation.Text("action") switch
     {
         "set" => ReadWrites(record, entry, (Literal.Map)operation["fields"]!),
-        "remove" => ReadRemovals(RecordPayloads.FieldsOf(operation)),
+        "remove" => ReadRemovals(record, entry, RecordPayloads.FieldsOf(operation)),
         _ => null,
     };
 
-    private static List<WriteIntent>? ReadRemovals(string[] fields)
+    private static List<WriteIntent>? ReadRemovals(ReplicatedRecord record, int entry, string[] fields)
     {
         var parsed = Array.ConvertAll(fields, field => ItemLayout.ParseField(field));
-        return parsed.All(field => field is (not null, "")) ? [.. parsed.Select(field => new ItemRemoval(field.Key!))] : null;
+        if (!parsed.All(field => field is (not null, ""))) return null;
+        var log = record.Scope.Log;
+        var before = record.View(log.VersionOf(entry)).AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
+        return [.. parsed.Select(field => new ItemRemoval(field.Key!, ItemHistory.FieldsOf(record, before, field.Key!).Read()))];
     }
 
     private static List<WriteIntent>? ReadWrites(ReplicatedRecord record, int entry, Literal.Map fields)
@@ -35,7 +38,8 @@ internal static class ItemIntentReader
         {
             if (properties.Key is not { } key || ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
             var old = ItemHistory.FieldsOf(record, before, key).Read();
-            intents.Add(new ItemPut(item, old is null ? null : ReadEdit(old, item, properties, fields)));
+            var edit = old is null ? null : ReadEdit(old, item, properties, fields);
+            intents.Add(new ItemPut(item, edit, old) { ChoosesHiddenValue = edit is not null && ChoosesHiddenValue(old!, edit, before) });
         }
         return intents;
     }
@@ -60,6 +64,10 @@ internal static class ItemIntentReader
 
         Literal ValueOf(string name) => item.Properties[name] ?? ItemJson.Absent;
     }
+
+    private static bool ChoosesHiddenValue(StoredItem old, StoredItem edit, RecordView before) =>
+        ItemValues.Of(edit).Entries.ToArray().Any(property => !property.Value.Equals(ItemValues.Of(old)[property.Key] ?? ItemJson.Absent)
+            && before.Candidates(ItemLayout.Field(edit.Key, property.Key)).Any(candidate => property.Value.Equals(candidate.Value)));
 
     private static bool IsAmount(Literal.Map fields, string field) =>
         ItemAddition.PropertyFieldOf(field) is { } counter && ItemAddition.TryFind(fields, counter) is not null;

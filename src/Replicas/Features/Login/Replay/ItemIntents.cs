@@ -4,25 +4,40 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
 
+/// <summary>Changes an item of a map or list.</summary>
+/// <param name="Key">The item's key.</param>
+/// <param name="Before">The whole item as the user saw it before the write; null if it did not exist.</param>
+internal abstract record ItemWriteIntent(string Key, StoredItem? Before) : WriteIntent(Key);
+
 /// <summary>Adds or edits an item of a map or list.</summary>
 /// <param name="Item">The whole item as the user saw it after the write.</param>
 /// <param name="Edit">The properties that the user set, and the amounts added to counters. Null if the user added the item.</param>
-internal sealed record ItemPut(StoredItem Item, StoredItem? Edit) : WriteIntent(Item.Key)
+/// <param name="Before">The whole item before the write.</param>
+internal sealed record ItemPut(StoredItem Item, StoredItem? Edit, StoredItem? Before) : ItemWriteIntent(Item.Key, Before)
 {
-    public override RejectedWrite ToRejected(string reason) => new(Key, LiteralReader.ReadTrusted(Item.ToText()), reason)
-    {
-        OwnValues = Edit is { Itself: Literal.Boolean { Value: true } } ? ValuesOf(Edit) : null,
-    };
+    /// <summary>True if the write resolves a conflict in favour of a value that was not shown.</summary>
+    public bool ChoosesHiddenValue { get; init; }
 
-    private static Literal.Map ValuesOf(StoredItem edit) => Literal.Map.FromPairs(
-    [
-        .. edit.Properties.Entries.ToArray().Where(StoredItem.IsPresent),
-        .. edit.Additions.Select(addition => KeyValuePair.Create(addition.Property, ItemNumber.ToLiteral(addition.Amount))),
-    ]);
+    /// <summary>True for the rest of an undo, after <see cref="UndoFilter"/> has taken a part out.</summary>
+    public bool IsReduced { get; init; }
+
+    public override RejectedWrite ToRejected(string reason)
+    {
+        var write = new RejectedWrite(Key, LiteralReader.ReadTrusted(Item.ToText()), reason);
+        if (ChoosesHiddenValue) return write.WithoutOwnValues();
+        return Before is null ? write : write with { OwnValues = ChangesSince(Before) };
+    }
+
+    private Literal ChangesSince(StoredItem old)
+    {
+        if (!Literal.Boolean.True.Equals(Item.Itself)) return ValueMerge.ChangedPart(old.Itself!, Item.Itself!);
+        var changed = (Literal.Map)ValueMerge.ChangedPart(old.Properties, Item.Properties);
+        return (Edit?.Additions ?? []).Aggregate(changed, (own, addition) => own.With(addition.Property, ItemNumber.ToLiteral(addition.Amount)));
+    }
 }
 
 /// <summary>Removes an item of a map or list.</summary>
-internal sealed record ItemRemoval(string Key) : WriteIntent(Key)
+internal sealed record ItemRemoval(string Key, StoredItem? Before) : ItemWriteIntent(Key, Before)
 {
     public override RejectedWrite ToRejected(string reason) => new(Key, null, reason);
 }
@@ -38,7 +53,7 @@ internal sealed record OrderCreation() : WriteIntent("");
 internal sealed record KeyPlacement(string Key, StoredItem? Item, bool IsMove, IReadOnlyList<Literal>? Behind) : WriteIntent(Key)
 {
     public override RejectedWrite? ToRejected(string reason) =>
-        Item is null ? null : new ItemPut(Item, null).ToRejected(reason) with { OwnValues = Literal.Map.Empty };
+        Item is null ? null : new ItemPut(Item, Edit: null, Before: null).ToRejected(reason) with { OwnValues = Literal.Map.Empty };
 }
 
 /// <summary>Deletes a key from a list's order.</summary>

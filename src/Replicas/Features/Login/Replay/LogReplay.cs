@@ -13,15 +13,17 @@ namespace Hhs.Actors.Replay;
 /// </para>
 /// <para>
 /// A new entry keeps the original's time, author name and predecessors, so it conflicts with the same writes of other users.
-/// A refused entry always loses at least one intent, or gives way to its saved replay. So the rounds of refusal and replay come to an end.
+/// A refused entry always loses at least a part of an intent, or gives way to its saved replay. So the rounds of refusal and replay come to an end.
 /// </para>
 /// <para>The class is not thread-safe, and each instance runs once.</para>
 /// </remarks>
 /// <param name="plan">The entries to replay.</param>
 /// <param name="rules">The rules for the kind of collection.</param>
+/// <param name="undos">The records of the undos in the old object.</param>
 /// <param name="writer">The writer for the copy.</param>
-internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWriter writer)
+internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords undos, ReplayWriter writer)
 {
+    private readonly UndoFilter _undoFilter = new(undos);
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
     // The entries of the copy that may be replays, by the id of their write. A copy or backup of this store may have written them.
@@ -43,7 +45,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         }
         foreach (int entry in plan.Originals)
         {
-            writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry));
+            writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry), undos.IsUndo(entry));
             Replay(entry);
             _successors[entry] = writer.At;
         }
@@ -87,15 +89,30 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, ReplayWrite
         // A refusal that names none of the entry's items applies to all of them.
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;
         if (isOfFormerKey) reasonForAll ??= RightLost;
+        string writeId = rules.WriteIdOf(plan.Source, entry);
+        var filtered = _undoFilter.Filter(entry, writeId, intents);
+        WriteOrReject(filtered.Where(intent => !doneKeys.Contains(intent.Key)), refusals, reasonForAll);
+        _undoFilter.Record(writeId, filtered, writer.HasRejected);
+        replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));
+    }
+
+    private void WriteOrReject(IEnumerable<WriteIntent> intents, List<EntryRefusal> refusals, string? reasonForAll)
+    {
         var remaining = new List<WriteIntent>();
-        foreach (var intent in intents.Where(intent => !doneKeys.Contains(intent.Key)))
+        foreach (var intent in intents)
         {
-            string? reason = refusals.Find(refusal => refusal.Key == intent.Key).Reason ?? reasonForAll;
+            string? reason = refusals.Find(refusal => refusal.Key == intent.Key).Reason;
+            // The server has judged the whole undo, so its verdict says nothing about the rest.
+            if (reason is not null && intent is ItemPut { IsReduced: true })
+            {
+                writer.ReviseWriteId();
+                reason = null;
+            }
+            reason ??= reasonForAll;
             if (reason is null) remaining.Add(intent);
             else writer.Reject(intent, reason);
         }
         if (remaining.Count > 0) rules.Write(remaining, writer);
-        replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));
     }
 
     private bool IsFirstOfBranch(int original) => !OldLog.PrevOf(original).ToArray().Any(plan.Originals.Contains);

@@ -27,6 +27,9 @@ internal static class OrderIntentWriter
             return;
         }
         var (view, first) = (order.View(writer.At), intents[0]);
+        // If the removal of an item was refused, its key has stayed. The undo of that removal must not insert the key a second time.
+        if (writer.IsUndo && !first.IsMove) intents = [.. intents.ExceptBy(view.Items(), intent => (Literal)intent.Key)];
+        if (intents.Count == 0) return;
         int to = first.Behind?.Select(key => IndexOf(view, key) + 1).FirstOrDefault(index => index > 0) ?? view.Count;
         int from = first.IsMove ? IndexOf(view, first.Key) : -1;
         var change = from >= 0

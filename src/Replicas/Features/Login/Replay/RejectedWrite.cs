@@ -14,6 +14,9 @@ public sealed record RejectedWrite(string Key, Literal? Item, string Reason)
     /// <summary>Returns the write without the values that came from the collection, which the server may have erased.</summary>
     internal RejectedWrite WithOwnValues() => new(Key, OwnValues ?? Item, Reason);
 
+    /// <summary>Marks all values as coming from the collection, as those of an undo do.</summary>
+    internal RejectedWrite WithoutOwnValues() => Item is null ? this : this with { OwnValues = Item is Literal.String ? (Literal)"" : Literal.Map.Empty };
+
     internal RejectedWrite<T> Read<T>(ItemSerializer<T> serializer) where T : notnull
     {
         if (Item is null) return new(Key, default, IsRemoved: true, Reason);

@@ -16,6 +16,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
 {
     private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _replayed = [];
     private readonly List<RejectedWrite> _rejected = [];
+    private readonly HashSet<string> _rejectedKeys = new(StringComparer.Ordinal);   // Those of the current original.
     private List<ContentHash> _written = [];
     private string _nonce = "";
 
@@ -30,15 +31,23 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
 
     public IReadOnlyList<RejectedWrite> Rejected => _rejected;
 
+    /// <summary>Whether the current original is an undo, revert or restore, whose values come from the history.</summary>
+    public bool IsUndo { get; private set; }
+
     /// <summary>Starts the replay of one original entry.</summary>
     /// <param name="original">The entry's hash.</param>
     /// <param name="nonce">The nonce of the new entries, which carries the original's time and author name.</param>
     /// <param name="at">The version of <see cref="Target"/> to write at.</param>
-    public void Begin(ContentHash original, string nonce, DagVersion at)
+    /// <param name="isUndo">The value of <see cref="IsUndo"/>.</param>
+    public void Begin(ContentHash original, string nonce, DagVersion at, bool isUndo)
     {
-        (_nonce, At) = (nonce, at);
+        (_nonce, At, IsUndo) = (nonce, at, isUndo);
         _replayed[original] = _written = [];
+        _rejectedKeys.Clear();
     }
+
+    /// <summary>Gives the new entries of the current original the next revision of its id, so that the server judges them anew.</summary>
+    public void ReviseWriteId() => _nonce = WriteIds.WithNextRevision(_nonce);
 
     /// <summary>Bases the next write on all entries of <see cref="Target"/>.</summary>
     public void MoveToHeads() => At = Log.FrontierVersion;
@@ -71,8 +80,15 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Adds a change to the rejected writes.</summary>
     public void Reject(WriteIntent intent, string reason)
     {
-        if (intent.ToRejected(reason) is { } write) _rejected.Add(write);
+        _rejectedKeys.Add(intent.Key);
+        if (intent.ToRejected(reason) is { } write) Report(IsUndo ? write.WithoutOwnValues() : write);
     }
+
+    /// <summary>Adds a write to the rejected writes, although a part of it may be written.</summary>
+    public void Report(RejectedWrite write) => _rejected.Add(write);
+
+    /// <summary>Returns whether the current original's change of an item was rejected.</summary>
+    public bool HasRejected(string key) => _rejectedKeys.Contains(key);
 
     private DagLog Log => local.Replica.Log;
 

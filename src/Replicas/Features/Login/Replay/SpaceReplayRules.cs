@@ -6,6 +6,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Replay;
@@ -72,19 +73,32 @@ internal sealed class SpaceReplayRules : IReplayRules
         var payload = space.Scope.PayloadOf(entry).Without(SignedPayload.Author).Without(SignedPayload.Signature).Without(SpacePayloads.PublicKeyField);
         var nameOf = SpaceText.NamesIn(space);
         var description = Literal.Map.Of(
-            ("require", Texts("require", condition => SpaceText.Condition(condition, nameOf))),
-            ("operations", Texts("ops", operation => SpaceText.Operation(nameOf(operation.Text("member")!), (Literal.Map)operation["payload"]!))));
-        return new(space.Scope.Log.HashOf(entry), payload, description);
+            ("require", Texts("require", condition => SpaceText.Condition(condition, nameOf))), ("operations", Operations(change => change)));
+        // Preconditions quote the values of the space.
+        var ownValues = Literal.Map.Of(("require", new Literal.Array()), ("operations", Operations(WithoutEditedValues)));
+        return new(space.Scope.Log.HashOf(entry), payload, description, ownValues);
+
+        Literal.Array Operations(Func<Literal.Map, Literal.Map> select) =>
+            Texts("ops", operation => SpaceText.Operation(nameOf(operation.Text("member")!), select((Literal.Map)operation["payload"]!)));
 
         Literal.Array Texts(string field, Func<Literal.Map, string> format) =>
             new([.. ((Literal.Array)payload[field]!).Items.ToArray().Select(item => (Literal)format((Literal.Map)item))]);
     }
 
-    private sealed record TransactionIntent(ContentHash Entry, Literal.Map Payload, Literal Description) : WriteIntent("")
+    // An edit of a map's item repeats the item as it was added, and the unchanged parts of nested objects. So only the names of its fields stay.
+    private static Literal.Map WithoutEditedValues(Literal.Map operation)
+    {
+        if (operation["fields"] is not Literal.Map fields) return operation;
+        string[] names = [.. ValueMerge.NamesOf(fields)];
+        bool editsItem = names.Any(name => ItemLayout.ParseField(name) is (not null, not ""));
+        return editsItem ? operation.With("fields", new Literal.Array([.. names.Select(name => (Literal)name)])) : operation;
+    }
+
+    private sealed record TransactionIntent(ContentHash Entry, Literal.Map Payload, Literal Description, Literal OwnValues) : WriteIntent("")
     {
         public ContentHash Original => SpacePayloads.OriginalOf(Payload) ?? Entry;
 
-        public override RejectedWrite ToRejected(string reason) => new(Original.ToString(), Description, reason);
+        public override RejectedWrite ToRejected(string reason) => new(Original.ToString(), Description, reason) { OwnValues = OwnValues };
     }
 
     private const string Restored = "the server was restored from a backup, and has accepted a conflicting transaction";
