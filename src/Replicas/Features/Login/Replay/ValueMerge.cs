@@ -86,9 +86,9 @@ internal static class ValueMerge
     {
         Literal[] removed = [.. IndicesMissingFrom(after, before).Select(index => before.Items[index])];
         Literal[] added = [.. IndicesMissingFrom(before, after).Select(index => after.Items[index])];
-        if (removed.Length == added.Length) return new([.. removed.Zip(added, ChangedPart)]);
         // An added object may be an edit of any removed one.
-        return new(removed.Length == 0 ? added : [.. added.Where(element => element is not (Literal.Map or Literal.Array))]);
+        if (removed.Length > ComparedElementsMax) return new([.. added.Where(element => element is not Literal.Array && AsObject(element) is null)]);
+        return new([.. added.Select(element => removed.Aggregate(element, (changed, old) => ChangedPart(old, changed)))]);
     }
 
     // Returns the indices of the elements that have no partner in the other array.
@@ -122,4 +122,7 @@ internal static class ValueMerge
     private static Literal.Map? AsObject(Literal value) => value is Literal.Map map && !IsEmpty(map) && !Attachment.TryRead(map, out _) ? map : null;
 
     private static Literal.Map SpelledAs(Literal.Map map, Literal.Map model) => new StoredItem("", true, map).SpelledAs(NamesOf(model), model.Has).Properties;
+
+    // Each added element is compared with each removed one. With more removed elements, added objects are left out as a whole.
+    private const int ComparedElementsMax = 100;
 }
