@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Hosting.Tests.Login.Replay;
 using Hhs.Peer;
 using Hhs.Protocols.Login;
 
@@ -48,6 +49,26 @@ public sealed class LostRightTests
 
         await eve.Peer.Loop.InvokeAsync(() => eve.Peer.Login.Dismiss(eve.IdOf("boards/a")));
         await eve.WhenAsync(state => state.Rejected.Count == 0);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_sync_state_has_one_list_with_a_refused_write_and_a_write_after_the_lost_right()
+    {
+        await using var server = await PartsServer.StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(PartsServer.Map);
+        await parts.PutAsync("refused", new("bad"));
+        await ann.WhenAsync(state => state is { Unsaved: 0, RejectedWrites.Count: 1 }, PartsServer.Map);
+        await ann.LeaveAsync();
+        await parts.PutAsync("late", new("late"));
+        await server.GiveAsync("ann", Access.None, PartsServer.Map);
+
+        var both = await ann.ReturnAsync(server);
+        Assert.True(both is { Refused.Count: 1, Rejected.Count: 1 });
+        Assert.Equal(["refused", "late"], both.RejectedWrites.Select(write => write.Key));
+        Assert.Equal(both, await ann.SavedAsync(PartsServer.Map));
+        await ann.DismissAsync();
+        await ann.WhenAsync(state => state.RejectedWrites.Count == 0, PartsServer.Map);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -30,8 +30,8 @@ public sealed class ServerSpaceSample
         Assert.Equal(9, (await shops["a"].ReadAsync(shop => shop.Stock))["pen"]);
         Assert.Equal(["a"], await shops.NamesAsync());
         await space.TransactAsync((shop, tx) => tx.Put(shop.Orders, "18", new Order("bob", "pen")));
-        var state = await peer.SyncStatesAsync("shops/a").FirstAsync(state => state.Refused.Count > 0);
-        Assert.Equal("Add orders in your own name.", state.Refused[0].Reason);
+        var state = await peer.SyncStatesAsync("shops/a").FirstAsync(state => state.RejectedWrites.Count > 0);
+        Assert.Equal("Add orders in your own name.", state.RejectedWrites[0].Reason);
         Assert.Equal((await space.SpaceAsync()).Id, (await peer.ServerSpaceAsync("shops/a")).Id);
         Assert.True(await peer.SyncAsync(Hang.Wait));
 

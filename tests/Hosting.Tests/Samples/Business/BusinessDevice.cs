@@ -51,7 +51,7 @@ internal sealed class BusinessDevice : IAsyncDisposable
     {
         await SyncAsync();
         var state = await Peer.SyncStatesAsync(name).FirstAsync();
-        return [.. state.Refused.Select(write => write.Reason)];
+        return [.. state.RejectedWrites.Select(write => write.Reason)];
     }
 
     public async ValueTask DisposeAsync()

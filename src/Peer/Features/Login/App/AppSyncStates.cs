@@ -15,7 +15,7 @@ internal sealed class AppSyncStates(HhsPeer app)
         var running = await app.Lifetime.OpenAsync(cancel);
         var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
         await foreach (var state in running.Peer.Login.StatesAsync(id, cancel).ConfigureAwait(false))
-            yield return running.Guard!.Refusal is null ? state : state with { Refused = [] };
+            yield return running.Guard!.Refusal is null ? state : state with { Refused = [], RejectedWrites = [] };
     }
 
     /// <inheritdoc cref="HhsPeer.StoreSyncStatesAsync"/>

@@ -15,6 +15,7 @@ internal sealed class WriteTally(ServerCollection collection)
     private int[] _rejected = [];   // The rejected entries that are still in the log, and that are not dismissed.
     private IReadOnlyList<(Position Before, Position Version)> _ranges = [];
     private IReadOnlyList<RejectedWrite> _transactions = [];
+    private (object? Refused, object? Ranges, IReadOnlyList<RejectedWrite> Writes) _described = (null, null, []);
 
     /// <summary>
     /// The attachments that only rejected entries refer to. They are not counted as unsaved, because those writes are already reported to the user.
@@ -40,16 +41,17 @@ internal sealed class WriteTally(ServerCollection collection)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
 
         var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
-        if (target is GuardedObject) return new(access, SyncStatus.Offline, null, unsaved.Count(), _ranges) { Refused = collection.Refused.All };
+        var state = new SyncState(access, SyncStatus.Offline, null, unsaved.Count(), []);
+        if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
         // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
         if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;
-        return new(access, SyncStatus.Offline, null, unsaved.Count(), []) { Refused = _transactions };
+        return state with { Refused = _transactions, RejectedWrites = _transactions };
 
         KeyRole RoleOf(int entry) => collection.RoleOf(target, entry);
 
         // Normally the collection's permissions show whether the write of a former key is ignored.
         // But a user without any access never receives the entry that revoked the key.
-        // For that user, every such write counts as rejected unless the server has saved it.
+        // For that user, every such write counts as rejected unless the server has confirmed it, at the latest in its report on the lost access.
         bool IsRejected(int entry) =>
             RoleOf(entry) == KeyRole.Former
             && !collection.Refused.Repeated.Contains(log.HashOf(entry))
@@ -72,13 +74,23 @@ internal sealed class WriteTally(ServerCollection collection)
         .Concat(collection.Rules.FindRolledBack(target, collection.Keys.Ids).Select(each => each.Entry))
         .DefaultIfEmpty(-1).Max() + 1;
 
+    // States compare their lists by reference, so the instance must change only with the writes.
+    private IReadOnlyList<RejectedWrite> Describe(ReplicatedObject target)
+    {
+        var refused = collection.Refused.All;
+        if (_rejected.Length == 0) return refused;
+        if (_described.Refused != refused || _described.Ranges != _ranges) _described = (refused, _ranges, ListRejected(target));
+        return _described.Writes;
+    }
+
     // The search reads the whole log, so it is repeated only when the keys or the permissions have changed.
     private void UpdateRejected(ReplicatedObject target, Func<int, bool> isRejected)
     {
         var (log, keys, authority) = (target.Scope.Log, collection.Keys, (target as GuardedObject)?.Authority);
         int[] voided = authority is null ? [] : collection.Voided.Find(authority);
         var advances = authority is null ? null : log.PositionOf([.. authority.Advances(log.FrontierVersion)]);
-        var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided);
+        var savedWithoutAccess = collection.Access == Access.None ? collection.Saved : null;
+        var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided, savedWithoutAccess);
         bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
         if (!mayHaveRejected || cacheKey.Equals(_cacheKey)) return;
 

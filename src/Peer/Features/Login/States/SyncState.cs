@@ -26,7 +26,7 @@ public enum SyncStatus
 /// <param name="Trouble">The reason why the collection is not online; null if it is online, or if no reason is known.</param>
 /// <param name="Unsaved">The number of your writes and files that the server has not stored yet.</param>
 /// <param name="Rejected">
-/// Your writes that all devices ignore, because you had lost write access.
+/// The part of <see cref="RejectedWrites"/> that all devices ignore, because you had lost write access.
 /// After the server is restored from a backup, the list also has saved writes of other users that are now ignored.
 /// Each item holds the collection's versions before and after a series of such writes.
 /// </param>
@@ -34,7 +34,10 @@ public sealed record SyncState(
     Access Access, SyncStatus Status, string? Trouble, int Unsaved,
     [property: JsonConverter(typeof(RejectedWritesConverter))] IReadOnlyList<(Position Before, Position Version)> Rejected)
 {
-    /// <summary>Your writes that the server has refused, each with its reason, oldest first. They are listed until you dismiss them.</summary>
-    /// <remarks><c>HhsPeer.RejectedAsync</c> returns these writes and those of <see cref="Rejected"/> as typed items.</remarks>
+    /// <summary>All writes that do not count, whatever the cause, each with its reason. They are listed until you dismiss them.</summary>
+    /// <remarks><c>HhsPeer.RejectedAsync</c> returns the same writes as typed items. Source: docs/server/rejected-writes.md.</remarks>
+    public IReadOnlyList<RejectedWrite> RejectedWrites { get; init => field = value ?? []; } = [];
+
+    /// <summary>The part of <see cref="RejectedWrites"/> that the server has refused or erased, oldest first.</summary>
     public IReadOnlyList<RejectedWrite> Refused { get; init => field = value ?? []; } = [];
 }
