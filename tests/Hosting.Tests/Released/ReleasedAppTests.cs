@@ -1,14 +1,9 @@
-using System.IO.Compression;
-using System.Security.Claims;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Peer;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting.Tests.Released;
 
@@ -19,52 +14,52 @@ internal sealed record ReleasedCard(string Title, bool Done, Attachment? Photo =
 internal sealed partial class ReleasedJson : JsonSerializerContext;
 
 /// <summary>The folders of servers and devices, as earlier releases wrote them, show what they showed then.</summary>
-/// <remarks>They hold an unsaved write, a rejected write, a file and a private map. Their keys protect nothing.</remarks>
+/// <remarks>They hold an unsaved write, a rejected write, a file and a private map.</remarks>
 public sealed class ReleasedAppTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-released").FullName;
+    private readonly ReleasedFolders _folders = new();
     private readonly List<string> _shown = [];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folders.Dispose();
 
     [Fact(Timeout = Hang.Test)]
     public async Task The_server_and_devices_of_0bc3fe50_open_whole_and_sync()
     {
-        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "Released", "0bc3fe50.zip"), _folder, Cancel);
+        await _folders.ExtractAsync("0bc3fe50");
         await using var app = await StartServerAsync();
         var sync = new Uri($"{app.Urls.Single()}/sync");
         var board = app.Services.GetRequiredService<IReplicatedMaps<ReleasedCard>>()["a"];
 
         await ShowAsync("server", board);
-        await using (var offline = Device("ann", "ann", new(sync, "/nowhere"))) await ShowAsync("ann, offline", Board(offline));
+        await using (var offline = _folders.Device("ann", "ann", new(sync, "/nowhere"))) await ShowAsync("ann, offline", Board(offline));
         await ShowSyncedAsync("ann", "ann", sync);
         await ShowSyncedAsync("eve", "eve", sync);
         await ShowSyncedAsync("ann", "new", sync);
         await ShowAsync("server", board);
-        await using var alone = new HhsPeer { Folder = Path.Join(_folder, "alone") };
+        await using var alone = new HhsPeer { Folder = _folders.At("alone") };
         await ShowAsync("todos", alone.Map("todos", ReleasedJson.Default.ReleasedCard));
         await ShowAsync("gifts", alone.Map("gifts", ReleasedJson.Default.ReleasedCard, isPrivate: true));
         await app.StopAsync(Cancel);
 
-        Assert.Equal(await File.ReadAllLinesAsync(Path.Join(_folder, "expected.txt"), Cancel), _shown);
+        Assert.Equal(await _folders.ExpectedAsync(), _shown);
         foreach (string name in (string[])["ann", "eve", "alone"]) AssertMigrated(name);
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_device_of_91a925b3_keeps_its_keys_its_unsaved_and_refused_writes_and_its_partly_fetched_file()
     {
-        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "Released", "91a925b3.zip"), _folder, Cancel);
+        await _folders.ExtractAsync("91a925b3");
         await using var app = await StartServerAsync();
         var sync = new Uri($"{app.Urls.Single()}/sync");
         Attachment photo;
-        await using (var offline = Device("ann", "ann", new(sync, "/nowhere")))
+        await using (var offline = _folders.Device("ann", "ann", new(sync, "/nowhere")))
         {
             photo = (await Board(offline).GetAsync("fern"))!.Photo!;
             var state = await offline.SyncStatesAsync("boards/a", Cancel).FirstAsync(Cancel);
             string[] shown = [$"{offline.KeyId}", $"{state.Unsaved} unsaved", $"{await offline.Attachments.StatusAsync(photo, Cancel)}"];
-            Assert.Equal(await File.ReadAllLinesAsync(Path.Join(_folder, "expected.txt"), Cancel), shown);
+            Assert.Equal(await _folders.ExpectedAsync(), shown);
             var refused = Assert.Single(await offline.RejectedAsync("boards/a", ReleasedJson.Default.ReleasedCard, Cancel));
             Assert.Equal(("rude", "Be polite."), (refused.Item!.Title, refused.Reason));
             Assert.Equal(new("Bike", true), await offline.Map("gifts", ReleasedJson.Default.ReleasedCard, isPrivate: true).GetAsync("bike"));
@@ -72,45 +67,27 @@ public sealed class ReleasedAppTests : IDisposable
         }
         AssertMigrated("ann");
 
-        await using var ann = Device("ann", "ann", sync);
+        await using var ann = _folders.Device("ann", "ann", sync);
         await ann.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 }, Cancel);
         var saved = await app.Services.GetRequiredService<IReplicatedMaps<ReleasedCard>>()["a"].ToDictionaryAsync();
         Assert.Equal(["after", "fern", "unsaved"], saved.Keys.Order());
-        Assert.Equal(new byte[70_000], await File.ReadAllBytesAsync(await ann.Attachments.SaveAsync(photo, _folder, cancel: Cancel), Cancel));
+        Assert.Equal(new byte[70_000], await File.ReadAllBytesAsync(await ann.Attachments.SaveAsync(photo, _folders.At(""), cancel: Cancel), Cancel));
         await app.StopAsync(Cancel);
     }
 
     private void AssertMigrated(string name)
     {
-        Assert.True(File.Exists(Path.Join(_folder, name, "device.db")));
-        Assert.False(File.Exists(Path.Join(_folder, name, "attachments.hhs")));
+        Assert.True(File.Exists(Path.Join(_folders.At(name), "device.db")));
+        Assert.False(File.Exists(Path.Join(_folders.At(name), "attachments.hhs")));
     }
 
-    private async Task<WebApplication> StartServerAsync()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Configuration.Sources.Clear();   // the samples' settings lie beside the tests
-        builder.Configuration.AddInMemoryCollection([new("Hhs:data-directory", Path.Join(_folder, "server"))]);
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Logging.ClearProviders();
-        builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
-            .AddMaps<ReleasedCard>("boards").AddLists<string>("steps").AddLogs<string>("chats").AddTexts("notes");
-        var app = builder.Build();
-        app.Use((http, next) =>
-        {
-            if ($"{http.Request.Headers.Authorization}".Split(' ') is ["Bearer", var name])
-                http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "test"));
-            return next(http);
-        });
-        app.MapHhs("/sync", (ClaimsPrincipal user, string name) => user.Identity!.Name == "ann" ? Access.Write : Access.Read);
-        await app.StartAsync(Cancel);
-        return app;
-    }
+    private Task<WebApplication> StartServerAsync() => _folders.StartServerAsync(
+        hhs => hhs.AddMaps<ReleasedCard>("boards").AddLists<string>("steps").AddLogs<string>("chats").AddTexts("notes"),
+        (user, _) => user.Identity!.Name == "ann" ? Access.Write : Access.Read);
 
     private async Task ShowSyncedAsync(string user, string name, Uri server)
     {
-        await using var peer = Device(user, name, server);
+        await using var peer = _folders.Device(user, name, server);
         await Board(peer).CountAsync();
         _shown.Add($"{name} synced: {await peer.SyncAsync(Hang.Wait, Cancel)}");
         var state = await peer.SyncStatesAsync("boards/a", Cancel)
@@ -135,9 +112,6 @@ public sealed class ReleasedAppTests : IDisposable
         var items = (await map.ToDictionaryAsync()).OrderBy(item => item.Key, StringComparer.Ordinal);
         _shown.Add($"{label}: {string.Join("; ", items.Select(item => $"{item.Key} = {item.Value.Title}, {item.Value.Done}"))}");
     }
-
-    private HhsPeer Device(string user, string name, Uri server) =>
-        new() { Folder = Path.Join(_folder, name), Server = server, Token = _ => Task.FromResult<string?>(user) };
 
     private static IReplicatedMap<ReleasedCard> Board(HhsPeer peer) => peer.Map("boards/a", ReleasedJson.Default.ReleasedCard);
 }
