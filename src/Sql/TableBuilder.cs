@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
@@ -168,6 +169,7 @@ internal sealed class TableBuilder(
         void Switch()
         {
             if (Outdated() is not { } outdated) return;
+            if (isErased) CopiedEdits.Complete(database, outdated, CopiedNoncesOf(id));
             foreach (var table in TableCatalog.Groups(catalog.Tables).First(group => group.Any(each => each.Name == name)))
                 EditStore.Refuse(database, table, keepsNewRows: table.Member is null, OldRowError);
             database.SaveDefinition(outdated with { Object = id, Member = member, Version = null, PendingWork = PendingWork.Columns, Error = null });
@@ -179,6 +181,9 @@ internal sealed class TableBuilder(
                 throw EditPlanner.Refusal($"the table '{name}' cannot show the object that has its name now: {error}");
         }
     }
+
+    private IEnumerable<string> CopiedNoncesOf(ContentHash copy) =>
+        new LocalNames(node.Journal).All.Where(each => each.Id == copy).SelectMany(each => new GenerationStore(node.Journal).SqlNoncesOf(each.Name));
 
     // Returns whether the table had no rows before its pending edits were made.
     private bool HasNoStoredRows(TableDefinition table) => !database.Exists(table.Name) || database.Connection.QueryStrings(

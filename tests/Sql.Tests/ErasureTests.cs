@@ -5,6 +5,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Hosting;
+using Hhs.Sql.Kept;
+using Hhs.Sql.Sqlite;
 using Hhs.Sql.Tests.Typed;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -139,6 +141,39 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
         Assert.Equal(inserted.Order(), shown.Concat(_database.Ask("select key from hhs_refused")).Order());
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("visits", 1)]
+    [InlineData("visits", 2)]
+    [InlineData("plans", 1)]
+    [InlineData("jobs", 1)]
+    public async Task An_insert_that_was_written_before_a_forgetting_but_is_still_pending_counts_once(string family, int forgettings)
+    {
+        var (choice, table) = (Choose($"{family}/north", isTyped: true), $"{family}_north");
+        await StartAsync(choice);
+        await Tables.DisposeAsync();
+        _database.Ask($"insert into {table} (key, title) values ('1', 'written')");
+        var interrupted = SqliteTables.Open(_database.Target);
+        interrupted.OnStep = step => _ = step == RoundStep.Written ? throw new OperationCanceledException() : 0;
+        await using (var tables = new ObjectTables(_app!.Services.GetRequiredService<HhsNode>(), interrupted))
+            await Assert.ThrowsAsync<OperationCanceledException>(() => tables.WhenCurrentAsync());
+        _database.Ask($"insert into {table} (key, title) values ('2', 'not written')");
+
+        for (int i = 0; i < forgettings; i++)
+        {
+            await (family switch
+            {
+                "visits" => _app.Services.GetRequiredService<IReplicatedLogs<Job>>().ForgetHistoryAsync("north"),
+                "plans" => _app.Services.GetRequiredService<IReplicatedLists<Job>>().ForgetHistoryAsync("north"),
+                _ => Jobs.ForgetHistoryAsync("north"),
+            });
+        }
+
+        await StartAsync(choice);
+        await Tables.WhenCurrentAsync();
+        Assert.Equal(["not written", "written"], _database.Ask($"select title from {table} order by 1"));
+        Assert.Empty(_database.Ask("select reason from hhs_refused"));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task An_updater_that_is_two_forgettings_behind_does_not_take_them_for_a_deletion()
     {
@@ -196,7 +231,8 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
         var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0", "--Hhs:data-directory", _folder]);
         builder.Logging.ClearProviders();
         builder.Services.AddAuthorization();
-        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs").AddTexts("notes").AddSpaces<Shop>("shops");
+        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs").AddTexts("notes").AddSpaces<Shop>("shops")
+            .AddLogs<Job>("visits").AddLists<Job>("plans");
         builder.Services.AddTables(_database.Target, chosen, takeEdits: true);
         _app = builder.Build();
         _app.MapHhs("/sync", (ClaimsPrincipal user, string name) => Access.Write).RequireAuthorization();

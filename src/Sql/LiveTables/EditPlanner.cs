@@ -27,7 +27,7 @@ internal sealed record EditBatch(IReadOnlyList<Edit> Edits, params IReadOnlyList
         new ObjectMessages.Marked(Nonce, i == 0 && Commands.Count > 1 ? new TableMessages.Leading(command, [.. Commands.Skip(1)]) : command));
 
     /// <summary>The prefix of the nonce (a unique identifier) in each entry that was written for an SQL edit.</summary>
-    public const string NoncePrefix = "sql.";
+    public const string NoncePrefix = CopiedSqlEdits.NoncePrefix;
 
     /// <summary>The number of leading hex digits of an edit's id that are copied into the batch's identifier, <c>Nonce</c>.</summary>
     public const int IdDigits = 16;

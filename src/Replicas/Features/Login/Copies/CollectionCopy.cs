@@ -28,6 +28,9 @@ namespace Hhs.Actors.Objects;
 /// <param name="LastEntries">For each writer except the server, the newest of its entries that took effect in the frozen object.</param>
 internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batches, Position Heads, IReadOnlyDictionary<KeyId, Position> LastEntries)
 {
+    /// <summary>The nonces of the newest SQL edits in the frozen object. See <see cref="CopiedSqlEdits"/>.</summary>
+    public IReadOnlyList<string> SqlNonces { get; init; } = [];
+
     /// <summary>Copies a frozen map, list, log or text.</summary>
     /// <param name="journal">The server's store. It must have the permissions of both objects.</param>
     /// <param name="id">The frozen object.</param>
@@ -44,7 +47,8 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
             if (!stored.TryGet(id, out var source) || !source.Scope.Log.Frontier.Equals(heads))
                 throw new HhsException(new(RejectCode.NotStored, $"the store has lost entries of object {id}"));
             var batches = Write([.. CommandsFor(source)], create, stored, server, out var copiedHeads);
-            return new(batches, copiedHeads, LastEntriesOf((GuardedObject)source, server.KeyId));
+            var guarded = (GuardedObject)source;
+            return new(batches, copiedHeads, LastEntriesOf(guarded, server.KeyId)) { SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId) };
         }
         catch (Exception) when (!journal.Contains(id, id))
         {

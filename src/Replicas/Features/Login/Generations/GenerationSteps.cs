@@ -156,6 +156,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
         {
             copy = CollectionCopy.Of(host.Journal, former.Id, frozen.Frontier, payloads[^1], host.Identity);
             _store.PutLastEntries(step.Name, state.Number, copy.LastEntries);
+            _store.AddSqlNonces(step.Name, copy.SqlNonces);
         }).ConfigureAwait(false);
 
         await host.CreateAsync(step.Name, payloads).ConfigureAwait(false);
@@ -181,7 +182,11 @@ internal sealed class GenerationSteps(IGenerationHost host)
         await SetNameAsync(step.Name, copy).ConfigureAwait(false);
         await host.MoveRightsAsync(step.Name, step.Obsolete, copy).ConfigureAwait(false);
         foreach (var id in step.Obsolete) await host.DropAsync(id).ConfigureAwait(false);
-        await host.WithStoreAsync(() => _store.DeleteLastEntriesBefore(step.Name, state.Origin)).ConfigureAwait(false);
+        await host.WithStoreAsync(() =>
+        {
+            _store.DeleteLastEntriesBefore(step.Name, state.Origin);
+            if (state.IsDeleted) _store.DeleteSqlNonces(step.Name);
+        }).ConfigureAwait(false);
         await TryReplaceAsync(step.Name, state, done).ConfigureAwait(false);
         host.OnChanged(step.Name, step.Obsolete);
     }

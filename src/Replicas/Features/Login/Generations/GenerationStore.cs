@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 
@@ -65,6 +66,23 @@ internal sealed class GenerationStore(IJournal journal)
         }
     }
 
+    /// <summary>Returns the nonces of the newest SQL edits in the name's forgotten generations. See <see cref="CopiedSqlEdits"/>.</summary>
+    public IReadOnlyList<string> SqlNoncesOf(string name) =>
+        journal.TryGetSetting(SqlNoncesKey(name), out var value) ? Encoding.UTF8.GetString(value.Span).Split('\n') : [];
+
+    /// <summary>Stores nonces before the earlier ones, because a table can be several generations behind.</summary>
+    public void AddSqlNonces(string name, IReadOnlyList<string> nonces)
+    {
+        if (nonces.Count == 0) return;
+        var newest = nonces.Union(SqlNoncesOf(name), StringComparer.Ordinal).Take(CopiedSqlEdits.NoncesMax);
+        journal.PutSetting(SqlNoncesKey(name), Encoding.UTF8.GetBytes(string.Join('\n', newest)));
+    }
+
+    public void DeleteSqlNonces(string name)
+    {
+        if (journal.TryGetSetting(SqlNoncesKey(name), out _)) journal.PutSetting(SqlNoncesKey(name), null);
+    }
+
     // Writes one field on each line. A name has no control characters.
     private static byte[] Encode(NameGeneration state)
     {
@@ -92,6 +110,8 @@ internal sealed class GenerationStore(IJournal journal)
     private static ContentHash[] ParseHashes(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(id => ContentHash.Parse(id))];
 
     private static string LastEntriesPrefix(string name) => $"{StoreKeys.Login}last-entries/{HashOf(name)}/";
+
+    private static string SqlNoncesKey(string name) => $"{StoreKeys.Login}sql-nonces/{HashOf(name)}";
 
     private static ContentHash HashOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/generation {name}"));
 
