@@ -69,7 +69,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             _savedLastUse[hosted.Id] = hosted.LastUsed;
             // A hosted object with no stored bytes was still being fetched when the relay actor stopped.
             // Queue its fetch again, although the old one may still be running.
-            if (hosted.Bytes == 0) EnqueueFetch(hosted.Id, hosted.Owner, null);
+            // An expired one was being dropped instead, and a fetch would count as a use. The sweep finishes that drop.
+            if (hosted.Bytes == 0 && Now - hosted.LastUsed < quotas.Retain) EnqueueFetch(hosted.Id, hosted.Owner, null);
         }
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);

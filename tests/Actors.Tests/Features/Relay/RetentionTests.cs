@@ -1,5 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
+using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
 using Hhs.Actors.Tests.Mesh;
@@ -59,6 +60,17 @@ public sealed class RetentionTests : IAsyncLifetime
         Assert.Equal([album, photo], await HostedAsync());
         await StartOnAsync(day: 203);
         await Eventually.Holds(async () => (await HostedAsync()).Count == 0, "the photo follows its album");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_expired_object_whose_drop_was_interrupted_is_not_fetched_again()
+    {
+        // The relay removes an object first, and its record afterwards.
+        var dropped = ContentHash.Of([1]);
+        RelayRecord.Save(_relay.Journal, new(dropped, MeshNet.NewKey().KeyId, _now));
+        await StartOnAsync(day: 92);
+        Assert.Empty(await HostedAsync());
+        await Eventually.Holds(() => !RelayRecord.Exists(_relay.Journal, dropped), "its record is removed");
     }
 
     private async Task StartOnAsync(double day)
