@@ -8,19 +8,14 @@ internal sealed class StoredPrivateObjects(IJournal journal)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<ContentHash> _ids = [];
-    // The store numbers its objects in sequence. This is the number of the first object that has not been checked for being private.
-    private long _next;
+    private readonly NewPrivateObjects _new = new(journal);
 
     /// <summary>Returns the current private objects, each with its number of entries.</summary>
     public IReadOnlyList<ObjectSummary> Current()
     {
         lock (_lock)
         {
-            foreach (var item in journal.ObjectsFrom(_next))
-            {
-                if (PrivateObjects.IsPrivate(journal, item.ObjectId)) _ids.Add(item.ObjectId);
-                _next = Math.Max(_next, item.Number + 1);
-            }
+            _ids.UnionWith(_new.FindAll());
             if (_ids.Count == 0) return [];
             ObjectSummary[] stored = [.. journal.Objects.Where(item => _ids.Contains(item.ObjectId))];
             _ids.IntersectWith(stored.Select(item => item.ObjectId));

@@ -26,10 +26,10 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly HashSet<ContentHash> _objects = [];
-    // The store numbers its objects in sequence. This is the number of the first object that has not been examined yet.
-    private long _nextObjectNumber;
+    private readonly NewPrivateObjects _newObjects = new(host.Journal);
     // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
     private long _bytesAtLastRead = -1;
+    private long _polls;
     private Literal.Map _writtenFields = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
     // The name that this device had before it switched to another user or key. It is reused when the device registers its name again.
@@ -86,7 +86,7 @@ internal sealed class PersonHome(IPersonHost host)
         {
             if (_own.Home is not [var create, ..] initialEntries) return;
             long bytes = host.Journal.BytesOf(create.Hash);
-            if (!FindNew() && onlyIfChanged && bytes == _bytesAtLastRead && !_isBehind) return;
+            if (!FindNew(isPoll: onlyIfChanged) && onlyIfChanged && bytes == _bytesAtLastRead && !_isBehind) return;
             var localFields = LocalObjectFields();
             if (localFields.Count == 0 && bytes == 0 && !FetchesAll) return;
             if (bytes == _bytesAtLastRead && !_isBehind && localFields.Equals(_writtenFields) && _hasFetched == FetchesAll) return;
@@ -268,16 +268,14 @@ internal sealed class PersonHome(IPersonHost host)
         return home;
     }
 
-    private bool FindNew()
+    private bool FindNew(bool isPoll)
     {
         int before = _objects.Count;
-        foreach (var one in host.Journal.ObjectsFrom(_nextObjectNumber))
+        var found = isPoll && ++_polls % PollsPerFullScan != 0 ? _newObjects.FindLatest() : _newObjects.FindAll();
+        _objects.UnionWith(found);
+        foreach (var id in found)
         {
-            _nextObjectNumber = Math.Max(_nextObjectNumber, one.Number + 1);
-            if (!PrivateObjects.IsPrivate(host.Journal, one.ObjectId)) continue;
-            _objects.Add(one.ObjectId);
-            if (host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + one.ObjectId, out _))
-                host.Journal.PutSetting(StoreKeys.DroppedPrivate + one.ObjectId, null);
+            if (host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + id, out _)) host.Journal.PutSetting(StoreKeys.DroppedPrivate + id, null);
         }
         return _objects.Count > before;
     }
@@ -304,4 +302,5 @@ internal sealed class PersonHome(IPersonHost host)
         $"your recovery phrase was written down with an early version: {MessageHints.TypePhrase}");
 
     private static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromSeconds(3);
+    private const int PollsPerFullScan = 120;
 }
