@@ -85,7 +85,9 @@ internal sealed class BlindRelayRegistry<TNode>(DoorSettings settings, IRandomSo
         if (!_calls.TryTake(network, now)) return null;
         if (registration.PendingCalls >= settings.WaitingMax) return null;
         why = CallRefusal.TooManyPassed;
-        if (_relayedCount >= settings.PassedMax || registration.RelayedCount >= settings.PassedPerNodeMax) return null;
+        // A pending call counts too, because its answer cannot be refused.
+        if (_relayedCount + _pendingCalls.Count >= settings.PassedMax) return null;
+        if (registration.RelayedCount + registration.PendingCalls >= settings.PassedPerNodeMax) return null;
         string ticket = RelayedAddress.NewTicket(random);
         registration.PendingCalls++;
         _pendingCalls.Add(ticket, registration);

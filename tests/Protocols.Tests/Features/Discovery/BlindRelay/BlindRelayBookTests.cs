@@ -82,12 +82,13 @@ public class BlindRelayBookTests
     [Fact]
     public void Callers_are_bounded_for_a_node_for_a_network_and_in_all()
     {
-        var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 4, PassedPerNodeMax = 1 });
+        var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 5, PassedPerNodeMax = 2 });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
         string[] tickets = [.. Enumerable.Range(0, 2).Select(i => book.Call("door", "street", default, out _)!.Value.Ticket)];
         Assert.Equal(CallRefusal.TooManyCalls, Refusal("another street"));
         book.CancelCall(tickets[0]);
         Assert.NotNull(book.Answer(tickets[1]));
+        Assert.NotNull(book.Answer(book.Call("door", "street", default, out _)!.Value.Ticket));
         Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
         Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
         Assert.Equal(CallRefusal.TooManyCalls, Refusal("street"));
@@ -97,6 +98,18 @@ public class BlindRelayBookTests
             Assert.Null(book.Call("door", network, default, out var why));
             return why;
         }
+    }
+
+    [Theory]
+    [InlineData(3, 64)]
+    [InlineData(1024, 3)]
+    public void Calls_that_wait_together_do_not_exceed_the_limits_on_connections(int inAll, int perNode)
+    {
+        var book = Book(new() { PassedMax = inAll, PassedPerNodeMax = perNode });
+        Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
+        string[] tickets = [.. Enumerable.Range(0, 8).Select(i => book.Call("door", "street", default, out _)?.Ticket).OfType<string>()];
+        foreach (string ticket in tickets) book.Answer(ticket);
+        Assert.Equal(3, book.RelayedCount);
     }
 
     private static BlindRelayRegistry<Node> Book(DoorSettings settings) => new(settings, new SeededRandom(1));
