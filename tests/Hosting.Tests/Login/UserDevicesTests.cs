@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Protocols.Login;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -43,6 +44,26 @@ public sealed class UserDevicesTests
 
         Task IsCurrentAsync() => Eventually.Holds(
             async () => await users.DevicesAsync("tina") is [{ IsConnected: true, Behind: [], ObsoleteCopies: 0 }], "the phone has everything");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revoked_device_has_no_obsolete_copies_once_it_has_been_told_to_erase_them()
+    {
+        await using var server = await new TeamServer().StartAsync((builder, _) =>
+        {
+            builder.Services.Configure<HhsLoginOptions>(options => options.WipeOnLostAccess = true);
+        });
+        await using var phone = await UserDevice.LogInAsync(server, "eve");
+        await phone.SaveAsync("by eve");
+        await phone.LeaveAsync();
+        await server.AllGoneAsync("eve");
+
+        await server.Users.RevokeAsync("eve");
+        Assert.Equal(1, Assert.Single(await server.Users.DevicesAsync("eve")).ObsoleteCopies);
+        await phone.ComeBackAsync(server);
+        await Eventually.Holds(() => phone.Heard.OfType<LoginMessage.Gone>().Any(), "the phone is told");
+        await server.AllGoneAsync("eve");
+        await Eventually.Holds(async () => await server.Users.DevicesAsync("eve") is [{ ObsoleteCopies: 0 }], "the count falls");
     }
 
     [Fact(Timeout = Hang.Test)]

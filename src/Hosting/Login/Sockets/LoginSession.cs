@@ -195,6 +195,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     {
         if (socket.IsClosed || _key is null || !rights.IsLoginRevoked(Device)) return socket.IsClosed;
         Collections.CloseAll();
+        socket.Progress.CloseAll();
         if (login.Issued is null) LogNoTime(log, login.User);
         if (users.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", "your login was revoked")).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);

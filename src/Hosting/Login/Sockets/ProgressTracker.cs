@@ -39,6 +39,17 @@ internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
         }
     }
 
+    /// <summary>Notes that the device syncs nothing any more, also of its previous connection.</summary>
+    public void CloseAll()
+    {
+        lock (_lock)
+        {
+            _hasAnswered = _hasChanged = true;
+            _topicsByName.Clear();
+            _versionsByTopic.Clear();
+        }
+    }
+
     public void OnFrame()
     {
         lock (_lock) _lastSeen = time.GetUtcNow();
