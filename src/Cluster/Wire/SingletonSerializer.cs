@@ -8,7 +8,7 @@ namespace Hhs.Cluster.Wire;
 [EditorBrowsable(Never)] public sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <inheritdoc/>
-    public override int Identifier => 4843;
+    public override int Identifier => 4844;   // 4843 is in stored events, whose actor system can load this serializer too.
 
     /// <inheritdoc/>
     public override string Manifest(object o) => SingletonFormats.All.Manifest(o);
