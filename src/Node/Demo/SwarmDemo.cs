@@ -18,7 +18,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
     private sealed record SharedObject(string Name, string Id, List<DemoNode> Hosts, ConcurrentBag<string> Written);
 
     /// <summary>The arrival of one change at one node: the number of hops, and the time since the write was acknowledged.</summary>
-    private sealed record Arrival(bool IsWide, int Hops, TimeSpan Took);
+    private sealed record Arrival(bool IsHostedByAll, int Hops, TimeSpan Took);
 
     private sealed record Propagation(string Of, double HopsMean, int HopsMax, double P50Ms, double P99Ms);
 
@@ -140,7 +140,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             {
                 int hops = 0;
                 for (var at = other; at != writer && hops <= nodes.Length; hops++) at = nodes.Single(node => node.KeyId == received[(entry, at)].From);
-                _arrivals.Add(new(shared.Hosts.Count > WideHosts, hops, Stopwatch.GetElapsedTime(written, Math.Max(written, received[(entry, other)].Time))));
+                _arrivals.Add(new(shared == _objects[0], hops, Stopwatch.GetElapsedTime(written, Math.Max(written, received[(entry, other)].Time))));
             }
         }
     }
@@ -196,7 +196,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
 
     private int PrintResult(int connections)
     {
-        Propagation[] spread = [.. _arrivals.GroupBy(arrival => arrival.IsWide).OrderBy(group => group.Key).Select(PropagationOf)];
+        Propagation[] spread = [.. _arrivals.GroupBy(arrival => arrival.IsHostedByAll).OrderBy(group => group.Key).Select(PropagationOf)];
         stage.ShowPhases();
         stage.Table(
             ["a change of an object", "hops, mean", "hops, most", "time, half", "time, 99 of 100"],
@@ -225,7 +225,6 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
     }
 
     private const int HostsPerObject = 6;
-    private const int WideHosts = 16;
     private const int JoinsAtOnce = 64;
     private const int WritesAtOnce = 16;
     private const int Probes = 24;

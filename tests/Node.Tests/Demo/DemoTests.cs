@@ -68,7 +68,7 @@ public sealed class DemoTests
         var result = demo.Json[0];
         Assert.Equal(0, result.GetProperty("missing").GetInt32());
         Assert.Equal(1, result.GetProperty("killed").GetInt32());
-        Assert.NotEmpty(result.GetProperty("spread").EnumerateArray());
+        Assert.Contains(result.GetProperty("spread").EnumerateArray(), row => row.GetProperty("of").GetString() == "hosted by all");
     }
 
     [Fact(Timeout = Hang.Test)]
