@@ -15,6 +15,9 @@ on:
 permissions:
   contents: read
 
+env:
+  NuGetAudit: true   # a package with a known vulnerability fails the restore
+
 jobs:
   test:
     runs-on: ubuntu-latest
@@ -32,7 +35,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0   # the number of commits is the version, and chooses the share of tests
+          fetch-depth: 0   # the number of commits is the version, and chooses the share of tests. One share builds an earlier commit
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
@@ -45,6 +48,8 @@ jobs:
         if: inputs.all-shares
         run: |
           apt-get install -y -qq --no-install-recommends firefox-esr webkit2gtk-driver xvfb   # .ci/run installs them only for their share
+          .ci/released
+          export HHS_RELEASED=$PWD/artifacts/released/hhs/hhs HHS_RELEASED_TAB=$PWD/artifacts/released/tab/wwwroot
           export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
           dotnet test --no-build --logger trx --filter 'Category=Release&Category!=Soak'
       - uses: actions/upload-artifact@v6

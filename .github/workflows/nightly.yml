@@ -9,6 +9,9 @@ on:
 permissions:
   contents: read
 
+env:
+  NuGetAudit: true   # a package with a known vulnerability fails the restore
+
 jobs:
   release-tests:
     uses: ./.github/workflows/linux.yml

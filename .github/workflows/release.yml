@@ -10,6 +10,9 @@ on:
 permissions:
   contents: read
 
+env:
+  NuGetAudit: true   # a package with a known vulnerability fails the restore
+
 concurrency: release
 
 defaults:

@@ -9,6 +9,12 @@ on:
 permissions:
   contents: read
 
+# The group covers the build too. Otherwise a slow build of an older commit could replace the newer site.
+concurrency: site-${{ github.ref }}
+
+env:
+  NuGetAudit: true   # a package with a known vulnerability fails the restore
+
 jobs:
   build:
     runs-on: ubuntu-latest
@@ -24,7 +30,7 @@ jobs:
         with:
           node-version: 22
       - run: node build/site/build.mjs
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: artifacts/site
 
@@ -33,7 +39,6 @@ jobs:
     needs: build
     runs-on: ubuntu-latest
     timeout-minutes: 15
-    concurrency: site
     permissions:
       pages: write
       id-token: write
@@ -42,4 +47,4 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
