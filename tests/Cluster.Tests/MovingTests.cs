@@ -52,6 +52,7 @@ public sealed class MovingTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task What_a_dead_node_had_comes_back_at_the_others_whole_and_without_forks()
     {
         await using var cluster = await TestCluster.OfAsync(3);
@@ -59,7 +60,6 @@ public sealed class MovingTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_dead_node_over_a_database()
     {
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(SharedPostgres.NewSchema()) };

@@ -10,7 +10,7 @@ public sealed class TwoHomesTests
     [Fact(Timeout = Hang.Test)]
     public Task They_sync_and_the_relay_sees_no_word_of_it() => SyncAsync(null);
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Compatibility")]
     public Task So_they_do_when_the_caller_runs_a_released_version() => SyncAsync(ReleasedProgram.Any());
 
     private static async Task SyncAsync(string? released)

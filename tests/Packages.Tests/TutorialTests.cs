@@ -13,7 +13,6 @@ namespace Hhs.Packages.Tests;
 public sealed class TutorialTests(Packed packed, SharedChromium chromium)
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task The_board_syncs_works_offline_carries_a_photo_is_reported_and_runs_published()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the page is written for bash");

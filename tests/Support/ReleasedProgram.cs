@@ -8,7 +8,7 @@ internal static class ReleasedProgram
     public static string Any()
     {
         string? program = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(program is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        Assert.SkipUnless(program is { Length: > 0 }, "HHS_RELEASED names no executable of a released version: see .ci/released");
         return program;
     }
 

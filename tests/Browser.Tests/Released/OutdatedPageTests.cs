@@ -5,20 +5,50 @@ using static Hhs.Browser.Tests.Chromium.CheckedSite;
 
 namespace Hhs.Browser.Tests.Released;
 
-/// <summary>A page from before checks meets a server that has them.</summary>
-/// <remarks>
-/// Set <c>HHS_RELEASED_TAB</c> to the published <c>wwwroot</c> of release 0bc3fe50 to run that release.
-/// Otherwise today's page stands in for it, without the message that announces its protocol version.
-/// </remarks>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+/// <summary>A page of an earlier release meets today's server. <c>HHS_RELEASED_TAB</c> names the published <c>wwwroot</c> of the previous release.</summary>
+[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
 public sealed class OutdatedPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
+    private static string? ReleasedFolder => Environment.GetEnvironmentVariable("HHS_RELEASED_TAB") is { Length: > 0 } folder ? folder : null;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_released_page_syncs_checked_writes_and_keeps_its_unsaved_and_refused_ones_across_the_update()
+    {
+        Assert.SkipWhen(ReleasedFolder is null, "HHS_RELEASED_TAB names no page of a released version: see .ci/released");
+        await using var site = new CheckedSite(chromium);
+        var page = await site.LogInAsync("ann");
+        var jobs = site.App.Get<IReplicatedMaps<Job>>()["a"];
+        await jobs.PutAsync("a", new("by the server"));
+        site.App.Intercept = (http, next) => ServeAsync(http, next, ReleasedFolder!, workerPrefix: "");
+        await page.ReloadAsync();
+        await RunAsync(page, """
+            await use('map', 'jobs');
+            await until(async () => titles(await jobs.all()) === 'by the server');
+            await jobs.put('b', { title: '' });
+            await jobs.put('c', { title: 'saved' });
+            same((await rejectedOf(jobs)).map(({ key, reason }) => [key, reason]), [['b', 'A job needs a title.']]);
+            await h.goOnline(false);
+            await jobs.put('d', { title: '' });
+            await jobs.put('e', { title: 'unsaved' });
+            """);
+        Assert.Equal(["by the server", "saved"], await TitlesAsync(jobs));
+
+        site.App.Intercept = null;
+        await page.ReloadAsync();
+        await RunAsync(page, """
+            await use('map', 'jobs');
+            same((await rejectedOf(jobs)).map(({ key }) => key).sort(), ['b', 'd']);
+            """);
+        Assert.Equal(["by the server", "saved", "unsaved"], await TitlesAsync(jobs));
+    }
+
+    // A page from before checks does not announce its protocol version. So a later page that drops this message stands in for it.
     [Fact(Timeout = Hang.Test)]
     public async Task An_outdated_page_syncs_unchecked_collections_and_its_checked_writes_wait_for_the_update()
     {
         await using var site = new CheckedSite(chromium) { HasChecks = false };
         var page = await site.LogInAsync("ann");
-        site.App.Intercept = ServeOutdatedAsync;
+        site.App.Intercept = (http, next) => ServeAsync(http, next, ReleasedFolder ?? Site.Folder!, DropHello);
         await page.ReloadAsync();
         await RunAsync(page, """
             await use('map', 'boards');
@@ -50,17 +80,18 @@ public sealed class OutdatedPageTests(ChromiumFixture chromium) : IClassFixture<
             await use('map', 'jobs');
             same((await rejectedOf(jobs)).map(({ key, reason }) => [key, reason]), [['b', 'A job needs a title.']]);
             """);
-        Assert.Equal(["before", "offline", "told"], (await jobs.ToDictionaryAsync()).Values.Select(job => job.Title).Order());
+        Assert.Equal(["before", "offline", "told"], await TitlesAsync(jobs));
     }
 
-    private static Task ServeOutdatedAsync(HttpContext http, RequestDelegate next)
+    private static async Task<string[]> TitlesAsync(IReplicatedMap<Job> jobs) => [.. (await jobs.ToDictionaryAsync()).Values.Select(job => job.Title).Order()];
+
+    private static Task ServeAsync(HttpContext http, RequestDelegate next, string folder, string workerPrefix)
     {
         if (!http.Request.Path.StartsWithSegments("/sync", out var rest) || !Path.HasExtension(rest.Value)) return next(http);
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED_TAB");
-        string file = (released ?? Site.Folder) + rest.Value;
+        string file = folder + rest.Value;
         http.Response.Headers.CacheControl = "no-store";
         http.Response.ContentType = Path.GetExtension(file) == ".wasm" ? "application/wasm" : "text/javascript";
-        return released is null && rest == "/worker.js" ? http.Response.WriteAsync(DropHello + File.ReadAllText(file)) : http.Response.SendFileAsync(file);
+        return rest == "/worker.js" ? http.Response.WriteAsync(workerPrefix + File.ReadAllText(file)) : http.Response.SendFileAsync(file);
     }
 
     private const string DropHello = """
