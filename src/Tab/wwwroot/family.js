@@ -18,12 +18,14 @@ export class MapFamily {
    * @param {import('./link.js').Link} link
    * @param {string} name
    * @param {string} [versionIn] The property that gets each item's version.
+   * @param {import('./hhs.js').MapOptions['compareAs']} [compareAs]
    */
-  constructor(link, name, versionIn) {
+  constructor(link, name, versionIn, compareAs) {
     this.#link = link;
-    this.#about = { family: name, versionIn };
+    this.#about = { family: name, versionIn, compareAs };
     this.name = name;
     this.versionIn = versionIn;
+    this.compareAs = compareAs;
   }
 
   /** Identifies the family, as the `place` of an object does. */

@@ -110,13 +110,13 @@ class Hhs {
   }
 
   async map(name, options) {
-    const { version, ...named } = options ?? {};
-    return this.#named(name, 'record', named, ReplicatedMap, { versionIn: versionProperty(version) });
+    const { version, compareAs, ...named } = options ?? {};
+    return this.#named(name, 'record', named, ReplicatedMap, { versionIn: versionProperty(version), compareAs });
   }
 
   async maps(name, options) {
     this.#requireServer('maps');
-    const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version));
+    const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version), options?.compareAs);
     await this.#link.call('family.open', { family: family.name });
     return family;
   }

@@ -10,6 +10,7 @@ export class ReplicatedMap extends ReplicatedObject {
   constructor(link, told, path) {
     super(link, told, path);
     this.versionIn = told.versionIn;   // the property that has each item's version, if any
+    this.compareAs = told.compareAs;
   }
 
   add(item) { return this.ask('map.add', { item }); }
@@ -22,19 +23,22 @@ export class ReplicatedMap extends ReplicatedObject {
   async authors({ at } = {}) { return new Map(await this.ask('map.authors', { at })); }
   async compare(from, to) { return [...this.rounds({ items: await super.compare(from, to) })]; }
   async all({ at } = {}) { return mapOf(await this.askAll('map.all', { at })); }
-  async find(query = {}) { return mapOf(await this.ask('map.find', { query: checked(query) })); }
-  async count(query = {}) { return this.ask('map.count', { query: checked(query) }); }
+  async find(query = {}) { return mapOf(await this.ask('map.find', this.#argumentsOf(query))); }
+  async count(query = {}) { return this.ask('map.count', this.#argumentsOf(query)); }
 
   /** The items of a query, or all, now and after each change. */
   async *watch(query = {}, options) {
     const { signal = options?.signal, ...asked } = plain(query);
     try {
-      yield* Object.keys(asked).length > 0 ? this.#watchSome(checked(asked), signal) : this.#watchAll(signal);
+      yield* Object.keys(asked).length > 0 ? this.#watchSome(this.#argumentsOf(asked), signal) : this.#watchAll(signal);
     } catch (failure) {
       if (failure.code !== 'Dropped') throw failure;
       yield new Map();
     }
   }
+
+  /** @param {import('./hhs.js').Query} query */
+  #argumentsOf(query) { return { query: checked(query), compareAs: this.compareAs }; }
 
   // Only what has changed is read.
   async *#watchAll(signal) {
@@ -47,9 +51,9 @@ export class ReplicatedMap extends ReplicatedObject {
   }
 
   // The peer tells whole answers. A tab that takes over tells the last one again.
-  async *#watchSome(query, signal) {
+  async *#watchSome(args, signal) {
     let shown;
-    for await (const [{ found }, feed] of this.told({ all: true, query }, signal, 'query')) {
+    for await (const [{ found }, feed] of this.told({ all: true, ...args }, signal, 'query')) {
       if (!found || feed.length > 0) continue;
       const before = shown;
       shown = reused(before, mapOf(found));

@@ -9,7 +9,8 @@ export function useAll(object, query) {
   const { link, id, path } = object?.place ?? {};
   // Not by the object itself: record.nested(...) in a component is a new one at each render, and each would cause the next.
   // The same goes for a query.
-  const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), object?.constructor, object?.versionIn, JSON.stringify(query)]);
+  const terms = JSON.stringify([query, object?.versionIn, object?.compareAs]);
+  const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), object?.constructor, terms]);
   const read = () => store?.error ?? store?.value;
   const value = useSyncExternalStore(store?.subscribe ?? never, read, () => undefined);   // a server has no store, and hydration must show the same
   if (value instanceof Error) throw value;

@@ -26,7 +26,10 @@ products.watch({ ...few, signal: AbortSignal.abort() });
 live(products, few).value?.get('pen')?.stock.toFixed();
 [products].map(live)[0].value?.get('pen')?.stock.toFixed();
 useAll(products, { where: { isNew: true }, take: 5 })?.get('pen')?.stock.toFixed();
+hhs.map('orders', { compareAs: { price: 'number', 'place.since': 'dateTime', stage: ['Open', 'Done'] } });
 
+// @ts-expect-error: a decimal is compared as a number
+hhs.maps('orders', { compareAs: { price: 'decimal' } });
 // @ts-expect-error: a name is no number
 products.increment('pen', { name: 1 });
 // @ts-expect-error: there is no such property
