@@ -1,6 +1,7 @@
 // The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/server/login.md.
 import { HhsError } from './link.js';
-import { deleteStoredData, hasDatabase, hasStoredData, OpfsUnavailableError } from './stored-data.js';
+import { LoginProbe } from './login-probe.js';
+import { deleteStoredData, hasDatabase, hasStoredData, markAsInOpfs, OpfsUnavailableError } from './stored-data.js';
 
 export class Login {
   #url;
@@ -8,6 +9,7 @@ export class Login {
   #isRequired;
   #key;        // in localStorage: the user whose store opens offline
   #link;
+  #probe;
   #asked;      // the server's last answer
   #heardAt = 0;   // when it first named this login
   #askedAt = 0;   // by the wall clock, which goes on while the device sleeps
@@ -19,6 +21,7 @@ export class Login {
     if (token !== undefined && typeof token !== 'function') throw new HhsError('InvalidOperation', "'token' is to be a function that returns the token");
     [this.#url, this.#token] = [new URL(server, document.baseURI).href.replace(/\/$/, ''), token];
     this.#key = `hhs login ${this.#url}`;
+    this.#probe = new LoginProbe(this.#url);
   }
 
   /** The server has the runtime, but a worker has to come from the page's own origin. */
@@ -43,7 +46,9 @@ export class Login {
    * @returns {Promise<void>}
    */
   async rememberStorage() {
-    if (!await hasDatabase(this.#store).catch(() => false)) remembered.set(opfsKey(this.#store), 'yes');
+    if (await hasDatabase(this.#store).catch(() => false)) return;
+    remembered.set(opfsKey(this.#store), 'yes');
+    await markAsInOpfs(this.#store);
   }
 
   get #store() { return `${this.#key} ${this.user}`; }
@@ -53,10 +58,7 @@ export class Login {
     const isStillOurs = () => remembered.isKept && remembered.get(this.#key) !== this.user && this.#end();
     for (const event of ['storage', 'pageshow']) addEventListener(event, isStillOurs, { signal });
     for (const event of ['online', 'focus']) addEventListener(event, () => this.check(), { signal });
-    // An expired cookie is not polled: each OpenID Connect challenge sets cookies, until the server refuses the headers as too large.
-    // A refused token is polled, because the app can renew it without the user.
-    const waitsForUser = () => this.#asked.isExpired && (!this.#token || this.#asked.isRedirected);
-    const poll = peers => waitsForUser() || this.#isConnected(peers) || this.check();
+    const poll = peers => this.#isConnected(peers) || this.#poll();
     const timer = setInterval(() => link.call('peer.peers').then(poll, () => {}), CheckMs);
     signal.addEventListener('abort', () => clearInterval(timer));
     link.onDial = event => (event === 'opened' ? this.check() : this.#renewToken()).catch(() => {});
@@ -66,6 +68,14 @@ export class Login {
 
   /** Asks the server again. A browser does not tell why a WebSocket was refused. */
   async check() { await this.#accept(await this.#ask()); }
+
+  /**
+   * A redirected request is not repeated until there is a new login, because each one may start a challenge.
+   * @returns {Promise<void>}
+   */
+  async #poll() {
+    if (!this.#asked.isRedirected || await this.#probe.hasNewLogin()) await this.check();
+  }
 
   // The server confirms that the fresh token is still this user's. 'login.begin' would start another dial, and so defeat the back-off.
   async #renewToken() {
@@ -86,6 +96,7 @@ export class Login {
     if (this.#link.ending.aborted) return;   // a late answer must not close the store of a later open()
     this.#asked = asked;
     const isUsable = asked.user ? asked.user === this.user : !this.#isRefused;
+    if (asked.user) this.#probe = new LoginProbe(this.#url);   // a captive portal may have stopped the last one
     if (isUsable) return this.#tell().catch(() => {});
     remembered.set(this.#key, asked.user ?? null);
     await this.#end();

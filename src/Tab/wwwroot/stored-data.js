@@ -1,6 +1,7 @@
 // Finds and deletes the data of a store from the page: its files in OPFS, or its database in IndexedDB.
 
 const DatabasePrefix = 'hhs store ';   // as in store.js, which a bundled page cannot import
+const OpfsMarkPrefix = 'hhs opfs ';
 const BlockedMs = 10_000, RetryMs = 100, OpfsAttempts = 5;
 
 /** OPFS cannot be opened now, and it may have files of the store. */
@@ -19,6 +20,12 @@ export async function hasDatabase(store) {
     throw error;
   }
 }
+
+/**
+ * Marks a store as being in OPFS, by an empty cache. Unlike the mark in localStorage, it survives the `localStorage.clear()` of an app's logout.
+ * @param {string} store
+ */
+export async function markAsInOpfs(store) { await withCaches(caches => caches.open(OpfsMarkPrefix + store)); }
 
 /**
  * @param {string} store
@@ -44,6 +51,7 @@ export async function deleteStoredData(store, wasInOpfs = false) {
   try {
     const { folder, files } = await findFiles(store, wasInOpfs);
     for (const file of files) await folder?.removeEntry(file);
+    await withCaches(caches => caches.delete(OpfsMarkPrefix + store));
   } finally {
     await deleteDatabase(store);
   }
@@ -65,7 +73,7 @@ async function deleteDatabase(store) {
  * @param {boolean} wasInOpfs
  */
 async function findFiles(store, wasInOpfs) {
-  const folder = await openOpfs(wasInOpfs);
+  const folder = await openOpfs(wasInOpfs || !!await withCaches(caches => caches.has(OpfsMarkPrefix + store)));
   const files = [];
   for await (const file of folder?.keys() ?? []) {
     if (file.startsWith(`${encodeURIComponent(store)}.`)) files.push(file);
@@ -87,6 +95,18 @@ async function openOpfs(wasInOpfs) {
       if (attempt === OpfsAttempts) throw new OpfsUnavailableError(`the browser cannot open its files (${error})`, { cause: error });
     }
     await new Promise(resolve => setTimeout(resolve, RetryMs));
+  }
+}
+
+/**
+ * A private window may lack the Cache API, or refuse it.
+ * @param {(caches: CacheStorage) => Promise<unknown>} use
+ */
+async function withCaches(use) {
+  try {
+    return await use(globalThis.caches);
+  } catch {
+    return undefined;
   }
 }
 

@@ -315,35 +315,6 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task An_expired_login_is_not_polled_and_is_checked_on_focus()
-    {
-        var ann = await VisitAsync(await StartAsync());
-        await RunAsync(ann, """
-            window.ticks = [];
-            const { setInterval: start } = window;
-            window.setInterval = (tick, ms) => ms === 5000 ? ticks.push(tick) && 0 : start(tick, ms);
-            await fetch('/login/ann');
-            await begin('a');
-            """);
-        App.CutOff();
-        await RunAsync(ann, "await until(() => state.status === 'offline');");
-        App.ExpireCookies();
-        App.Reconnect();
-        await RunAsync(ann, """
-            await h.goOnline();
-            await until(() => state.status === 'expired');
-            const { fetch: send } = window;
-            let requests = 0;
-            window.fetch = (...args) => { requests++; return send(...args); };
-            await Promise.all(ticks.map(tick => tick()));
-            same([ticks.length, requests], [1, 0]);
-            await fetch('/login/ann');
-            dispatchEvent(new Event('focus'));
-            await until(() => state.status === 'online');
-            """);
-    }
-
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_page_asks_for_a_fresh_token_at_each_dial_and_after_a_refusal()
     {
         var ann = await VisitAsync(await StartAsync());

@@ -24,7 +24,16 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
         hideUsageDetails();
         same([await outcome(h.signOut()), await hasFiles()], ['NotStored', true]);
         repairOpfs();
-        same([await outcome(open()), await hasFiles()], ['SignedOut', false]);
+        same([await outcome(open()), await hasFiles(), await caches.keys()], ['SignedOut', false, []]);
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task Files_that_cannot_be_deleted_fail_the_sign_out_although_the_app_has_cleared_localStorage() => RunAsync("""
+        const h = await open();
+        localStorage.clear();
+        breakOpfs();
+        hideUsageDetails();
+        same([await outcome(h.signOut()), await hasFiles()], ['NotStored', true]);
         """);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
@@ -48,6 +57,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
             await (await h.map('drafts', { local: true })).put('only copy', {});
             await h.close();
             localStorage.clear();   // earlier releases did not note where the store is
+            for (const name of await caches.keys()) await caches.delete(name);
             """);
         _failsInWorker = true;
         await RunAsync("""
