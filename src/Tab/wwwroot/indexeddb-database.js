@@ -92,7 +92,7 @@ export class StoreDatabase {
     }).then(() => true, () => false);
   }
 
-  /** A transaction that only deletes is allowed even beyond the quota. */
+  /** Chromium allows a transaction that only deletes, even beyond the quota. If a browser refuses it, the store stays read-only. */
   releaseReserve() {
     return this.#write(meta => meta.delete('reserve'));
   }

@@ -26,7 +26,9 @@ export async function open(store, { hasCommitFailed }, onFailure) {
     } catch (error) {
       database?.close();
       if (error instanceof DOMException && error.name === 'SecurityError') return null;   // site data is blocked
-      if (performance.now() - began > GiveUpMs) throw new Error(`the store '${store}' does not open, its data is not touched: ${error}`, { cause: error });
+      if (performance.now() - began <= GiveUpMs) continue;
+      // After its storage process has crashed, WebKitGTK 2.50 gives each new worker of the page the same dead connection.
+      throw new Error(`the store '${store}' does not open, its data is not touched: ${error}. Reload the page`, { cause: error });
     }
   }
 }

@@ -144,6 +144,32 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
         await RunAsync(page, "await begin(); same([await keys(), await files()], [['in IndexedDB'], []]);");
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task Calls_ask_for_a_reload_if_a_new_worker_cannot_reach_IndexedDB()
+    {
+        _workerPrefix += """
+            new BroadcastChannel('crash').onmessage = () => { IDBDatabase.prototype.transaction = () => { throw new DOMException('lost', 'UnknownError'); }; };
+            """;
+        var page = await StartAsync();
+        await RunAsync(page, "await begin(); await notes.put('before', {});");
+        // Each attempt seems to take a minute, so the worker gives up at once.
+        _workerPrefix = NoSyncHandles + """
+            const now = performance.now.bind(performance);
+            let late = 0;
+            performance.now = () => now() + late;
+            indexedDB.open = () => { late += 60_000; throw new DOMException('lost', 'UnknownError'); };
+            """;
+        await RunAsync(page, """
+            new BroadcastChannel('crash').postMessage(null);
+            let error;
+            await until(() => notes.put('before', { time: Date.now() }).then(() => false, failure => (error = failure).code === 'Failed'));
+            same(error.message, "the store 'hhs' does not open, its data is not touched: UnknownError: lost. Reload the page");
+            """);
+        _workerPrefix = NoSyncHandles;
+        await page.ReloadAsync();
+        await RunAsync(page, "await begin(); same(await keys(), ['before']);");
+    }
+
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_second_tab_takes_over_and_notices_cleared_site_data()
     {
