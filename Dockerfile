@@ -18,6 +18,8 @@ COPY --from=build /app /app
 # Beside THIRD-PARTY-NOTICES.txt, which the build has published. The base image has the notices of .NET.
 COPY LICENSE /app/
 ENV PATH=/app:$PATH
+# SQLite's temporary files can hold a copy of the data, so they belong on the same volume.
+ENV SQLITE_TMPDIR=/data
 USER $APP_UID
 VOLUME /data
 EXPOSE 4000

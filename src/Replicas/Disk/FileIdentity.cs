@@ -10,25 +10,36 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal readonly partial record struct FileIdentity(ulong Disk, ulong Inode)
 {
-    /// <summary>Returns the identity of the file at a path, or null if the file does not exist or the system does not report it.</summary>
+    private static bool _lacksSystemCall;
+
+    /// <summary>Returns the identity of the file at a path, or null if the file does not exist. On Windows, it always returns null.</summary>
+    /// <remarks>If the system reports no identities, as Android before version 11, all files have the same one. That still reveals a deletion.</remarks>
     internal static FileIdentity? Of(string path)
     {
+        if (OperatingSystem.IsWindows()) return null;
+        return FromSystem(path) ?? (File.Exists(path) ? new FileIdentity(0, 0) : null);
+    }
+
+    private static FileIdentity? FromSystem(string path)
+    {
+        if (_lacksSystemCall) return null;
         try
         {
             byte[] name = Encoding.UTF8.GetBytes(path + '\0');
             Span<byte> buffer = stackalloc byte[BufferBytes];
-            if (OperatingSystem.IsLinux())
+            if (OperatingSystem.IsLinux() || OperatingSystem.IsAndroid())
             {
                 if (StatX(CurrentFolder, in name[0], 0, InodeMask, ref buffer[0]) != 0) return null;
                 return new(MemoryMarshal.Read<ulong>(buffer[136..]), MemoryMarshal.Read<ulong>(buffer[32..]));
             }
-            if (!OperatingSystem.IsMacOS()) return null;
+            if (!OperatingSystem.IsMacOS() && !OperatingSystem.IsIOS()) return null;   // IsIOS includes Mac Catalyst.
             bool isArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
             if ((isArm ? Stat(in name[0], ref buffer[0]) : Stat64(in name[0], ref buffer[0])) != 0) return null;
             return new(MemoryMarshal.Read<uint>(buffer), MemoryMarshal.Read<ulong>(buffer[8..]));
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
         {
+            _lacksSystemCall = true;   // Each commit asks, and exceptions are slow.
             return null;
         }
     }

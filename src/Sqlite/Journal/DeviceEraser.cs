@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 /// <remarks>
 /// <para>SQLite overwrites deleted rows with zeros (secure_delete). Two kinds of copies remain: those in the write-ahead log,
 /// and those that a row left behind when SQLite moved it to another page of its table.</para>
-/// <para>So a scrub rewrites the small tables and empties the log. The large table <c>block</c> needs no rewrite:
+/// <para>So a scrub rewrites the tables of single rows, and empties the log. The table <c>block</c> needs no rewrite:
 /// padding keeps its contents in overflow pages, which belong to one row only.</para>
 /// <para>The caller holds the journal's write lock.</para>
 /// </remarks>
@@ -62,15 +62,34 @@ internal sealed class DeviceEraser(SqliteConnections connections, Action<Action>
         if (isDone) Writer["DELETE FROM dropped WHERE id = ?"].Bind(objectNumber).Run();
     }
 
-    private void Rewrite(string table) => write(() => connections.Commit(() => Writer.Execute(
-        $"""
-        CREATE TEMP TABLE kept AS SELECT * FROM {table};
-        DELETE FROM {table};
-        INSERT INTO {table} SELECT * FROM kept;
-        DROP TABLE kept;
-        """)));
+    // A store of many small collections is mostly rows, so their copy goes to the disk. Only a full disk makes it use memory.
+    private void Rewrite(string table) => write(() =>
+    {
+        try
+        {
+            connections.Commit(() => RewriteThrough("main.kept", table));
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.Full)
+        {
+            connections.Commit(() => RewriteThrough("temp.kept", table));
+        }
+    });
+
+    // INSERT and DROP keep each page that they overwrite in memory, until the statement ends.
+    // So the rows return a few at a time, and the copy is emptied before it is dropped.
+    private void RewriteThrough(string copy, string table)
+    {
+        Writer.Execute($"CREATE TABLE {copy} AS SELECT * FROM {table}; DELETE FROM {table}");
+        long rows = Writer.QueryNumber($"SELECT MAX(rowid) FROM {copy}");
+        for (long done = 0; done < rows; done += RowsPerInsert)
+        {
+            Writer[$"INSERT INTO {table} SELECT * FROM {copy} WHERE rowid > ? AND rowid <= ?"].Bind(done).Bind(done + RowsPerInsert).Run();
+        }
+        Writer.Execute($"DELETE FROM {copy}; DROP TABLE {copy}");
+    }
 
     private void EmptyLog() => write(connections.EmptyLog);
 
     private const int BytesPerCommit = 256 << 10;
+    private const int RowsPerInsert = 32;
 }

@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Free space of a SQLite store: measures it, and rewrites the file (VACUUM) to shrink it or to erase deleted data.</summary>
 /// <remarks>
-/// VACUUM copies all data through the write-ahead log, so it needs free disk space of twice the data's size.
+/// A rewrite puts all data into a copy and then into the write-ahead log, so it needs free disk space of twice the data's size.
 /// The caller holds the journal's write lock, or is still opening the store.
 /// </remarks>
 internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptions options)
@@ -34,7 +34,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         }
         if (all - free > LogAboveBytes)
             options.Log?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
-        Writer.Execute("VACUUM");
+        SqliteVacuum.Run(connections);
         SqliteConnections.TryCheckpoint(Writer);
     }
 
@@ -49,8 +49,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         if (JournalFaults.FreeDiskBytes(path) < 2 * used)
             throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
         if (used > LogAboveBytes) options.Log?.Invoke(notice);
-        Writer.EndRead();
-        Writer.Execute("VACUUM");
+        SqliteVacuum.Run(connections);
         connections.EmptyLog();
     }
 

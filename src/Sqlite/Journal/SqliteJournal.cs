@@ -496,6 +496,7 @@ public sealed class SqliteJournal
     {
         try
         {
+            SqliteVacuum.DeleteCopy(_connections.Path);
             if (uncompacted.Count > 0) new SqliteMigration(_connections, _catalog, _compactor, _options).CompactAll(uncompacted);
             if (_eraser is not null) TryMaintain(_eraser.DeleteDroppedBlocks);
             _diskSpace.ShrinkIfMostlyUnused();

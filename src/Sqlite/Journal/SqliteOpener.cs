@@ -6,6 +6,7 @@ internal static class SqliteOpener
     /// <summary>Opens or creates a store. A node's store that cannot be written is opened for reading.</summary>
     internal static SqliteJournal Open(string path, SqliteOptions options)
     {
+        SqliteLibrary.Load();   // If it fails, no file has been created yet.
         try
         {
             return OpenOnce(path, options);

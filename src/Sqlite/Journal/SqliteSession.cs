@@ -16,6 +16,7 @@ internal sealed class SqliteSession : IDisposable
 
     internal SqliteSession(string path, SessionMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
     {
+        SqliteLibrary.Load();
         _path = path;
         int flags = mode switch
         {
@@ -44,8 +45,6 @@ internal sealed class SqliteSession : IDisposable
             throw;
         }
     }
-
-    static SqliteSession() => Batteries_V2.Init();
 
     private sqlite3 Handle => _handle.IsClosed ? throw new ObjectDisposedException(nameof(SqliteSession)) : _handle;
 
@@ -102,6 +101,17 @@ internal sealed class SqliteSession : IDisposable
             if (raw.sqlite3_get_autocommit(Handle) == 0) raw.sqlite3_exec(Handle, "ROLLBACK");
             throw;
         }
+    }
+
+    /// <summary>Replaces all pages of this database with those of another, in one transaction.</summary>
+    internal void ReplaceWith(SqliteSession source)
+    {
+        int code;
+        using (var backup = raw.sqlite3_backup_init(Handle, "main", source.Handle, "main"))
+        {
+            code = backup.IsInvalid ? raw.sqlite3_errcode(Handle) : raw.sqlite3_backup_step(backup, -1);
+        }
+        Check(code);   // SQLite sets the error's message only when the backup is closed.
     }
 
     /// <summary>Resets all statements and ends the open read transaction.</summary>
