@@ -122,6 +122,11 @@ internal sealed class PostgresConnections : IDisposable
             // If there is still no confirmation, throw a TimeoutException. WithRetries treats that as transient and runs the work again.
             return isUnreplicated ? throw new TimeoutException("no standby has confirmed the commit") : result;
         }
+        // Npgsql throws this if a keep-alive has found the connection broken between two commands. WithRetries repeats the work after an IOException.
+        catch (InvalidOperationException e) when (connection.State == System.Data.ConnectionState.Closed)
+        {
+            throw new IOException("the connection to the server broke", e);
+        }
         finally
         {
             connection.Notice -= OnNotice;

@@ -26,8 +26,6 @@ internal static partial class PostgresFaults
         // Either every connection attempt failed, or Npgsql already knows each server to be down or a standby.
         NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(IsTransient),
         NpgsqlException { InnerException: null } when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => true,
-        // These are not retried. Npgsql throws them if the connection broke between two commands.
-        InvalidOperationException or ObjectDisposedException => false,
         _ => failure is IOException or SocketException or TimeoutException,
     };
 

@@ -305,8 +305,6 @@ namespace Hhs.Actors.Journal.Postgres;
     string? IScrubbingJournal.Scrub()
     {
         Rewrite(["quarantine", "setting", "entry", "payload"], attemptsMax: 8);
-        // The query planner's statistics contain samples of each column's values.
-        Read(connection => connection.Execute("ANALYZE setting, quarantine, entry, payload"));
         return null;
     }
 

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static class PostgresSchema
 {
     /// <summary>The migration script of each version. The schema version is the number of scripts that have run.</summary>
-    private static readonly string[] Steps =
+    internal static readonly string[] Steps =
     [
         $"""
         CREATE SEQUENCE object_number;
@@ -37,6 +37,25 @@ internal static class PostgresSchema
                 RAISE EXCEPTION 'another writer has acquired an object of this batch' USING ERRCODE = '{PostgresFaults.FencedState}';
             END IF;
         END $fence$;
+        """,
+        // A database that publishes all tables refuses to update one without a primary key.
+        // ANALYZE must take no samples of users' data, because it never replaces those of an emptied table.
+        // Setting a column's type to the same type deletes its samples, and rewrites nothing. A column that a view uses is left as it is.
+        """
+        ALTER TABLE hhs_journal ADD PRIMARY KEY (version);
+        DO $samples$
+        DECLARE c record;
+        BEGIN
+            FOR c IN SELECT * FROM (VALUES ('entry', 'tags', 'bytea'), ('payload', 'body', 'bytea'),
+                ('quarantine', 'reason', 'text'), ('quarantine', 'tags', 'bytea'), ('quarantine', 'body', 'bytea'),
+                ('setting', 'name', 'text COLLATE "C"'), ('setting', 'value', 'bytea')) AS columns (relation, name, type)
+            LOOP
+                BEGIN
+                    EXECUTE format('ALTER TABLE %I ALTER %2$I TYPE %3$s, ALTER %2$I SET STATISTICS 0', c.relation, c.name, c.type);
+                EXCEPTION WHEN feature_not_supported THEN NULL;
+                END;
+            END LOOP;
+        END $samples$;
         """,
     ];
 

@@ -105,6 +105,22 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Work_is_repeated_if_a_keep_alive_has_found_its_connection_broken_between_two_commands()
+    {
+        using var connections = new PostgresConnections(Through with { ConnectionString = Through.ConnectionString + ";Keepalive=1" });
+        int attempts = 0;
+        object? result = await Task.Run(() => connections.Write(connection =>
+        {
+            if (++attempts > 1) return connection.Scalar("SELECT 7");
+            _proxy.CutAll();
+            Eventually.Holds(() => connection.State == System.Data.ConnectionState.Closed, "the keep-alive has failed").GetAwaiter().GetResult();
+            return connection.Scalar("SELECT 1");
+        }));
+        Assert.Equal(7, result);
+        Assert.Throws<InvalidOperationException>(() => connections.Write<int>(_ => throw new InvalidOperationException("a bug is not repeated")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task That_the_server_is_away_is_told_while_a_write_still_waits_for_it()
     {
         using var told = new BlockingCollection<string>();

@@ -18,7 +18,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     {
         var opened = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => shared.Open(_schema))));
         Assert.Equal([0, null, null, null], opened.Select(j => j.Opening.MigratedFrom).OrderDescending());
-        Assert.All(opened, j => Assert.Equal(1, j.Opening.SchemaVersion));
+        Assert.All(opened, j => Assert.Equal(2, j.Opening.SchemaVersion));
         foreach (var journal in opened) journal.Dispose();
     }
 
