@@ -66,7 +66,7 @@ public static class HhsServiceCollectionExtensions
         // So the container gets a wrapper from Borrow(), and disposing of that wrapper does not stop the node.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
-        services.TryAddSingleton(provider => new HhsStorage(provider.GetRequiredService<HostedNode>()));
+        services.TryAddSingleton(provider => new HhsStorage(provider.GetRequiredService<HostedNode>(), provider.GetServices<ScrubStep>()));
         services.AddHostedService<PendingStepsService>();
         return new(services);
     }

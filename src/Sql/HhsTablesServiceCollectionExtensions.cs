@@ -28,6 +28,7 @@ public static class HhsTablesServiceCollectionExtensions
             throw new ArgumentException($"{PostgresAddress.Redact(target)} has been added before: name all its tables in one call", nameof(target));
         services.AddKeyedSingleton(target, (provider, _) => new HostedTables(provider, target, chosen, takeEdits));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<HostedTables>(target));
+        services.AddSingleton(provider => new ScrubStep(provider.GetRequiredKeyedService<HostedTables>(target).ScrubAsync));
         // Block until the tables are filled, because dependency injection cannot await.
         services.AddKeyedSingleton(target, (provider, _) => provider.GetRequiredKeyedService<HostedTables>(target).Tables.GetAwaiter().GetResult());
         return services.AddSingleton(provider => provider.GetRequiredKeyedService<ObjectTables>(target));

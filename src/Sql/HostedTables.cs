@@ -1,4 +1,6 @@
+using System.Data.Common;
 using Hhs.Actors.Node;
+using Hhs.Sql.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -40,6 +42,22 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     public async ValueTask DisposeAsync() => await StopTablesAsync().ConfigureAwait(false);
 
     public void Dispose() => StopTablesAsync().GetAwaiter().GetResult();
+
+    /// <summary>Removes the remains of deleted rows from the database's files. Returns null on success, or a sentence with the reason for a failure.</summary>
+    public async Task<string?> ScrubAsync(CancellationToken cancel)
+    {
+        string? reason;
+        try
+        {
+            var tables = await Tables.WaitAsync(cancel).ConfigureAwait(false);
+            reason = await Task.Run(() => tables.ScrubAsync(cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is DbException or HhsException)
+        {
+            reason = failure.Message.TrimEnd('.');
+        }
+        return reason is null ? null : $"The live tables in {PostgresAddress.Redact(target)} may keep deleted data: {reason}.";
+    }
 
     private async Task<ObjectTables> FillAsync()
     {

@@ -226,6 +226,16 @@ public sealed class ObjectTables : IAsyncDisposable
         return differences;
     }
 
+    /// <summary>Updates the tables, and erases their deleted rows from the database's files. Returns null on success, or the reason for a failure.</summary>
+    /// <exception cref="HhsException">A table cannot be updated.</exception>
+    internal async Task<string?> ScrubAsync(CancellationToken cancel)
+    {
+        if (_signals.Stopping.IsCancellationRequested) return "they were stopped";
+        await WhenCurrentAsync(cancel).ConfigureAwait(false);
+        using var held = await _catalog.LockAsync(cancel).ConfigureAwait(false);
+        return _database.EraseDeletedRows();
+    }
+
     // The next members start and stop the background updates.
 
     /// <inheritdoc cref="TableSignals.MinBackoff"/>

@@ -10,13 +10,15 @@ namespace Hhs.Hosting;
 public sealed class HhsStorage
 {
     private readonly HostedNode _host;
+    private readonly IEnumerable<ScrubStep> _steps;
 
-    internal HhsStorage(HostedNode host) => _host = host;
+    internal HhsStorage(HostedNode host, IEnumerable<ScrubStep> steps) => (_host, _steps) = (host, steps);
 
     /// <summary>Removes the remains of deleted collections, forgotten histories and deleted users from the store's files.</summary>
     /// <remarks>
     /// It rewrites the whole store, which needs free disk space and makes writes wait. On PostgreSQL, reads wait too.
-    /// Backups and PostgreSQL's write-ahead log keep the old data. In a cluster, one call on any instance is enough.
+    /// Backups and PostgreSQL's write-ahead log keep the old data. In a cluster, one call on any instance is enough for the store.
+    /// The call also rewrites the live tables that this host has added with <c>AddTables</c>.
     /// </remarks>
     /// <param name="cancel">Cancels the wait. A rewrite that has begun goes on.</param>
     /// <exception cref="HhsException">The store could not be rewritten. Nothing is lost, and the call can be repeated.</exception>
@@ -29,6 +31,7 @@ public sealed class HhsStorage
             foreach (string name in new GenerationStore(node.Journal).PendingNames) remaining.Add(await FinishAsync(name, cancel).ConfigureAwait(false));
             remaining.Add(await FreeFilesAsync(node, cancel).ConfigureAwait(false));
             remaining.Add(await Task.Run(() => Scrub(node.Journal), cancel).WaitAsync(cancel).ConfigureAwait(false));
+            foreach (var step in _steps) remaining.Add(await step.RunAsync(cancel).ConfigureAwait(false));
             remaining.RemoveAll(sentence => sentence is null);
             return new(remaining.Count == 0 ? null : string.Join(' ', remaining));
         }

@@ -99,6 +99,9 @@ internal abstract class TablesDatabase : IDisposable
     {
     }
 
+    /// <summary>Rewrites the live tables and the bookkeeping tables. Returns null on success, or the reason why deleted rows may remain.</summary>
+    public abstract string? EraseDeletedRows();
+
     /// <summary>
     /// Returns an SQL expression for a <c>from</c> clause that expands a JSON object into rows with the columns key and value.
     /// <paramref name="parameter"/> names the SQL parameter that holds the JSON, such as <c>@p0</c>.

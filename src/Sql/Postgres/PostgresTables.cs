@@ -41,6 +41,8 @@ internal sealed class PostgresTables : TablesDatabase
         _database.Execute($"set local lock_timeout = '2s'; select pg_advisory_xact_lock(hashtext('hhs_tables')); {PostgresTriggers.Tables}");
         foreach (var (table, column) in LaterColumns) _database.Execute($"alter table {table} add column if not exists {column} text");
         _database.Execute($"alter table hhs_edits alter together set default txid_current()::text; {CompareAll}");
+        // This table has no primary key, so a database that publishes it would refuse to delete from it.
+        _database.Execute("alter table hhs_conflicts replica identity full");
         string schema = _database.QueryStrings("select relnamespace::regnamespace::text from pg_class where oid = 'hhs_tables'::regclass")[0];
         _database.Execute(PostgresTriggers.Functions(schema));
         transaction.Commit();
@@ -124,6 +126,15 @@ internal sealed class PostgresTables : TablesDatabase
     public override void SuspendTriggers(string table) => _database.Execute("select set_config('hhs.own', @p0, true)", table);
 
     /// <inheritdoc/>
+    public override string? EraseDeletedRows()
+    {
+        var live = TableDefinition.ReadAll(_database).Select(definition => definition.Table).Distinct().Where(IsLiveTable).Select(SqlText.Quoted);
+        using var other = OpenConnection();
+        other.Execute("set lock_timeout = '5s'");   // The app's queries wait behind a rewrite that waits for its lock.
+        return TableRewrite.Run(other, [.. BookkeepingTables, .. live], attemptsMax: 8);
+    }
+
+    /// <inheritdoc/>
     public override string JsonPairs(string parameter) => $"jsonb_each_text({parameter}::jsonb)";
 
     /// <inheritdoc/>
@@ -192,6 +203,7 @@ internal sealed class PostgresTables : TablesDatabase
     // own whenever it opens the database.
     private const string IsCompleteQuery = "select 'yes' where not exists (select from unnest(@p0) t where to_regclass(t) is null) "
         + "and exists (select from pg_attribute where attrelid = to_regclass('hhs_tables') and attname = 'owed') "
+        + "and not exists (select from pg_class, pg_publication where pg_class.oid = to_regclass('hhs_conflicts') and relreplident = 'd') "
         + "and exists (select from pg_proc where oid = to_regproc('hhs_note') and prosrc like '%stands%')";
 
     private static readonly string[] TransientErrors =

@@ -152,6 +152,16 @@ internal sealed class SqliteTables : TablesDatabase
     }
 
     /// <inheritdoc/>
+    /// <remarks>In WAL mode, a vacuum only writes to the log. The old pages stay in both files until a checkpoint has emptied the log.</remarks>
+    public override string? EraseDeletedRows()
+    {
+        using var other = OpenConnection();
+        other.Execute("pragma busy_timeout = 5000; vacuum");
+        using var checkpoint = other.CreateSqlCommand("pragma wal_checkpoint(truncate)");
+        return checkpoint.ExecuteScalar() is 0L ? null : "another connection still reads or writes the file";
+    }
+
+    /// <inheritdoc/>
     public override string JsonPairs(string parameter) => $"json_each({parameter})";
 
     /// <inheritdoc/>
