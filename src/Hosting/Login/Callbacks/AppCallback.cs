@@ -32,12 +32,12 @@ internal sealed class AppCallback<TResult>
         return result == typeof(TResult) || result == typeof(Task<TResult>) || result == typeof(ValueTask<TResult>);
     }
 
-    /// <summary>Returns a parameter that is neither an argument nor a registered service, or null if all parameters can be bound.</summary>
+    /// <summary>Returns a parameter that is neither an argument nor a registered service, and has no default value. Returns null if there is none.</summary>
     public ParameterInfo? FindUnboundParameter(IServiceProvider services)
     {
         // Not every container can report its registrations.
         if (services.GetService<IServiceProviderIsKeyedService>() is not { } registered) return null;
-        return Array.Find(_parameters, parameter => parameter.IsService && !registered.IsKeyedService(parameter.Type, parameter.ServiceKey))?.Info;
+        return Array.Find(_parameters, parameter => parameter.IsRequiredService && !registered.IsKeyedService(parameter.Type, parameter.ServiceKey))?.Info;
     }
 
     /// <summary>Calls the delegate in a new scope of services, on the caller's thread and without a time limit.</summary>
@@ -68,10 +68,15 @@ internal sealed class AppCallback<TResult>
         public Type Type => Info.ParameterType;
 
         // A parameter can also have the app's own subclass of ClaimsPrincipal as its type, which only the value reveals.
-        public object Bind(IServiceProvider services, object[] arguments) => IsService
-            ? Array.Find(arguments, Type.IsInstanceOfType) ?? services.GetRequiredKeyedService(Type, ServiceKey)
-            : arguments[ArgumentIndex];
+        public object? Bind(IServiceProvider services, object[] arguments) =>
+            IsService ? Array.Find(arguments, Type.IsInstanceOfType) ?? Resolve(services) : arguments[ArgumentIndex];
 
         public bool IsService => ArgumentIndex < 0;
+
+        // Unlike in a minimal API, a nullable type alone is not enough. A check that gets null by mistake might accept every write.
+        public bool IsRequiredService { get; } = ArgumentIndex < 0 && !Info.HasDefaultValue;
+
+        private object? Resolve(IServiceProvider services) =>
+            IsRequiredService ? services.GetRequiredKeyedService(Type, ServiceKey) : services.GetKeyedService(Type, ServiceKey) ?? Info.DefaultValue;
     }
 }
