@@ -76,6 +76,28 @@ public sealed partial class InvoiceWorkerTests : IDisposable
         await AssertBooksAsync(shifts: 3);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Names_and_keys_that_the_database_takes_for_equal_or_cannot_store_each_get_an_invoice()
+    {
+        using var app = Start($"Hhs:DataDirectory={At("data")}");
+        await app.ReadyAsync();
+        // This is how SQL Server and MySQL compare by default.
+        Database.Sql("""
+            CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+            ALTER TABLE "Cursors" ALTER "Name" TYPE text COLLATE any_case;
+            ALTER TABLE "Invoices" ALTER "Name" TYPE text COLLATE any_case, ALTER "Job" TYPE text COLLATE any_case
+            """);
+        await using var ann = await app.LogInAsync("ann", At("ann"));
+        long invoices = 0;
+        foreach (var (name, key) in new[] { ("jobs/Berlin", "A1"), ("jobs/Berlin", "a1"), ("jobs/berlin", "A1"), ("jobs/berlin", "A\01") })
+        {
+            await ann.Map(name, JobJson.Default.Job).PutAsync(key, new(100, Closed: true));
+            invoices++;
+            await Eventually.Holds(() => InvoiceCount == invoices, $"invoice number {invoices}");
+        }
+        Assert.Equal(invoices, Database.Sql("""SELECT count(*) FROM "Audit" WHERE "RecordedAt" >= "DeviceTime" """));
+    }
+
     // One shift: adds jobs to every team, changes their prices, and closes every second one. Each key begins with the user's id.
     private static async Task WorkAsync(HhsPeer device, string shift, Action? halfway = null)
     {
@@ -101,7 +123,7 @@ public sealed partial class InvoiceWorkerTests : IDisposable
         Assert.Equal(jobs * 2, Database.Sql("""SELECT count(*) FROM "Audit" """));
         Assert.Equal(jobs, Database.Sql("""
             SELECT count(*) FROM (
-                SELECT FROM "Audit" WHERE starts_with("Job", "UserId") AND "Time" IS NOT NULL GROUP BY "Name", "Job" HAVING count(*) = 2) AS complete
+                SELECT FROM "Audit" WHERE starts_with("Job", "UserId") AND "DeviceTime" IS NOT NULL GROUP BY "Name", "Job" HAVING count(*) = 2) AS complete
             """));
     }
 

@@ -1,4 +1,6 @@
 using System.ComponentModel.DataAnnotations;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.InvoiceApp;
@@ -15,17 +17,26 @@ internal sealed class Books(DbContextOptions<Books> options) : DbContext(options
 
 internal sealed class Cursor(string name)
 {
-    [Key] public string Name { get; init; } = name;
+    public Guid Id { get; init; } = RowId.Of(name);
+    public string Name { get; init; } = name;
     [ConcurrencyCheck] public string At { get; set; } = "";
 }
 
-[PrimaryKey(nameof(Name), nameof(Job))]
-internal sealed record Invoice(string Name, string Job, decimal Amount);
+/// <summary>Primary keys for rows that belong to a collection or an item. They are exact in each database, whatever its collation.</summary>
+internal static class RowId
+{
+    public static Guid Of(string name, string key = "") => new(SHA256.HashData(Encoding.UTF8.GetBytes($"{name}\n{key}")).AsSpan(0, 16));
+}
+
+internal sealed record Invoice(Guid Id, string Name, string Job, decimal Amount);
 
 /// <summary>One change of a job. Its key is generated, so a change that came twice would have two rows.</summary>
-internal sealed record AuditRow(string Name, string Job, string? UserId, DateTimeOffset? Time)
+/// <remarks>A row without a job marks the place where the feed has started over.</remarks>
+internal sealed record AuditRow(string Name, string? Job, string? UserId, DateTimeOffset? DeviceTime)
 {
     public long Id { get; init; }
+
+    public DateTimeOffset RecordedAt { get; init; } = DateTimeOffset.UtcNow;
 }
 
 internal sealed record Job(decimal Price, bool Closed);

@@ -31,14 +31,16 @@ internal sealed partial class InvoiceWorker(IReplicatedMaps<Job> jobs, IDbContex
         await foreach (var batch in jobs.FeedAsync(cursors, stop))
         {
             db.ChangeTracker.Clear();
-            var cursor = await db.Cursors.FindAsync([batch.Name], stop) ?? db.Add(new Cursor(batch.Name)).Entity;
+            var cursor = await db.Cursors.FindAsync([RowId.Of(batch.Name)], stop) ?? db.Add(new Cursor(batch.Name)).Entity;
             if (cursor.At != batch.From) return;   // another instance is ahead: start again
-            if (batch.IsReset) db.RemoveRange(db.Audit.Where(row => row.Name == batch.Name));
+            if (batch.IsReset) db.Add(new AuditRow(batch.Name, Job: null, UserId: null, DeviceTime: null));
             foreach (var change in batch.Changes)
             {
-                db.Add(new AuditRow(change.Name, change.Key, change.UserId, change.Time));
-                if (change.After is { Closed: true } job && await db.Invoices.FindAsync([change.Name, change.Key], stop) is null)
-                    db.Add(new Invoice(change.Name, change.Key, job.Price));
+                var id = RowId.Of(change.Name, change.Key);
+                string key = change.Key.Replace('\0', '?');   // PostgreSQL cannot store this character
+                db.Add(new AuditRow(change.Name, key, change.UserId, change.Time));
+                if (change.After is { Closed: true } job && await db.Invoices.FindAsync([id], stop) is null)
+                    db.Add(new Invoice(id, change.Name, key, job.Price));
             }
             cursor.At = batch.To;
             await db.SaveChangesAsync(stop);       // the rows and the cursor, in one transaction
