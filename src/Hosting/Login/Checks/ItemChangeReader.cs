@@ -17,7 +17,12 @@ internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isL
         change = null;
         var item = (ItemChange)proposed;
         if (_items.Read(item, out var before, out var after) is { } reason) return reason;
-        change = new Change<T>(name, item.Key, userId, before, after) { IsAdded = item.Before is null, IsRemoved = item.After is null };
+        change = new Change<T>(name, item.Key, userId, before, after)
+        {
+            IsAdded = item.Before is null,
+            IsRemoved = item.After is null,
+            IsMerged = item.IsMerged,
+        };
         return null;
     }
 

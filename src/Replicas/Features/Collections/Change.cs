@@ -15,6 +15,12 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// <summary>True if there is no item in <see cref="After"/>. Use it for a value type, which cannot be null.</summary>
     public bool IsRemoved { get; init; } = After is null;
 
+    /// <summary>
+    /// In a check, true for the second call about a write that meets concurrent writes. <see cref="After"/> is then the merged item,
+    /// which can have values from other users or from the server. The first call showed the user's own values. It is false in a feed.
+    /// </summary>
+    public bool IsMerged { get; init; }
+
     /// <summary>In a check, the changes of other items in the same write that have passed so far. It is empty in a feed.</summary>
     /// <remarks>The collection does not show them yet. So a rule about several items, such as a unique name, must look here too.</remarks>
     public IReadOnlyList<Change<T>> Pending { get; init => field = value ?? []; } = [];

@@ -86,6 +86,25 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_call_that_shows_a_value_of_the_server_under_the_user_is_marked_as_merged()
+    {
+        await using var server = await StartAsync(hhs => hhs.AddMaps<Part>("boards"));
+        var stored = server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
+        await stored.PutAsync("pen", new("pen"));
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var parts = await ann.MapAsync<Part>(Name);
+        await Eventually.Holds(async () => await parts.CountAsync() == 1, "the pen has arrived");
+        await ann.LeaveAsync();
+        await parts.RemoveAsync("pen");
+        await stored.PutAsync("pen", new("blue pen"));
+        await ann.ComeBackAsync(server);
+        await ann.SavedAsync();
+
+        (string?, string?, bool)[] expected = [("ann", null, false), ("ann", "blue pen", true)];
+        Assert.Equal(expected, _changes.Select(change => (change.UserId, change.After?.Title, change.IsMerged)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_locked_item_cannot_be_moved_by_any_operation_on_the_order()
     {
         await using var server = await StartAsync(hhs => hhs.AddLists<Part>("boards"));

@@ -1,6 +1,7 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using static Hhs.Hosting.Tests.Login.Previews.PreviewedRecord;
@@ -42,6 +43,24 @@ public sealed class PreviewTests
     {
         _server.Write("{'a/':true,'a/note':'good'}");
         AssertAfters(_server.Sign(Set("{'a/':{'note':'bad'}}"), _server.Start), "{'note':'bad'}", "{'note':'good'}");
+    }
+
+    [Fact]
+    public void An_edit_that_lets_a_concurrently_added_item_win_is_shown_first_without_that_item()
+    {
+        _server.Write("{'a/':{'id':7}}");
+        var servers = _server.Entries[^1].Hash;
+        var added = _server.Admit(Signed("{'a/':{'text':'t'}}", _server.Start, hash => hash > servers));
+        AssertAfters(Signed("{'a/':{'text':'t'},'a/text':'u'}", added, hash => hash < servers), "{'text':'u'}", "{'id':7,'text':'u'}");
+    }
+
+    [Fact]
+    public void An_edit_that_lets_its_own_item_win_is_shown_first_on_the_present_item()
+    {
+        _server.Write("{'a/':{'id':7}}");
+        var servers = _server.Entries[^1].Hash;
+        var added = _server.Admit(Signed("{'a/':{'by':'ann'}}", _server.Start, hash => hash < servers));
+        AssertAfters(Signed("{'a/':{'by':'ann'},'a/text':'u'}", added, hash => hash > servers), "{'id':7,'text':'u'}", "{'by':'ann','text':'u'}");
     }
 
     [Theory, InlineData("{'a/':true,'a/note':'x'}"), InlineData("{'a/note':'x'}")]
@@ -136,11 +155,14 @@ public sealed class PreviewTests
         Assert.InRange(_server.PayloadReads - readsBefore, 1, 8);
     }
 
-    // Signs with new nonces until the entry loses against the latest one.
-    private Entry Loser(string fields, DagVersion at) =>
-        Enumerable.Range(0, 10_000).Select(_ => _server.Sign(Set(fields), at)).First(entry => entry.Hash < _server.Entries[^1].Hash);
+    private Entry Loser(string fields, DagVersion at) => Signed(fields, at, hash => hash < _server.Entries[^1].Hash);
 
+    // Signs with new nonces until the entry's hash decides its conflicts as wanted.
+    private Entry Signed(string fields, DagVersion at, Func<ContentHash, bool> isWanted) =>
+        Enumerable.Range(0, 10_000).Select(_ => _server.Sign(Set(fields), at)).First(entry => isWanted(entry.Hash));
+
+    // Expects the written item, and then the merged one if it differs.
     private void AssertAfters(Entry entry, params string?[] expected) => Assert.Equal(
-        expected.Select(item => item is null ? null : Json(item)),
-        _server.Offer(entry).Changes.Cast<ItemChange>().Select(change => change.After));
+        expected.Select((item, i) => (item is null ? null : Json(item), i == 1)),
+        _server.Offer(entry).Changes.Cast<ItemChange>().Select(change => (change.After, change.IsMerged)));
 }

@@ -38,7 +38,7 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'title':'a','lines':[{'count':1}]}", "'lines[0].part' is missing")]
     [InlineData("{'title':'a','lines':[{'part':'p'}]}", "'lines[0].count' is missing")]
     [InlineData("{'title':'a','lines':[{'part':'p','count':1,'Count':9}]}", "'lines[0].Count' must be spelled")]
-    [InlineData("{'title':'a','byDay':{'1':{'part':'p','count':1},'01':{'part':'q','count':1}}}", "'byDay' has a key twice")]
+    [InlineData("{'title':'a','byDay':{'1':{'part':'p','count':1},'01':{'part':'q','count':1}}}", "'byDay' is read as another value")]
     [InlineData("{'title':'a','payment':{'$type':'card'}}", "'payment.number' is missing")]
     [InlineData("{'title':'a','photo':{" + File + ",'more':{" + File + "}}}", "further attachment")]
     [InlineData("{'title':'a','photo':{" + File + ",'preview':{" + File + ",'preview':{" + File + "}}}}", "further attachment")]

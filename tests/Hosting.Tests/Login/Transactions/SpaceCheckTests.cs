@@ -71,6 +71,12 @@ public sealed class SpaceCheckTests
             ((shop, tx) => tx.Set(shop.Orders.Record, "1/Buyer", "ann"), "not valid"),
             ((shop, tx) => tx.Set(shop.Orders.Record, "2/", Literal.Map.Of(("buyer", "ann"), ("paid", true))), "not valid"),
             ((shop, tx) => tx.Set(shop.Orders.Record, "other", "x"), "belongs to no item"),
+            ((shop, tx) => tx.Set(shop.Orders.Record, "17/count", 100), "without an item"),
+            ((shop, tx) => tx.Remove(shop.Orders.Record, "17/count"), "without an item"),
+            ((shop, tx) => tx.Put(shop.Orders, "17", new Order("ann", 100)).Remove(shop.Orders, "17"), "without an item"),
+            ((shop, tx) => tx.Set(shop.Orders, "1", order => order.Count, 100).Remove(shop.Orders, "1"), "without an item"),
+            ((shop, tx) => tx.Set(shop.Orders.Record, "1/", Literal.Map.Of(("count", 100))), "two values"),
+            ((shop, tx) => tx.Set(shop.Orders.Record, "2/", Literal.Map.Of(("buyer", "bob"))).Set(shop.Orders.Record, "2/buyer", "ann"), "two values"),
             ((shop, tx) => tx.Append(shop.Sales.Log, "no order"), "not valid"),
             ((shop, tx) => tx.Insert(shop.Queue.List, -1, "ann", Literal.Map.Of(("a", 1))), "not valid"),
             ((_, tx) => tx.Require(space.Holds(ann.Peer.Identity.KeyId, "write")), "no conditions on permissions"),
@@ -78,10 +84,27 @@ public sealed class SpaceCheckTests
 
         foreach (var (index, (write, reason)) in cases.Index())
         {
-            await ann.Shop().TransactAsync((shop, tx) => write(shop, tx.Set(shop.Seats, 12, "ann")));
+            var outcome = await ann.Shop().TransactAsync((shop, tx) => write(shop, tx.Set(shop.Seats, 12, "ann")));
+            Assert.False(await outcome.WhenFinalAsync(), $"case {index} was saved");
             Assert.Contains(reason, (await ann.RejectedTransactionsAsync(index + 1))[index].Reason);
         }
         Assert.Null(await server.Shop().ReadAsync((shop, now) => now.ValueOf(shop.Seats, 12)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_transaction_can_write_one_item_several_times_and_remove_a_missing_one()
+    {
+        await using var server = await Shops.StartAsync(Shops.NotSoldOut);
+        await server.Shop().TransactAsync((shop, tx) => tx.Put(shop.Orders, "1", new Order("bob")));
+        await using var ann = await server.EnterAsync("ann");
+
+        var outcome = await ann.Shop().TransactAsync((shop, tx) => tx
+            .Remove(shop.Orders, "1").Put(shop.Orders, "1", new Order("cy"))
+            .Put(shop.Orders, "2", new Order("ann")).Set(shop.Orders, "2", order => order.Count, 2)
+            .Remove(shop.Orders, "3"));
+
+        Assert.True(await outcome.WhenFinalAsync());
+        Assert.Equal([new("cy"), new("ann", 2)], (await server.Shop().ReadAsync(shop => shop.Orders)).OrderBy(row => row.Key).Select(row => row.Value));
     }
 
     // The rules of a space let an author retry her own transaction, and the retry would carry no operations for the check to see.

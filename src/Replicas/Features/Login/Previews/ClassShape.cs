@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The properties of a class, as <see cref="ItemValidator"/> needs them. It is immutable.</summary>
+/// <summary>The properties of a class, as <see cref="ItemValidator"/> and <see cref="RoundTripComparer"/> need them. It is immutable.</summary>
 internal sealed class ClassShape
 {
     private readonly HashSet<string> _currentNames;
@@ -19,7 +19,8 @@ internal sealed class ClassShape
         var nullability = new NullabilityInfoContext();
         _currentNames = type.Properties.Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
         HasExtensionData = type.Properties.Any(property => property.IsExtensionData);
-        Properties = [.. type.Properties.Where(IsSerialized).Select(property => new PropertyShape(property, formerNamesOf(property.Name), nullability))];
+        var serialized = type.Properties.Where(IsSerialized);
+        Properties = [.. serialized.Select(property => new PropertyShape(property, type, formerNamesOf(property.Name), nullability))];
     }
 
     /// <summary>The properties that are serialized, including computed ones.</summary>
@@ -47,12 +48,12 @@ internal sealed class ClassShape
         return found;
     }
 
-    private static bool IsSerialized(JsonPropertyInfo property) =>
-        property is { IsExtensionData: false } and not { Get: null, Set: null } && !property.Has<VersionAttribute>();
+    // The check cannot see a property without a getter, so such a property counts as unknown.
+    private static bool IsSerialized(JsonPropertyInfo property) => property is { IsExtensionData: false, Get: not null } && !property.Has<VersionAttribute>();
 }
 
 /// <summary>A property of a class, with the facts about it that need reflection.</summary>
-internal sealed class PropertyShape(JsonPropertyInfo json, IReadOnlyList<string> formerNames, NullabilityInfoContext nullability)
+internal sealed class PropertyShape(JsonPropertyInfo json, JsonTypeInfo owner, IReadOnlyList<string> formerNames, NullabilityInfoContext nullability)
 {
     public JsonPropertyInfo Json { get; } = json;
 
@@ -68,6 +69,9 @@ internal sealed class PropertyShape(JsonPropertyInfo json, IReadOnlyList<string>
         && !json.IsGetNullable
         && !json.Has<JsonIgnoreAttribute>()
         && json.Options.DefaultIgnoreCondition != JsonIgnoreCondition.WhenWritingDefault;
+
+    /// <summary>True if <see cref="JsonNumberHandlingAttribute"/> on the property or its class allows NaN and infinities.</summary>
+    public bool AllowsNonFinite { get; } = (json.NumberHandling ?? owner.NumberHandling)?.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals) == true;
 
     /// <summary>The nullable annotations of the property's type. System.Text.Json does not know those of a collection's elements.</summary>
     public NullabilityInfo? Nullability { get; } = json.AttributeProvider switch

@@ -12,6 +12,9 @@ internal sealed record ItemChange(string Key, Literal? Before, Literal? After) :
     /// <summary>True if the item is stored as one value, as in a log. False if it is stored property by property.</summary>
     public bool IsStoredWhole { get; init; }
 
+    /// <summary>True if <see cref="After"/> is the result of a merge with concurrent writes, and differs from the item as it was written.</summary>
+    public bool IsMerged { get; init; }
+
     /// <summary>Returns a map's item as one value: its properties, or its plain value. An item without properties is <c>true</c>.</summary>
     public static Literal? ValueOf(StoredItem? item) =>
         item is { Itself: Literal.Boolean { Value: true }, Properties: { Count: > 0 } properties } ? properties : item?.Itself;

@@ -1,8 +1,8 @@
-using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using static Hhs.Actors.Collections.HiddenValues;
 
 namespace Hhs.Actors.Collections;
 
@@ -13,6 +13,9 @@ namespace Hhs.Actors.Collections;
 /// The written item is the present item with all of the entry's values, even those that lose a conflict.
 /// It must pass the check too, because readers download losing values, and a later write can make them win.
 /// It includes other users' concurrent changes of other properties. Otherwise an offline edit would seem to undo them.
+/// </para>
+/// <para>
+/// If two devices have added one key, each edit can change which addition wins. Only the merged item shows that, because the writer has not caused it.
 /// </para>
 /// </remarks>
 internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, ItemWrite write)
@@ -35,8 +38,8 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         }
 
         var mergedMain = MergedMain();
-        var writtenMain = WrittenMain(mergedMain);
-        if (!CanShowProperties(writtenMain)) return "Properties were written without an item that can have them.";
+        var writtenMain = WrittenMain();
+        if (FindInProperties(writtenMain, write.Properties.Values.Select(property => property.Value)) is { } hidden) return hidden;
 
         var before = present.Get(write.Key);
         var merged = Read(mergedMain, entry, present.CandidatesOf);
@@ -44,10 +47,8 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         var written = IsUncontested(mergedMain)
             ? merged
             : Read(writtenMain, entry with { AlwaysWins = true }, added is null ? present.CandidatesOf : SeenCandidatesOf);
-        foreach (var after in (ReadOnlySpan<Literal?>)(Equals(written, merged) ? [merged] : [written, merged]))
-        {
-            if (before is not null || after is not null) changes.Add(new(write.Key, before, after));
-        }
+        if (before is not null || written is not null) changes.Add(new(write.Key, before, written));
+        if (!Equals(written, merged) && (before is not null || merged is not null)) changes.Add(new(write.Key, before, merged) { IsMerged = true });
         return null;
     }
 
@@ -60,20 +61,17 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         return ItemLayout.AddedValueOf(candidates);
     }
 
-    private Literal? WrittenMain(Literal? merged)
+    private Literal? WrittenMain()
     {
         if (write.IsRemoval) return null;
+        var current = ItemLayout.AddedValueOf(present.CandidatesOf(_mainField));
         // Resolving a conflict writes only a property. If the item is removed, the value shows when the item comes back.
-        if (write.Main is null) return merged ?? present.View.LastValue(_mainField);
-        if (write.Main.Equals(merged)) return merged;
+        if (write.Main is null) return current ?? present.View.LastValue(_mainField);
+        if (write.Main.Equals(current)) return current;
         // An edit repeats the main field only to keep the item alive. The writer does not mean to replace a concurrently added item.
-        bool isEdit = HasProperties(write.Main) && write.Main.Equals(ItemLayout.AddedValueOf(SeenCandidatesOf(_mainField)));
-        return isEdit && HasProperties(merged) ? merged : write.Main;
+        bool isEdit = HasProperties(current) && HasProperties(write.Main) && write.Main.Equals(ItemLayout.AddedValueOf(SeenCandidatesOf(_mainField)));
+        return isEdit ? current : write.Main;
     }
-
-    // Replacing an object by a plain value, such as a number, removes the object's properties.
-    private bool CanShowProperties(Literal? main) =>
-        HasProperties(main) || write.Properties.Values.All(property => main is not null && property.Value.Equals(ItemLayout.Absent));
 
     private Literal? Read(Literal? main, ProposedEntry proposed, Func<string, IReadOnlyList<ConflictCandidate>> unwritten)
     {
@@ -96,19 +94,9 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
         return present.Log.Cover(entry.BasedOn, writes, earlier => main.Equals(present.Record.CandidateOf(earlier, _mainField).Value)).Count > 0;
     }
 
-    private string? FindHiddenProperty(Literal.Map? added, bool isNewKey)
-    {
-        foreach (var (name, value) in (added ?? Literal.Map.Empty).Entries)
-        {
-            // With a slash in its name, the property would read its value from a field of another item.
-            bool isName = name.Length > 0 && !name.Contains('/', StringComparison.Ordinal) && Surrogates.FirstLone(name) < 0;
-            if (!isName) return $"{Quote(name)} cannot be the name of a property.";
-            if (value.Equals(ItemLayout.Absent)) return $"{Quote(name)} has a reserved value.";
-            bool hasEarlierField = !isNewKey && SeenCandidatesOf(ItemLayout.Field(write.Key, name)).Count > 0;
-            if (hasEarlierField || write.Properties.ContainsKey(name)) return $"{Quote(name)} has two values.";
-        }
-        return null;
-    }
+    private string? FindHiddenProperty(Literal.Map? added, bool isNewKey) => added is null
+        ? null
+        : FindInMainField(added, name => write.Properties.ContainsKey(name) || (!isNewKey && SeenCandidatesOf(ItemLayout.Field(write.Key, name)).Count > 0));
 
     // Readers use either an addition's amount or its total, depending on the concurrent writes. So the two must agree.
     private string? FindFalseAddition()
@@ -134,8 +122,4 @@ internal sealed class ItemPreview(PresentItems present, ProposedEntry entry, Ite
     private IReadOnlyList<ConflictCandidate> SeenCandidatesOf(string field) => present.Record.WasWritten(field) ? Seen.SummedCandidates(field) : [];
 
     private ConflictCandidate CandidateOf(Literal? value) => new(entry.Hash, null, value);
-
-    private static bool HasProperties(Literal? main) => main is Literal.Map or Literal.Boolean { Value: true };
-
-    private static string Quote(string name) => $"'{Surrogates.Replace(Reject.Excerpt(name))}'";
 }

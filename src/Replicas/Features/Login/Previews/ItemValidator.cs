@@ -1,5 +1,3 @@
-using System.Collections;
-using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -23,13 +21,10 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 /// <param name="itemType">The JSON metadata of the item's type.</param>
 /// <param name="readOptions">The options with which items are deserialized.</param>
-/// <param name="formerNamesOf">Returns the former names of a property of the item. Nested objects have none.</param>
+/// <param name="shapes">The shapes of the item's classes.</param>
 /// <param name="allowUnknownProperties">True to let properties pass that the class does not have.</param>
-internal sealed class ItemValidator(
-    JsonTypeInfo itemType, JsonSerializerOptions readOptions, Func<string, IReadOnlyList<string>> formerNamesOf, bool allowUnknownProperties)
+internal sealed class ItemValidator(JsonTypeInfo itemType, JsonSerializerOptions readOptions, ClassShapes shapes, bool allowUnknownProperties)
 {
-    private readonly ConcurrentDictionary<(Type Type, bool IsItem), ClassShape> _shapes = new();
-
     /// <summary>Validates the item after a change. <paramref name="after"/> is that item, deserialized.</summary>
     public string? Validate(ItemChange change, object after)
     {
@@ -41,7 +36,7 @@ internal sealed class ItemValidator(
     public string? FindAmbiguousProperty(Literal item)
     {
         if (item is not Literal.Map properties || itemType.Kind != JsonTypeInfoKind.Object) return null;
-        var shape = ShapeOf(DerivedTypeOf(itemType, properties), isItem: true);
+        var shape = shapes.Of(itemType, properties, isItem: true);
         var node = new ItemValue("", item, item);
         return FirstProblem(shape.Properties, property => ValidateNames(node, property, shape.StoredNamesOf(property, properties)));
     }
@@ -53,21 +48,19 @@ internal sealed class ItemValidator(
         return type.Kind switch
         {
             JsonTypeInfoKind.Object => ValidateObject(node, type),
-            JsonTypeInfoKind.Dictionary => ValidateKeys(node, type) ?? ValidateElements(node, type, nullability),
-            JsonTypeInfoKind.Enumerable => ValidateElements(node, type, nullability),
+            JsonTypeInfoKind.Dictionary or JsonTypeInfoKind.Enumerable => ValidateElements(node, type, nullability),
             _ when type.Type == typeof(Attachment) => ValidateAttachment(node, isPreview: false),
-            _ when type.Type.IsEnum => ValidateEnum(node, type.Type),
             _ => null,
         };
     }
 
     private string? ValidateObject(ItemValue node, JsonTypeInfo declared)
     {
-        var shape = ShapeOf(DerivedTypeOf(declared, node.Properties), node.IsItem);
+        var shape = shapes.Of(declared, node.Properties, node.IsItem);
         var known = new HashSet<string>(StringComparer.Ordinal);
         if (declared.PolymorphismOptions is { TypeDiscriminatorPropertyName: var discriminator })
         {
-            known.Add(discriminator);
+            if (ClassShapes.DerivedTypeOf(declared, node.Properties) is not null) known.Add(discriminator);
             // The old values were validated for another class.
             if (!Equals(node.Properties[discriminator], node.OldProperties[discriminator])) node = node with { Old = null };
         }
@@ -115,7 +108,7 @@ internal sealed class ItemValidator(
     private string? ValidateMissing(ItemValue parent, JsonTypeInfo declared, ClassShape shape, PropertyShape property)
     {
         var json = property.Json;
-        if (json.IsGetNullable || json is { Get: null } or { Set: null, AssociatedParameter: null }) return null;
+        if (json.IsGetNullable || json is { Set: null, AssociatedParameter: null }) return null;
         bool wasMissing = parent.Old is { } old && !old.Equals(ItemJson.Null) && shape.StoredNamesOf(property, parent.OldProperties).Count == 0;
         if (wasMissing) return null;
         if (!property.IsRequired && (json.PropertyType.IsValueType || HasInitialValue(json, Deserialize(parent, declared.Type)))) return null;
@@ -140,13 +133,6 @@ internal sealed class ItemValidator(
             if (!isKnown(name) && parent.Child(name) is { IsUnchanged: false } unknown) return $"{unknown} is not a known property";
         }
         return null;
-    }
-
-    // Different texts, such as "1" and "01", can be the same key.
-    private string? ValidateKeys(ItemValue node, JsonTypeInfo type)
-    {
-        if (type.KeyType == typeof(string)) return null;
-        return Deserialize(node, type.Type) is ICollection read && read.Count < node.Properties.Count ? $"{node} has a key twice" : null;
     }
 
     private string? ValidateElements(ItemValue parent, JsonTypeInfo type, NullabilityInfo? nullability)
@@ -174,12 +160,6 @@ internal sealed class ItemValidator(
         };
     }
 
-    private string? ValidateEnum(ItemValue node, Type type)
-    {
-        if (type.IsDefined(typeof(FlagsAttribute), inherit: false)) return null;
-        return Deserialize(node, type) is { } value && Enum.IsDefined(type, value) ? null : $"{node} is not a valid {type.Name}";
-    }
-
     private object? Deserialize(ItemValue node, Type type) =>
         node.Instance ?? OrNull(() => JsonSerializer.Deserialize(ItemJson.Write(JsonText.Write(node.Value)), readOptions.GetTypeInfo(type)));
 
@@ -195,21 +175,6 @@ internal sealed class ItemValidator(
             return null;
         }
     }
-
-    private static JsonTypeInfo DerivedTypeOf(JsonTypeInfo type, Literal.Map value)
-    {
-        if (type.PolymorphismOptions is not { } options) return type;
-        object? discriminator = value[options.TypeDiscriminatorPropertyName] switch
-        {
-            Literal.String text => text.Value,
-            Literal.Number number => (int)number.Value,
-            _ => null,
-        };
-        var derived = options.DerivedTypes.FirstOrDefault(each => discriminator?.Equals(each.TypeDiscriminator) == true).DerivedType;
-        return derived is null ? type : type.Options.GetTypeInfo(derived);
-    }
-
-    private ClassShape ShapeOf(JsonTypeInfo type, bool isItem) => _shapes.GetOrAdd((type.Type, isItem), _ => new(type, isItem ? formerNamesOf : _ => []));
 
     private static string? FirstProblem<TPart>(IEnumerable<TPart> parts, Func<TPart, string?> validate) =>
         parts.Select(validate).FirstOrDefault(problem => problem is not null);

@@ -33,12 +33,29 @@ internal static class TransactionItems
         var map = (MapMember<T>)member;
         if (FieldsWrittenIn(transaction, map.Record).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } other)
             return $"{map.Record.Name} is a map, and the field '{Reject.Excerpt(other)}' belongs to no item: use 'put' or 'delete'";
-        return FirstProblem(reader, transaction.ItemsChangedIn(map));
+        return FindHiddenValue(transaction, map.Record) ?? FirstProblem(reader, transaction.ItemsChangedIn(map));
     };
 
     /// <summary>Returns the validator of a log or list. <paramref name="untyped"/> unwraps the typed member.</summary>
     public static ValidateItems ValuesValidator<T>(StrictItemReader<T> reader, Func<object, SpaceMember> untyped) where T : notnull => (transaction, member) =>
         FirstProblem(reader, transaction.ValuesAddedTo(untyped(member)).Select(value => new ItemChange("", null, value) { IsStoredWhole = true }));
+
+    // Only the result of all operations counts, because one transaction can write an item's properties and then remove the item.
+    private static string? FindHiddenValue(TransactionPreview transaction, RecordMember map)
+    {
+        foreach (var fields in FieldsWrittenIn(transaction, map).Distinct().GroupBy(field => StoredItem.Of(field).Key!))
+        {
+            string mainField = StoredItem.Field(fields.Key, "");
+            var main = transaction.After.ValueOf(map, mainField);
+            var values = fields.Where(field => field != mainField).Select(field => transaction.After.ValueOf(map, field) ?? ItemJson.Absent);
+            string? reason = HiddenValues.FindInProperties(main, values);
+            // An edit repeats the main field, whose properties have been checked already.
+            if (main is Literal.Map added && !added.Equals(transaction.Before.ValueOf(map, mainField)))
+                reason ??= HiddenValues.FindInMainField(added, name => transaction.After.ValueOf(map, StoredItem.Field(fields.Key, name)) is not null);
+            if (reason is not null) return $"{HiddenValues.Quote(fields.Key)} in {map.Name}: {reason}";
+        }
+        return null;
+    }
 
     private static string? FirstProblem<T>(StrictItemReader<T> reader, IEnumerable<ItemChange> changes) where T : notnull =>
         changes.Select(change => reader.Read(change, out _, out _)).FirstOrDefault(problem => problem is not null);
