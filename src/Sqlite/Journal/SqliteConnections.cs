@@ -226,7 +226,16 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
 
         public void Dispose()
         {
-            session.EndRead();
+            try
+            {
+                session.EndRead();
+            }
+            catch (JournalException)
+            {
+                // SQLite refuses the commit after a corrupt page. Close the connection, because Windows cannot move an open file for a repair.
+                session.Dispose();
+                throw;
+            }
             if (session.HasFailed) owner._hasDiskFailed = true;
             // Reuse the connection only if its pool is still the current one.
             // Reopening the store replaces the pool, and older connections still point at the old files.
