@@ -70,9 +70,16 @@ namespace Hhs.Actors.Transport;
         // 32,767 seconds is the longest keep-alive time that Linux accepts.
         int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / KeepAliveProbes));
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / KeepAliveProbes));
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ProtocolOption)
+        {
+            // A system that lacks one of these options, such as Wine, keeps its own default. The connection works without them.
+        }
         socket.NoDelay = true;   // Nagle's algorithm is not needed, because frames are already sent in batches.
     }
 
