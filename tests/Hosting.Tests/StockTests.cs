@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Data.Sqlite;
 
 namespace Hhs.Hosting.Tests;
 
@@ -58,5 +59,13 @@ public sealed class StockTests
     {
         protected override void ConfigureWebHost(IWebHostBuilder builder) =>
             builder.UseSetting("Hhs:data-directory", data.Path).UseSetting("Hhs:listen:0", "ws://127.0.0.1:0");
+
+        // Entity Framework's pooled connections outlast the app, and Windows cannot delete an open file.
+        public override async ValueTask DisposeAsync()
+        {
+            await base.DisposeAsync();
+            using var report = new SqliteConnection($"Data Source={Path.Combine(data.Path, "report.db")}");
+            SqliteConnection.ClearPool(report);
+        }
     }
 }

@@ -98,7 +98,7 @@ internal static class InProcess
                 _line.Append(value);
                 return;
             }
-            Written.Writer.TryWrite(_line.ToString());
+            Written.Writer.TryWrite(_line.ToString().TrimEnd('\r'));
             _line.Clear();
         }
     }

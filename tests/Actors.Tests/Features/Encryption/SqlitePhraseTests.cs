@@ -39,12 +39,14 @@ public sealed class SqlitePhraseTests : PhraseContract
         Assert.Equal(string.Join(' ', RecoveryPhraseWords.Write(_person)), await node.WordsAsync(TestContext.Current.CancellationToken));
         if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Key));
 
-        using var blocks = new FileStream(Key, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        await node.ForgetWordsAsync(TestContext.Current.CancellationToken);
-        byte[] left = new byte[32];
-        blocks.ReadExactly(left);
-        Assert.Equal(new byte[32], left);
-        Assert.False(File.Exists(Key));
+        using (var blocks = new FileStream(Key, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete))
+        {
+            await node.ForgetWordsAsync(TestContext.Current.CancellationToken);
+            byte[] left = new byte[32];
+            blocks.ReadExactly(left);
+            Assert.Equal(new byte[32], left);
+        }
+        Assert.False(File.Exists(Key));   // Windows may list a deleted file until its last handle is closed.
     }
 
     [Fact]
