@@ -11,7 +11,8 @@ public sealed class QueryTests
         await folder.HhsAsync("import", folder.Write("people.csv", "key,name\nann,Ann\nbob,=1+1\n"));
         await folder.HhsAsync("import", folder.Write("orders.csv", "key,person,total\n1,ann,1.10\n2,ann,20.50\n3,bob,3\n"));
         const string Join = "select p.name, sum(o.total) as total from people p join orders o on o.person = p.key group by 1 order by 2";
-        Assert.Equal(["name  total", "=1+1  3", "Ann   21.6"], (await folder.HhsAsync("query", Join)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        string table = (await folder.HhsAsync("query", Join)).Output;
+        Assert.Equal(["name  total", "=1+1  3", "Ann   21.6"], table.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal(21.6, (await folder.HhsAsync("query", Join, "--json")).Json[1].GetProperty("total").GetDouble());
         Assert.Contains("'=1+1,3", (await folder.HhsAsync("query", Join, "--csv")).Output, StringComparison.Ordinal);   // no formula in a spreadsheet
         var joined = (await folder.HhsAsync("query", "select * from people p join orders o on person = p.key where total = 3", "--json")).Json[0];

@@ -27,6 +27,7 @@ public sealed class AtOnceTests
     [Fact(Timeout = Hang.Test)]
     public async Task Commands_that_meet_a_node_while_it_starts_or_stops_are_done_once()
     {
+        Platform.NeedsUnix("signals");
         using var data = new DataFolder();
         Assert.Equal(0, (await data.HhsAsync("create", "counter", "c")).Code);
         await using var serving = data.Start("serve", "--listen", "ws://127.0.0.1:0");

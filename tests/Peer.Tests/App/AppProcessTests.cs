@@ -55,7 +55,7 @@ public sealed class AppProcessTests : Apps
         string[] files = [AppProcess.FileName, "Hhs.DeviceProgram.runtimeconfig.json", .. managed.Select(name => $"{name}.dll")];
         foreach (string file in files) File.Copy(Path.Join(AppContext.BaseDirectory, file), Path.Join(copy, file));
         string native = Path.Join(AppContext.BaseDirectory, "runtimes", PortableRuntime, "native");
-        foreach (string file in Directory.GetFiles(AppContext.BaseDirectory, "SQLitePCLRaw.*.dll").Concat(Directory.GetFiles(native, "*e_sqlite3*")))
+        foreach (string file in Directory.GetFiles(AppContext.BaseDirectory, "SQLitePCLRaw*").Concat(Directory.GetFiles(native, "*e_sqlite3*")))
             File.Copy(file, Path.Join(copy, Path.GetFileName(file)));
         await QueryAndSyncAsync(Path.Join(copy, AppProcess.FileName), "BouncyCastle", "a");
     }
