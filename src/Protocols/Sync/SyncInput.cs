@@ -30,6 +30,9 @@ namespace Hhs.Protocols.Sync;
     /// </summary>
     internal sealed record EntryDeclined(ContentHash Entry, bool IsRefused, TimeSpan Now) : SyncInput(Now);
 
+    /// <summary>Ends the delay after which a peer's declined entries are fetched again.</summary>
+    internal sealed record FetchDeclined(KeyId Peer, TimeSpan Now) : SyncInput(Now);
+
     /// <summary>Asks a peer for the headers of entries and of their newest ancestors. The result is <see cref="SyncEffect.HeadersFetched"/>.</summary>
     internal sealed record FetchHeaders(KeyId Peer, IReadOnlyList<ContentHash> Start, TimeSpan Now) : SyncInput(Now);
 

@@ -140,6 +140,7 @@ namespace Hhs.Protocols.Sync;
             case SyncInput.EntryDeclined i: OnDeclined(i); break;
             case SyncInput.EntryDeferred i: OnDeferred(i); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
+            case SyncInput.FetchDeclined i: FetchDeclined(i.Peer); break;
             case SyncInput.FetchHeaders i: _ancestors.Start(i); break;
             case SyncInput.MessageArrived i: OnMessage(i); break;
             case SyncInput.PartResponse i:
@@ -252,6 +253,15 @@ namespace Hhs.Protocols.Sync;
         _context.ScheduleTimer(new(SyncTimerKind.Fetch), retryAt);
         if (!input.IsRefused) peer.NotBefore = retryAt;
         peer.WastedWork.Spend(WastedWorkBudget.ValidationCost, input.Now);
+    }
+
+    private void FetchDeclined(KeyId key)
+    {
+        foreach (var peer in _context.Peers.Values)
+        {
+            if (peer.KeyId == key && _pending.Declined.Remove(peer.Id)) peer.NotBefore = _context.Now;
+        }
+        _fetcher.OnAnnounced();
     }
 
     private void RetryDeclined()

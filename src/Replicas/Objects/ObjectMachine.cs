@@ -169,6 +169,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     {
         if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
         else if (timer == ObjectTimer.Commit) _gate?.OnCommitTimer();
+        else if (timer == ObjectTimer.Hold) _gate?.OnHoldTimer();
         else RunScheduledUpkeep();
     }
 
@@ -231,6 +232,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
             case ObjectProtocol.ShowReceipt receipt: OnReceipt(receipt, request.Caller); break;
+            case ObjectProtocol.Recheck recheck: OnRecheck(recheck, request.Caller); break;
             case ObjectProtocol.Take take: OnImport(take, request); break;
             default: return base.Handle(request);
         }
@@ -303,6 +305,12 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             return;
         }
         Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+    }
+
+    private void OnRecheck(ObjectProtocol.Recheck recheck, object caller)
+    {
+        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+        _gate?.OnRecheck(recheck);
     }
 
     private void OnFreeze(object caller)

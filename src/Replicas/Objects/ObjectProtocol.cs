@@ -218,7 +218,7 @@ public static class ObjectProtocol
     /// <summary>Returns true if the sender of the message expects a response.</summary>
     internal static bool IsRequest(object message) =>
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
-            or ApplyAll or AwaitProgress or ShowReceipt or Freeze;
+            or ApplyAll or AwaitProgress or ShowReceipt or Recheck or Freeze;
 
     /// <summary>Closes the object to all writes for good. The response is its final <see cref="Status"/>, once all its entries are stored.</summary>
     internal sealed record Freeze
@@ -233,6 +233,11 @@ public static class ObjectProtocol
     /// <param name="Device">The key with which the device's connection is authenticated.</param>
     /// <param name="Heads">The heads of the receipts.</param>
     internal sealed record ShowReceipt(KeyId Device, Position Heads);
+
+    /// <summary>Has the app check a device's held entry again. The response is <see cref="Applied"/> with the object's id.</summary>
+    /// <param name="Device">The key with which the device's connection is authenticated.</param>
+    /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes are judged. Null for all queued entries.</param>
+    internal sealed record Recheck(KeyId Device, Position? InOrder);
 
     /// <summary>
     /// Subscribes the sender to this object's new entries.
@@ -323,7 +328,11 @@ public static class ObjectProtocol
         /// <summary>The headers that the object needs from a peer before it can judge that peer's entries, or null.</summary>
         public (KeyId Peer, IReadOnlyList<ContentHash> Start)? WantedHeaders { get; init; }
 
-        public bool IsEmpty => Admitted.Count + Refused.Count + Deferred.Count + Declined.Count + Postponed.Count == 0 && WantedHeaders is null;
+        /// <summary>A peer whose postponed entries must be fetched again now, or null.</summary>
+        public KeyId? ResumedPeer { get; init; }
+
+        public bool IsEmpty =>
+            Admitted.Count + Refused.Count + Deferred.Count + Declined.Count + Postponed.Count == 0 && WantedHeaders is null && ResumedPeer is null;
 
         /// <summary>Converts the validation results to inputs for the state machine that syncs the object with peers.</summary>
         public IEnumerable<SyncInput> Inputs(TimeSpan now)
@@ -334,6 +343,7 @@ public static class ObjectProtocol
             foreach (var entry in Declined) yield return new SyncInput.EntryDeclined(entry, IsRefused: true, now);
             foreach (var entry in Postponed) yield return new SyncInput.EntryDeclined(entry, IsRefused: false, now);
             if (WantedHeaders is var (peer, start)) yield return new SyncInput.FetchHeaders(peer, start, now);
+            if (ResumedPeer is { } resumed) yield return new SyncInput.FetchDeclined(resumed, now);
         }
     }
 }

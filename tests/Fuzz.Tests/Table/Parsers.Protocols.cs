@@ -80,6 +80,7 @@ internal static partial class Parsers
         new LoginMessage.Opened("boards/a", Access.None, "", []), new LoginMessage.Opened("boards/a", Access.Write, "map", [Alice.KeyId.Hash, Bob.KeyId.Hash]),
         new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
         new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
+        new LoginMessage.Held("boards/a", Bob.KeyId.Hash), new LoginMessage.Recheck("boards/a", Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),
         new ReceiptIssuer(Alice).Issue("boards/a", Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Moved("boards/a", 7, Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])), new LoginMessage.Gone("boards/a", "why"),

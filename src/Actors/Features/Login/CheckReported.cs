@@ -7,7 +7,7 @@ namespace Hhs.Actors.Mesh;
 /// <param name="Device">The key of the device.</param>
 /// <param name="Name">The collection.</param>
 /// <param name="Outcome">The result.</param>
-/// <param name="Round">The encoded round of refusals; empty for the other results.</param>
+/// <param name="Round">The encoded round of refusals, or the hash of the held entry. It is empty for the other results.</param>
 internal sealed record CheckReported(KeyId Device, string Name, CheckOutcome Outcome, byte[] Round) : ISingletonMessage;
 
 internal enum CheckOutcome
@@ -20,4 +20,7 @@ internal enum CheckOutcome
 
     /// <summary>The callback has returned again after a failure.</summary>
     Recovered,
+
+    /// <summary>The callback would refuse a write, which now waits for the device's earlier writes.</summary>
+    Held,
 }

@@ -27,6 +27,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public IWritePreview Preview { get; } = rule.Reader.CreatePreview();
 
+    public bool MayReadOtherCollections => rule.Callback is not null;
+
     public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
     {
         using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
@@ -42,6 +44,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
             throw;
         }
     }
+
+    public void OnHeld(KeyId device, ContentHash entry) => _users.Report(new(device, name, CheckOutcome.Held, entry.ToBytes()));
 
     public void OnRefused(KeyId device, RefusalRound round) => _users.Report(new(device, name, CheckOutcome.Refused, round.ToBytes()));
 

@@ -1,12 +1,15 @@
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>Tells one device that its writes were refused, or that they stay unsaved because the app's check fails.</summary>
+/// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because the app's check fails.</summary>
 /// <remarks>All work runs in the device's request queue, so two rounds of refusals never interleave.</remarks>
-internal sealed class CheckReporter(LoginSocket socket, HhsUsers users)
+internal sealed class CheckReporter(LoginSocket socket, HhsNode node, HhsUsers users)
 {
     // The time of the last failure of each collection's check.
     private readonly Dictionary<string, DateTimeOffset> _failedAt = new(StringComparer.Ordinal);
@@ -14,12 +17,35 @@ internal sealed class CheckReporter(LoginSocket socket, HhsUsers users)
     public void Report(CheckReported report) => _ = socket.Session.EnqueueAsync(report.Name, () => report.Outcome switch
     {
         CheckOutcome.Refused => SendRefusalsAsync(report.Name, RefusalRound.FromBytes(report.Round)),
+        CheckOutcome.Held => SendHeldAsync(report.Name, ContentHash.FromDigest(report.Round)),
         CheckOutcome.Failed => SendFailureAsync(report.Name),
         _ => SendRecoveryAsync(report.Name),
     });
 
+    /// <summary>Passes the device's answer about a held write to the collection.</summary>
+    public void Recheck(LoginMessage.Recheck answer) => _ = socket.Session.EnqueueAsync(answer.Name, () => RecheckAsync(answer.Name, answer.InOrder));
+
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
     public Task RepeatFailureAsync(string name) => IsFailing(name) ? socket.SendAsync(new LoginMessage.Trouble(name, CheckFails)) : Task.CompletedTask;
+
+    // An older device cannot report on its earlier writes, so its refusals do not wait.
+    private Task SendHeldAsync(string name, ContentHash entry) =>
+        socket.Version >= LoginMessage.Held.MinVersion ? socket.SendAsync(new LoginMessage.Held(name, entry)) : RecheckAsync(name, inOrder: null);
+
+    private async Task RecheckAsync(string name, Position? inOrder)
+    {
+        if (socket.Collections.ByName.GetValueOrDefault(name)?.Response.Objects is not [var id, ..]) return;
+        try
+        {
+            var handle = await node.OpenAsync(id).ConfigureAwait(false);
+            var request = new ObjectProtocol.Recheck(socket.Session.Device.Key, inOrder);
+            await handle.SendAsync<ObjectProtocol.Applied>(request, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (HhsException)
+        {
+            // The collection is being moved or replaced. Its next owner fetches the entry, and asks the device again.
+        }
+    }
 
     private async Task SendRefusalsAsync(string name, RefusalRound round)
     {

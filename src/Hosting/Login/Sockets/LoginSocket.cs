@@ -40,7 +40,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         _attachments = new(node);
         Receipts = new(node);
         ShownReceipts = new(users.Options.NamesMax);
-        Checks = new(this, users);
+        Checks = new(this, node, users);
         Kept = new(this, users, log);
         Progress = new(node, users.Time);
         Session = new(this, login, node, users, served, log);
@@ -162,6 +162,9 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
                 break;
             case LoginMessage.Receipt receipt:
                 ShownReceipts.Add(receipt);
+                break;
+            case LoginMessage.Recheck recheck:
+                Checks.Recheck(recheck);
                 break;
             case LoginMessage.Open open:
                 Session.Open(open);

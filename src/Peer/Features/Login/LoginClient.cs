@@ -64,6 +64,8 @@ internal sealed class LoginClient
         objects.BeforeUndo = RecordUndo;
         Copies = new(this, objects, device.Attachments);
         objects.OnSyncActivity += Copies.Mover.OnSyncActivity;
+        Order = new(this, objects);
+        objects.OnSyncActivity += Order.OnSyncActivity;
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
         objects.TryHoldRequest = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
         foreach (var stored in ServerCollection.ReadAll(objects, connections)) _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
@@ -83,6 +85,8 @@ internal sealed class LoginClient
     public CollectionCloser Closer { get; }
 
     public CleanCopies Clean { get; }
+
+    public WriteOrder Order { get; }
 
     public StoredSchemas Schemas { get; }
 
@@ -324,6 +328,9 @@ internal sealed class LoginClient
             // These messages are frequent, so they do not refresh the states of other collections.
             case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):
                 OnReceipt(collection, receipt);
+                return;
+            case LoginMessage.Held held when _byName.TryGetValue(held.Name, out var collection):
+                Order.OnHeld(collection, held.Entry);
                 return;
             case LoginMessage.Refused refused when _byName.TryGetValue(refused.Name, out var collection):
                 collection.Replayer.Add(refused);

@@ -93,6 +93,22 @@ internal abstract record LoginMessage
         public bool MayReplay { get; init; }
     }
 
+    /// <summary>The app's check would refuse an entry. The server holds the entry until the device sends <see cref="Recheck"/>.</summary>
+    public sealed record Held(string Name, ContentHash Entry) : LoginMessage
+    {
+        /// <summary>The first protocol version whose devices answer this message.</summary>
+        public const int MinVersion = 3;
+    }
+
+    /// <summary>The device's response to <see cref="Held"/>: the server runs the check again.</summary>
+    /// <param name="Name">The collection.</param>
+    /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes to other collections are judged.</param>
+    public sealed record Recheck(string Name, Position InOrder) : LoginMessage
+    {
+        /// <summary>The maximum number of entries in one message.</summary>
+        public const int EntriesMax = 1024;
+    }
+
     /// <summary>The server has refused a write, and will never store its entry.</summary>
     /// <param name="Name">The collection.</param>
     /// <param name="Entry">The refused entry.</param>
@@ -174,8 +190,8 @@ internal abstract record LoginMessage
     /// <summary>The protocol version of a peer that names none.</summary>
     public const int FirstVersion = 1;
 
-    /// <summary>The protocol version of this release. It adds checks, generations and kept collections.</summary>
-    public const int CurrentVersion = 2;
+    /// <summary>The protocol version of this release. Version 2 has added checks, generations and kept collections, and 3 held writes.</summary>
+    public const int CurrentVersion = 3;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;

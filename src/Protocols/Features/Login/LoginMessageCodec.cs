@@ -35,6 +35,9 @@ internal static class LoginMessageCodec
                 new Opened(name, access == "1" ? Access.Read : Access.Write, kind, objects),
             ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
                 new Retired(name, writer) { MayReplay = rest is ["1", ..] },
+            ["held", var name, var hash, ..] when ContentHash.TryParse(hash, out var entry) => new Held(name, entry),
+            ["recheck", var name, .. { Length: <= Recheck.EntriesMax } entries] when ReadHashes(entries) is { } hashes =>
+                new Recheck(name, Position.Of(hashes)),
             ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, ..] when ContentHash.TryParse(hash, out var entry) =>
                 new Refused(name, entry, key, reason, more == "1"),
             ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
@@ -50,7 +53,7 @@ internal static class LoginMessageCodec
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Receipt or Moved or Keep or Schema)) message = null;
+        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Keep or Schema)) message = null;
         return message is not null;
     }
 
@@ -99,6 +102,8 @@ internal static class LoginMessageCodec
         Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
         Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
         Retired(var name, var writer) => ["retired", name, $"{writer}"],
+        Held(var name, var entry) => ["held", name, $"{entry}"],
+        Recheck(var name, var entries) => ["recheck", name, .. entries.Select(entry => $"{entry}")],
         Refused(var name, var entry, var key, var reason, var more) =>
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
         Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],

@@ -52,7 +52,13 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
 
     public List<(KeyId Device, RefusalRound Round)> Sent { get; } = [];
 
+    public List<(KeyId Device, ContentHash Entry)> Held { get; } = [];
+
     public bool HasPermissions { get; set; } = true;
+
+    public bool MayReadOtherCollections { get; set; }
+
+    public TimeSpan Now { get; set; }
 
     public IEnumerable<ObjectProtocol.Judged> Results => Effects.OfType<ObjectEffect.Gossip>().Select(gossip => gossip.Judged);
 
@@ -67,7 +73,7 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     [MemberNotNull(nameof(Machine))]
     public void Restart(FindCheck? checks = null, Action? requireOwnership = null)
     {
-        var setup = new ObjectMachineSetup(this, Server, SystemRandom.Instance, () => TimeSpan.Zero);
+        var setup = new ObjectMachineSetup(this, Server, SystemRandom.Instance, () => Now);
         Machine = new(Load(_id), setup with { Checks = checks ?? ((_, _, _) => this), RequireOwnership = requireOwnership }, effect =>
         {
             Effects.Add(effect);
@@ -93,6 +99,10 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public void Refuse(string reason = "No.") => EndCheck(answer => answer.SetResult([new(Asked[^1], reason)]));
 
     public void Fail() => EndCheck(answer => answer.SetException(new TimeoutException()));
+
+    /// <summary>Answers as a device whose earlier writes are judged for the given entries. Null stands for a device of version 2.</summary>
+    public void Recheck(SecretKey device, params Entry[]? inOrder) =>
+        Machine.Submit(new ObjectProtocol.Recheck(device.KeyId, inOrder is null ? null : Position.Of([.. inOrder.Select(entry => entry.Hash)])), "socket");
 
     /// <summary>Appends a text as the server's own code does.</summary>
     public void Write(string text) => Machine.Submit(new ObjectProtocol.Apply(new LogMessages.Append(text)), "writer");
@@ -121,6 +131,8 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
         _answer = new();
         return _answer.Task;
     }
+
+    void IObjectCheck.OnHeld(KeyId device, ContentHash entry) => Held.Add((device, entry));
 
     void IObjectCheck.OnRefused(KeyId device, RefusalRound round) => Sent.Add((device, round));
 

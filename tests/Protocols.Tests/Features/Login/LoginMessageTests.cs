@@ -37,6 +37,9 @@ public sealed class LoginMessageTests
             (new LoginMessage.Moved("boards/a", 7, id, Position.Of(id)) { From = 0 }, $"""["moved","boards/a","7","0","{id}","{id}"]"""),
             (new LoginMessage.LastWrite("boards/a", 8), """["last-write","boards/a","8"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),
+            (new LoginMessage.Held("boards/a", id), $"""["held","boards/a","{id}"]"""),
+            (new LoginMessage.Recheck("boards/a", Position.Of(id)), $"""["recheck","boards/a","{id}"]"""),
+            (new LoginMessage.Recheck("boards/a", Position.Empty), """["recheck","boards/a"]"""),
             (new LoginMessage.Gone("boards/a", "deleted"), """["gone","boards/a","deleted"]"""),
             (new LoginMessage.Close("boards/a"), """["close","boards/a"]"""),
             (LoginMessage.Keep.Split("jobs", []).Single(), """["keep","jobs","0"]"""),
@@ -94,6 +97,7 @@ public sealed class LoginMessageTests
     [InlineData("""["hello","-1"]""")]
     [InlineData("""["refused","a","no hash","k","No.","0"]""")]
     [InlineData("""["receipt","a","short","no hash"]""")]
+    [InlineData("""["recheck","a","no hash"]""")]
     [InlineData("")]
     [InlineData("[]")]
     [InlineData("""["open"]""")]

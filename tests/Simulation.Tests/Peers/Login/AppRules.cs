@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 
@@ -9,6 +10,8 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class AppRules(ServerWorld world) : IObjectCheck
 {
     public IWritePreview Preview => world.Workload.Preview;
+
+    public bool MayReadOtherCollections => true;
 
     public HashSet<ItemChange> Approved { get; } = [];
 
@@ -39,6 +42,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         else world.Clock.After(world.Clock.Between(0, DelayMsMax), () => result.SetResult(refusals));
         return result.Task;
     }
+
+    public void OnHeld(KeyId device, ContentHash entry) => world.Server.SocketOf(device)?.SendHeld(entry);
 
     public void OnRefused(KeyId device, RefusalRound round) => world.Server.SocketOf(device)?.SendRefusals(round);
 

@@ -56,6 +56,8 @@ internal sealed class ServerSocket
         if (_request is { } request && !_isClosed) Open(request);
     }
 
+    public void SendHeld(ContentHash entry) => Server.Enqueue(() => Send(new LoginMessage.Held(ServerWorld.CollectionName, entry), $"{entry.Short} is held"));
+
     public void SendRefusals(RefusalRound round) => Server.Enqueue(() =>
     {
         if (round.IsKeyRetired) Recheck();
@@ -76,6 +78,9 @@ internal sealed class ServerSocket
             case null: _isClosed = true; break;
             case LoginMessage.Receipt receipt: _receipts.Add(receipt); break;
             case LoginMessage.Open open: Open(open); break;
+            case LoginMessage.Recheck recheck when OpenedIds is [var id, ..] && id == Server.Id:
+                Server.Apply(id, new ObjectProtocol.Recheck(_device.Key, recheck.InOrder));
+                break;
             case LoginMessage.Close:
                 _session?.ExpectedLeaves += OpenedIds.Length;
                 SetOpen(null, []);

@@ -29,15 +29,22 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     private int _attempts;
     private int _roundBytes;
     private bool _isKeyRetired;
+    private bool _isEarly;   // True if the app was asked before the device's earlier writes were known to be judged.
 
     /// <summary>A length of the log at which the author is known to have the right to write, or 0. It saves a query for each entry of a backlog.</summary>
     public int MayWriteAt { get; init; }
 
+    /// <summary>The devices' answers about their earlier writes.</summary>
+    public required HeldEntries Held { get; init; }
+
     public OfferedEntry Offer => offer;
+
+    /// <summary>True if a finished review has no verdict, because the app's refusal must wait for the device's earlier writes.</summary>
+    public bool MustHold { get; private set; }
 
     public KeyId Author => author;
 
-    /// <summary>The result of a finished review: the refusals, or null if the entry is approved.</summary>
+    /// <summary>The result of a finished review: the refusals, or null if the entry is approved or must be held.</summary>
     public RefusalRound? Round => _refusals.Count == 0 ? null : new(_refusals, _isKeyRetired);
 
     /// <summary>The entries that were reviewed, by their hashes.</summary>
@@ -79,7 +86,10 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
             if (_proposal?.IsSameAs(proposal) != true) Ask(proposal);
             return true;
         }
-        return answer.Count > 0 && TryRecord(answer) && RefusesAllChanges(answer) && TryMoveToDescendant();
+        if (answer.Count == 0) return false;
+        // An early descendant only ends the round. It is judged when its device has written it again.
+        MustHold = _isEarly && _refusals.Count == 0;
+        return !_isEarly && TryRecord(answer) && RefusesAllChanges(answer) && TryMoveToDescendant();
     }
 
     private ProposedWrite? Preview()
@@ -99,6 +109,7 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
             throw new InvalidOperationException($"the server changed the item during each of {AttemptsMax} checks. A check must not write the item");
         _proposal = proposal;
         bool needsApp = proposal.Refusals.Count == 0 && proposal.Changes.Count > 0;
+        _isEarly = needsApp && check.MayReadOtherCollections && !Held.IsInOrder(offer.Device, _entry.Hash);
         _answer = needsApp ? check.CheckAsync(author, proposal.Changes) : Task.FromResult(proposal.Refusals);
     }
 

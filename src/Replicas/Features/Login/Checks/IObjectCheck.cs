@@ -20,6 +20,9 @@ internal interface IObjectCheck
     /// <summary>Reads entries of the object's kind.</summary>
     IWritePreview Preview { get; }
 
+    /// <summary>True if a verdict can depend on other collections, so that a refusal must wait for the device's earlier writes to them.</summary>
+    bool MayReadOtherCollections { get; }
+
     /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
     /// <remarks>
     /// The next call comes only after the task has ended, so the task needs a timeout.
@@ -28,6 +31,9 @@ internal interface IObjectCheck
     /// <param name="author">The key that has signed the write. It may write at present.</param>
     /// <param name="changes">The write's <see cref="ProposedWrite.Changes"/>; at least one.</param>
     Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes);
+
+    /// <summary>Tells a device that the app would refuse its entry. The answer arrives as <see cref="ObjectProtocol.Recheck"/>.</summary>
+    void OnHeld(KeyId device, ContentHash entry);
 
     /// <summary>Sends a stored round of refusals to the device that offered the entries. The call is repeated if a device offers them again.</summary>
     void OnRefused(KeyId device, RefusalRound round);

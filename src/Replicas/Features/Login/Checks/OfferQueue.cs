@@ -18,6 +18,7 @@ internal sealed class OfferQueue(DagLog log)
 {
     // The devices that have entries, in the order of their turns. Each entry has its number in the order of arrival.
     private readonly OrderedDictionary<KeyId, Queue<(OfferedEntry Offer, long Number)>> _devices = [];
+    private readonly HashSet<ContentHash> _queued = [];
     private long _arrivals;
 
     public bool IsEmpty => _devices.Count == 0;
@@ -26,6 +27,7 @@ internal sealed class OfferQueue(DagLog log)
     {
         if (!_devices.TryGetValue(offer.Device, out var queue)) _devices.Add(offer.Device, queue = []);
         queue.Enqueue((offer, _arrivals++));
+        _queued.Add(offer.Entry.Hash);
     }
 
     /// <summary>Returns the entry whose turn it is, without removing it. Returns null if all entries must wait.</summary>
@@ -43,19 +45,33 @@ internal sealed class OfferQueue(DagLog log)
     /// <summary>Returns the entry at a position of a device's queue, or null if the queue is shorter.</summary>
     public OfferedEntry? At(KeyId device, int position) => _devices[device].ElementAtOrDefault(position).Offer;
 
+    public bool Has(KeyId device) => _devices.ContainsKey(device);
+
+    /// <summary>Returns the hashes of a device's entries.</summary>
+    public IReadOnlyList<ContentHash> HashesOf(KeyId device) =>
+        _devices.TryGetValue(device, out var queue) ? [.. queue.Select(queued => queued.Offer.Entry.Hash)] : [];
+
     /// <summary>Removes a device's first entry, and passes the turn on.</summary>
     public void RemoveFirst(KeyId device)
     {
         _devices.Remove(device, out var queue);
-        queue!.Dequeue();
+        _queued.Remove(queue!.Dequeue().Offer.Entry.Hash);
         if (queue.Count > 0) _devices.Add(device, queue);
     }
 
     /// <summary>Removes all entries of a device, and returns their hashes.</summary>
-    public IReadOnlyList<ContentHash> RemoveAll(KeyId device) =>
-        _devices.Remove(device, out var queue) ? [.. queue.Select(queued => queued.Offer.Entry.Hash)] : [];
+    public IReadOnlyList<ContentHash> RemoveAll(KeyId device)
+    {
+        var hashes = HashesOf(device);
+        _queued.ExceptWith(hashes);
+        _devices.Remove(device);
+        return hashes;
+    }
 
     // Entries arrive after their predecessors. So a missing predecessor is either among the earlier arrivals, or was not admitted.
+    // The descendants of a refused entry must not wait for other devices, because those can be held.
     private bool MayFollowQueued(Entry entry, long number) =>
-        log.MissingOf(entry.Header.PrevEntryHashes).Count > 0 && _devices.Values.Any(queue => queue.Peek().Number < number);
+        log.MissingOf(entry.Header.PrevEntryHashes) is { Count: > 0 } missing
+        && missing.Any(_queued.Contains)
+        && _devices.Values.Any(queue => queue.Peek().Number < number);
 }

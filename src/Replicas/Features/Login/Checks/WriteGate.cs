@@ -10,13 +10,14 @@ namespace Hhs.Actors.Objects;
 /// <summary>On an app's server, admits a device's entry to an object only after the app's check has approved it.</summary>
 /// <remarks>
 /// <para>
-/// Inputs: entries from devices, receipts, headers that prove lost history, and the answers of the <see cref="IObjectCheck"/>.
+/// Inputs: entries from devices, receipts, headers that prove lost history, requests for a recheck, and the answers of the <see cref="IObjectCheck"/>.
 /// Outputs: admitted entries, refusals for the check to send, and <see cref="ObjectEffect"/>s.
 /// </para>
 /// <para>
 /// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because the check or the store has failed.
 /// Refused and postponed entries leave the server's memory. The sync state machine fetches them again later, if the device still has them.
 /// For the same reason, nothing is lost when the object stops during a check.
+/// Before the app's refusal counts, the entry is held until its device's earlier writes to other collections are judged, and is checked again.
 /// </para>
 /// <para>
 /// Invariants: one check runs at a time, against all admitted entries, stored or not. A refusal is stored before it is sent.
@@ -25,7 +26,7 @@ namespace Hhs.Actors.Objects;
 /// <para>Threading: not thread-safe. It never waits, and asks the driver to call it again with <see cref="ObjectEffect.Await"/>.</para>
 /// <para>
 /// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, <see cref="RefusalStore"/> remembers refusals,
-/// <see cref="EarlierVerdicts"/> recognizes repeated writes, and <see cref="AcceptedHistory"/> evaluates receipts.
+/// <see cref="EarlierVerdicts"/> recognizes repeated writes, <see cref="AcceptedHistory"/> evaluates receipts, and <see cref="HeldEntries"/> has the holds.
 /// </para>
 /// </remarks>
 /// <param name="local">The object.</param>
@@ -39,12 +40,14 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly RefusalStore _refusals = new(local.Journal, local.Replica.Id);
     private readonly EarlierVerdicts _verdicts = new(local);
     private readonly AcceptedHistory _history = new(local);
+    private readonly HeldEntries _held = new(setup.Now);
     private EntryReview? _review;
     private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
     private bool _isRunning;   // True from the start of Run until no entry is ready, also while a task is awaited.
     private bool _hasTakenHistory;
     private bool _isCommitScheduled;
+    private bool _isHoldTimerArmed;
     private bool _isClosed;
 
     /// <summary>True if no entry awaits its verdict.</summary>
@@ -73,6 +76,23 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         _history.EndRequest(fetched.Peer, fetched.Headers);
         if (fetched.Headers is null) Postpone(fetched.Peer);
+        if (!_isRunning) Run();
+    }
+
+    public void OnRecheck(ObjectProtocol.Recheck recheck)
+    {
+        var device = recheck.Device;
+        if (_isClosed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device))) return;
+        if (!_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
+        if (!_isRunning) Run();
+    }
+
+    public void OnHoldTimer()
+    {
+        _isHoldTimerArmed = false;
+        if (_isClosed) return;
+        foreach (var device in _held.FindExpired()) Postpone(device);
+        if (_held.IsWaiting) ArmHoldTimer();
         if (!_isRunning) Run();
     }
 
@@ -109,11 +129,13 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         for (int count = 0; count < BatchEntriesMax; count++)
         {
             if (_review is not null && ContinueReview(_review) is { } answer) return answer;
-            if (_isClosed || _queue.Peek(_history.IsWaitingFor) is not { } next) return null;
+            if (_isClosed || _queue.Peek(IsWaitingFor) is not { } next) return null;
             Judge(next);
         }
         return Task.CompletedTask;   // Let the object's other requests have a turn.
     }
+
+    private bool IsWaitingFor(KeyId device) => _history.IsWaitingFor(device) || _held.IsWaitingFor(device);
 
     private void Judge(OfferedEntry offer)
     {
@@ -135,10 +157,11 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void StartReview(OfferedEntry offer, KeyId author)
     {
         EndHistory();
+        int mayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0;
         try
         {
             if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, earlier);
-            else _review = new(Target, check, offer, author, _queue, _verdicts) { MayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0 };
+            else _review = new(Target, check, offer, author, _queue, _verdicts) { MayWriteAt = mayWriteAt, Held = _held };
         }
         catch (JournalException failure)
         {
@@ -161,9 +184,23 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
             return null;
         }
         _review = null;
-        if (review.Round is { } round) Refuse(review, round);
+        if (review.MustHold) Hold(review.Offer);
+        else if (review.Round is { } round) Refuse(review, round);
         else AdmitApproved(review.Offer, review.Author);
         return null;
+    }
+
+    private void Hold(OfferedEntry offer)
+    {
+        _held.Add(offer.Device);
+        ArmHoldTimer();
+        check.OnHeld(offer.Device, offer.Entry.Hash);
+    }
+
+    private void ArmHoldTimer()
+    {
+        if (!_isHoldTimerArmed) carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Hold, HoldTimerInterval));
+        _isHoldTimerArmed = true;
     }
 
     private void AdmitApproved(OfferedEntry offer, KeyId author)
@@ -189,10 +226,17 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
     private void Finish(OfferedEntry offer, Func<Entry, Judgement>? admit)
     {
-        _queue.RemoveFirst(offer.Device);
+        RemoveFirst(offer.Device);
         var judged = local.Judge([offer.Entry], admit);
         if (local.Replica.Log.Contains(offer.Entry.Hash)) _history.Remove(offer.Entry.Hash);
         if (!judged.IsEmpty) Report(judged);
+    }
+
+    private void RemoveFirst(KeyId device)
+    {
+        _queue.RemoveFirst(device);
+        _held.Remove(device);
+        if (!_queue.Has(device)) _held.ForgetAnswer(device);
     }
 
     private void Refuse(EntryReview review, RefusalRound round)
@@ -217,7 +261,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         // A node that took the object over before the refusal was stored may accept the entry. Every later owner finds the refusal.
         setup.RequireOwnership?.Invoke();
-        _queue.RemoveFirst(offer.Device);
+        RemoveFirst(offer.Device);
         Report(new([], [], []) { Declined = [offer.Entry.Hash] });
         check.OnRefused(offer.Device, stored);
     }
@@ -226,6 +270,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void Postpone(KeyId device, string? failure = null)
     {
         if (failure is not null) carryOut(CannotCheck(failure));
+        _held.Remove(device);
         if (_queue.RemoveAll(device) is { Count: > 0 } entries) Report(new([], [], []) { Postponed = entries });
     }
 
@@ -247,5 +292,5 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     }
 
     private const int BatchEntriesMax = 512;
-    private static readonly TimeSpan CommitDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CommitDelay = TimeSpan.FromMilliseconds(50), HoldTimerInterval = TimeSpan.FromSeconds(1);
 }

@@ -1,0 +1,127 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using static Hhs.Actors.Tests.Login.GatedLog;
+
+namespace Hhs.Actors.Tests.Login;
+
+/// <summary>The gate holds a write that the app would refuse, until its device's earlier writes to other collections are judged.</summary>
+public sealed class HeldEntryTests : IDisposable
+{
+    private readonly GatedLog _log = new() { MayReadOtherCollections = true };
+
+    public void Dispose() => _log.Dispose();
+
+    [Fact]
+    public void An_approved_write_is_checked_once_and_never_held()
+    {
+        _log.Offer(Ann, _log.Chain(Ann, "1"));
+        _log.Approve();
+        Assert.Equal(["1"], _log.Asked);
+        Assert.Equal(["1"], _log.Texts);
+        Assert.Empty(_log.Held);
+    }
+
+    [Fact]
+    public void A_held_write_lets_other_devices_pass_and_is_saved_if_its_second_check_approves()
+    {
+        var chain = _log.Chain(Ann, "a1", "a2");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        Assert.Equal([(Ann.KeyId, chain[0].Hash)], _log.Held);
+        _log.Offer(Bob, _log.Chain(Bob, "b1"));
+        _log.Approve();
+
+        _log.Recheck(Ann, chain[0]);
+        _log.Approve();
+        _log.Approve();
+        Assert.Equal(["b1", "a1", "a2"], _log.Texts);
+        Assert.Empty(_log.Sent);
+    }
+
+    [Fact]
+    public void A_round_ends_before_a_write_whose_earlier_writes_are_not_judged()
+    {
+        var chain = _log.Chain(Ann, "1", "2", "3");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        _log.Recheck(Ann, chain[..2]);
+        for (int i = 0; i < 3; i++) _log.Refuse();
+        Assert.Equal([chain[0].Hash, chain[1].Hash], Refused);
+    }
+
+    [Fact]
+    public void A_device_of_version_2_gets_all_its_refusals_in_one_round()
+    {
+        var chain = _log.Chain(Ann, "1", "2", "3");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        _log.Recheck(Ann, null);
+        for (int i = 0; i < 3; i++) _log.Refuse();
+        Assert.Equal(chain.Select(entry => entry.Hash), Refused);
+    }
+
+    [Fact]
+    public void A_refusal_does_not_count_if_its_check_began_before_the_answer()
+    {
+        var chain = _log.Chain(Ann, "1");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        _log.Recheck(Ann);
+        _log.Recheck(Ann, chain);
+        _log.Refuse();
+        Assert.Empty(_log.Sent);
+    }
+
+    [Fact]
+    public void A_device_cannot_release_the_write_of_another_device()
+    {
+        var chain = _log.Chain(Ann, "1");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        _log.Recheck(Bob, chain);
+        Assert.Single(_log.Asked);
+    }
+
+    [Fact]
+    public void A_write_is_postponed_if_its_device_only_asks_for_retries_and_is_fetched_again_after_a_late_answer()
+    {
+        var chain = _log.Chain(Ann, "1");
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        _log.Now = HeldEntries.Timeout / 2;
+        _log.Machine.TimerFired(ObjectTimer.Hold);
+        _log.Recheck(Ann);
+        _log.Refuse();
+        Assert.True(_log.Machine.MustStayLoaded);
+
+        _log.Now = HeldEntries.Timeout;
+        _log.Machine.TimerFired(ObjectTimer.Hold);
+        Assert.Equal([chain[0].Hash], _log.Results.SelectMany(result => result.Postponed));
+        Assert.False(_log.Machine.MustStayLoaded);
+
+        _log.Recheck(Ann, chain);
+        Assert.Equal(Ann.KeyId, _log.Results.Last().ResumedPeer);
+        _log.Offer(Ann, chain);
+        _log.Refuse();
+        Assert.Equal([chain[0].Hash], Refused);
+    }
+
+    [Fact]
+    public void The_descendants_of_a_refused_write_do_not_wait_for_the_held_write_of_another_device()
+    {
+        var bobs = _log.Chain(Bob, "b1", "b2");
+        _log.Offer(Ann, _log.Chain(Ann, "a1"));
+        _log.Refuse();
+        _log.Offer(Bob, bobs);
+        _log.Refuse();
+        _log.Recheck(Bob, bobs);
+        _log.Refuse();
+        _log.Approve();
+
+        _log.Offer(Bob, _log.Chain(Bob, "b2 again"));
+        _log.Approve();
+        Assert.Equal(["b2 again"], _log.Texts);
+    }
+
+    private IEnumerable<ContentHash> Refused => Assert.Single(_log.Sent).Round.Refusals.Select(refusal => refusal.Entry);
+}
