@@ -31,6 +31,9 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     /// <summary>The nonces of the newest SQL edits in the frozen object. See <see cref="CopiedSqlEdits"/>.</summary>
     public IReadOnlyList<string> SqlNonces { get; init; } = [];
 
+    /// <summary>For each writer except the server, the latest time that any of its entries claims, in Unix milliseconds.</summary>
+    public required IReadOnlyDictionary<KeyId, long> LastTimes { get; init; }
+
     /// <summary>Copies a frozen map, list, log or text.</summary>
     /// <param name="journal">The server's store. It must have the permissions of both objects.</param>
     /// <param name="id">The frozen object.</param>
@@ -48,7 +51,11 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
                 throw new HhsException(new(RejectCode.NotStored, $"the store has lost entries of object {id}"));
             var batches = Write([.. CommandsFor(source)], create, stored, server, out var copiedHeads);
             var guarded = (GuardedObject)source;
-            return new(batches, copiedHeads, LastEntriesOf(guarded, server.KeyId)) { SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId) };
+            return new(batches, copiedHeads, LastEntriesOf(guarded, server.KeyId))
+            {
+                SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId),
+                LastTimes = LastTimesOf(guarded, server.KeyId),
+            };
         }
         catch (Exception) when (!journal.Contains(id, id))
         {
@@ -122,6 +129,18 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
             if (!log.Includes(known, entry) && takesEffect?.Invoke(entry) != false) newest[author] = log.VersionOf([entry, .. known.Tips]);
         }
         return newest.ToDictionary(writer => writer.Key, writer => log.PositionOf(writer.Value));
+    }
+
+    // The last entry need not have the latest time, because a clock can go back, and a replay keeps the time of its original.
+    private static Dictionary<KeyId, long> LastTimesOf(GuardedObject source, KeyId server)
+    {
+        var times = new Dictionary<KeyId, long>();
+        for (int entry = 1; entry < source.Scope.Log.Count; entry++)
+        {
+            if (!KeyId.TryParse(source.AuthorOf(entry), out var author) || author == server) continue;
+            times[author] = Math.Max(times.GetValueOrDefault(author), source.Scope.StampOf(entry)?.Time ?? 0);
+        }
+        return times;
     }
 
     /// <summary>Loads objects from the store on demand, apart from their running instances.</summary>

@@ -156,6 +156,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
         {
             copy = CollectionCopy.Of(host.Journal, former.Id, frozen.Frontier, payloads[^1], host.Identity);
             _store.PutLastEntries(step.Name, state.Number, copy.LastEntries);
+            _store.PutLastTimes(step.Name, state.Number, copy.LastTimes);
             _store.AddSqlNonces(step.Name, copy.SqlNonces);
         }).ConfigureAwait(false);
 

@@ -7,7 +7,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Stores each name's <see cref="NameGeneration"/>, and the writers' last entries in its earlier generations.</summary>
+/// <summary>Stores each name's <see cref="NameGeneration"/>, and the writers' last entries and times in its earlier generations.</summary>
 /// <remarks>The keys contain only a hash of the name, because the setting outlasts a deletion, and a name can be personal data.</remarks>
 internal sealed class GenerationStore(IJournal journal)
 {
@@ -37,32 +37,37 @@ internal sealed class GenerationStore(IJournal journal)
     /// </remarks>
     public Position LastEntriesOf(string name, long generation, IEnumerable<KeyId> keys)
     {
-        string prefix = LastEntriesPrefix(name);
-        var own = keys.Select(key => key.ToString()).ToHashSet(StringComparer.Ordinal);
-        var stored = journal.Settings(prefix).Select(setting => (Generation: ParseNumber(setting.Key[prefix.Length..]), Writers: setting.Value)).ToList();
-        var copied = stored.Where(each => each.Generation == generation).SelectMany(each => OwnEntriesIn(each.Writers));
-        var later = stored.Where(each => each.Generation > generation).SelectMany(each => OwnEntriesIn(each.Writers));
-        return Position.Of([.. copied, .. later.Take(1)]);
+        var entries = ReadValues(LastEntriesPrefix(name), generation, keys);
+        var later = entries.Where(each => each.Key > generation).SelectMany(each => each);
+        return Position.Of([.. entries[generation].Concat(later.Take(1)).Select(hash => ContentHash.Parse(hash))]);
+    }
 
-        IEnumerable<ContentHash> OwnEntriesIn(ReadOnlyMemory<byte> writers) => Encoding.UTF8.GetString(writers.Span).Split('\n')
-            .Select(line => line.Split(' ', 2))
-            .Where(parts => own.Contains(parts[0]))
-            .SelectMany(parts => ParseHashes(parts[1]));
+    /// <summary>Returns the latest time of the entries of a device's keys, in a forgotten generation and all later ones.</summary>
+    /// <returns>Null if there is no such entry, or if an earlier release has forgotten one without storing its time.</returns>
+    public long? LastTimeOf(string name, long generation, IReadOnlyCollection<KeyId> keys)
+    {
+        var times = ReadValues(LastTimesPrefix(name), generation, keys);
+        bool isComplete = ReadValues(LastEntriesPrefix(name), generation, keys).All(entries => times.Contains(entries.Key));
+        return isComplete ? times.SelectMany(each => each).Max(time => (long?)ParseNumber(time)) : null;
     }
 
     /// <summary>Stores the last entries. They stay until the collection is deleted, because a device can return to an old backup of its own.</summary>
-    public void PutLastEntries(string name, long generation, IReadOnlyDictionary<KeyId, Position> writers)
-    {
-        string text = string.Concat(writers.Select(writer => $"{writer.Key} {string.Join(' ', writer.Value)}\n"));
-        if (text.Length > 0) journal.PutSetting($"{LastEntriesPrefix(name)}{generation}", Encoding.UTF8.GetBytes(text));
-    }
+    public void PutLastEntries(string name, long generation, IReadOnlyDictionary<KeyId, Position> writers) =>
+        PutLines($"{LastEntriesPrefix(name)}{generation}", writers.Select(writer => $"{writer.Key} {string.Join(' ', writer.Value)}\n"));
 
+    /// <summary>Stores the latest time of each writer's entries, for as long as the last entries.</summary>
+    public void PutLastTimes(string name, long generation, IReadOnlyDictionary<KeyId, long> writers) =>
+        PutLines($"{LastTimesPrefix(name)}{generation}", writers.Select(writer => $"{writer.Key} {writer.Value}\n"));
+
+    /// <summary>Deletes the last entries and their times.</summary>
     public void DeleteLastEntriesBefore(string name, long generation)
     {
-        string prefix = LastEntriesPrefix(name);
-        foreach (var (key, _) in journal.Settings(prefix))
+        foreach (string prefix in (string[])[LastEntriesPrefix(name), LastTimesPrefix(name)])
         {
-            if (ParseNumber(key[prefix.Length..]) < generation) journal.PutSetting(key, null);
+            foreach (var (key, _) in journal.Settings(prefix))
+            {
+                if (ParseNumber(key[prefix.Length..]) < generation) journal.PutSetting(key, null);
+            }
         }
     }
 
@@ -81,6 +86,26 @@ internal sealed class GenerationStore(IJournal journal)
     public void DeleteSqlNonces(string name)
     {
         if (journal.TryGetSetting(SqlNoncesKey(name), out _)) journal.PutSetting(SqlNoncesKey(name), null);
+    }
+
+    // Each generation has a setting with a line for each writer: the key's id, and then its values.
+    private ILookup<long, string> ReadValues(string prefix, long firstGeneration, IEnumerable<KeyId> keys)
+    {
+        var own = keys.Select(key => key.ToString()).ToHashSet(StringComparer.Ordinal);
+        var values = from setting in journal.Settings(prefix)
+                     let generation = ParseNumber(setting.Key[prefix.Length..])
+                     where generation >= firstGeneration
+                     from line in Encoding.UTF8.GetString(setting.Value.Span).Split('\n')
+                     let parts = line.Split(' ')
+                     where own.Contains(parts[0])
+                     from value in parts.Skip(1)
+                     select (generation, value);
+        return values.ToLookup(each => each.generation, each => each.value);
+    }
+
+    private void PutLines(string key, IEnumerable<string> lines)
+    {
+        if (string.Concat(lines) is { Length: > 0 } text) journal.PutSetting(key, Encoding.UTF8.GetBytes(text));
     }
 
     // Writes one field on each line. A name has no control characters.
@@ -110,6 +135,8 @@ internal sealed class GenerationStore(IJournal journal)
     private static ContentHash[] ParseHashes(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(id => ContentHash.Parse(id))];
 
     private static string LastEntriesPrefix(string name) => $"{StoreKeys.Login}last-entries/{HashOf(name)}/";
+
+    private static string LastTimesPrefix(string name) => $"{StoreKeys.Login}last-times/{HashOf(name)}/";
 
     private static string SqlNoncesKey(string name) => $"{StoreKeys.Login}sql-nonces/{HashOf(name)}";
 
