@@ -2,6 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
@@ -11,6 +12,7 @@ namespace Hhs.Hosting;
 internal sealed class CollectionFiles(HhsNode node)
 {
     private readonly AttachmentRecords _attachments = new(node.Journal);
+    private readonly LoginRecords _records = new(node.Journal);
 
     /// <summary>Settles the access to a frozen object's files, while its log and its writers' rights still exist.</summary>
     /// <param name="frozen">The frozen object.</param>
@@ -18,7 +20,8 @@ internal sealed class CollectionFiles(HhsNode node)
     public async Task PrepareAsync(ContentHash frozen, ContentHash? copy)
     {
         if (!ReferenceMarkers.Has(node.Journal, frozen)) return;
-        var files = await FilesInHistoryAsync(frozen).ConfigureAwait(false);
+        var authors = await FirstAuthorsOfFilesAsync(frozen).ConfigureAwait(false);
+        var files = authors.Keys;
         // The scans record a file's referrers with a delay, and miss a reference that was soon removed.
         foreach (var file in files)
             _attachments.Change(file, record => record.Referrers.Contains(frozen) ? record : record with { Referrers = [.. record.Referrers, frozen] });
@@ -26,19 +29,34 @@ internal sealed class CollectionFiles(HhsNode node)
         var access = new AttachmentAccess(node);
         await access.DecideAsync(files).ConfigureAwait(false);
         if (copy is not { } heir) return;
-        var records = new LoginRecords(node.Journal);
-        foreach (var file in files.Where(file => access.IsAvailableIn(file, frozen))) records.SetCopied(file, heir);
+        foreach (var file in files.Where(file => access.IsAvailableIn(file, frozen))) _records.SetCopied(file, heir);
+        NoteMissingFiles(frozen, heir, authors);
     }
 
     /// <summary>Deletes the files of a dropped object, except those that another object refers to.</summary>
     public Task FreeAsync(ContentHash dropped) => node.Kept.FreeOfAsync(dropped, []);
 
-    private async Task<HashSet<ContentHash>> FilesInHistoryAsync(ContentHash id)
+    // The copy has no authors. But a user who loses her access must still be able to upload the files of her saved writes.
+    private void NoteMissingFiles(ContentHash frozen, ContentHash heir, Dictionary<ContentHash, string?> authors)
     {
-        var files = new HashSet<ContentHash>();
+        var earlier = _records.MissingFilesOf(frozen).ToDictionary();
+        foreach (var (file, author) in authors.Where(each => _attachments.Find(each.Key) is not { IsComplete: true }))
+        {
+            string? userId = KeyId.TryParse(author, out var key) ? _records.UserIdOf(frozen, key) : null;
+            if (userId is not null) _records.SetMissingFile(heir, file, HhsUsers.HashOf(userId));
+            else if (earlier.TryGetValue(file, out var user)) _records.SetMissingFile(heir, file, user);
+        }
+    }
+
+    private async Task<Dictionary<ContentHash, string?>> FirstAuthorsOfFilesAsync(ContentHash id)
+    {
+        var authors = new Dictionary<ContentHash, string?>();
         var references = new NewReferences();
         await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
-            files.UnionWith(references.In((Literal.Map)entry.Payload));
-        return files;
+        {
+            var payload = (Literal.Map)entry.Payload;
+            foreach (var file in references.In(payload)) authors.TryAdd(file, payload.Text(SignedPayload.Author));
+        }
+        return authors;
     }
 }

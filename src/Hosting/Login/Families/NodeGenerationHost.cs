@@ -103,5 +103,5 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
     }
 
     // The kinds of login records whose keys continue with an object's id.
-    private static readonly string[] RecordsOfObject = ["author", "check", "collection", "copied", "readable"];
+    private static readonly string[] RecordsOfObject = ["author", "check", "collection", "copied", "missing", "readable"];
 }

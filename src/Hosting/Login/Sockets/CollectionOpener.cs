@@ -114,6 +114,8 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
         if (id is not null) await PrepareCheckAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
         if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
+        if (id is null) await socket.LostAccess.ReportAsync(request).ConfigureAwait(false);
+        else await socket.LostAccess.CancelAsync(name).ConfigureAwait(false);
         if (type is not null && WhyErase(open) is { } why)
         {
             request = request with { Copy = null };

@@ -71,18 +71,19 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request));
 
     /// <summary>Frees a collection's place. The right stays on record for now, because its key can still write.</summary>
-    public void Close(string name) => _ = EnqueueAsync(name, () =>
+    public void Close(string name) => _ = EnqueueAsync(name, async () =>
     {
         Collections.Remove(name);
         socket.Progress.SetOpen(name, null);
         socket.Receipts.Close(name);
-        return WithUserLockAsync(rights =>
+        await socket.LostAccess.CancelAsync(name).ConfigureAwait(false);
+        await WithUserLockAsync(rights =>
         {
             new LoginRecords(node.Journal).MarkClosed(Device, name, users.Time.GetUtcNow());
             // Trimming reads all the user's rights, so it runs only each time a tenth of the limit has been closed.
             bool isDue = _closes++ % (1 + (users.Options.ClosedRightsMax / 10)) == 0;
             return isDue ? rights.TrimClosedAsync(Device) : Task.CompletedTask;
-        });
+        }).ConfigureAwait(false);
     });
 
     /// <summary>Tells the device that a collection was deleted or has a new generation, if it has that collection open. It does not block.</summary>
@@ -108,7 +109,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     /// </param>
     public async Task RecheckAsync(bool haveRightsChanged)
     {
-        await RunGuardedAsync("", () => CloseIfRevokedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
+        await RunGuardedAsync("", () => Task.FromResult(CloseIfRevoked(new(node, served, users.Options, login.User)))).ConfigureAwait(false);
         if (_key is null || socket.IsClosed) return;
         if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
         await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : CheckRegularlyAsync()).ConfigureAwait(false);
@@ -134,7 +135,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     /// <summary>Runs work under the user's lock, unless the socket has closed or the login has been revoked.</summary>
     public Task WithUserLockAsync(Func<UserRights, Task> work) => users.WithUserLockAsync(login.User, async rights =>
     {
-        if (!await CloseIfRevokedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
+        if (!CloseIfRevoked(rights)) await work(rights).ConfigureAwait(false);
     });
 
     // In a cluster, the news of a replaced collection can be lost. Finding one costs a query, so the names take turns.
@@ -142,8 +143,10 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     {
         int turns = 1 + (Collections.ByName.Count / GenerationsPerCheck);
         int position = _regularChecks++;
-        await RecheckAllAsync(mustAnswer: open => node.IsShared && position++ % turns == 0 && _opener.IsOutdated(open)).ConfigureAwait(false);
+        await RecheckAllAsync(mustAnswer: open => IsOutdated(open) || socket.LostAccess.IsStalled(open.Request.Name)).ConfigureAwait(false);
         if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
+
+        bool IsOutdated(OpenCollection open) => node.IsShared && position++ % turns == 0 && _opener.IsOutdated(open);
     }
 
     // The device's key may have been retired even if its access is the same. So only a right that is still on record needs no answer.
@@ -191,15 +194,12 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     }
 
     // Closes the socket if its login has been revoked. Returns true if the socket is closed, for that or any other reason.
-    private async Task<bool> CloseIfRevokedAsync(UserRights rights)
+    private bool CloseIfRevoked(UserRights rights)
     {
         if (socket.IsClosed || _key is null || !rights.IsLoginRevoked(Device)) return socket.IsClosed;
-        Collections.CloseAll();
         socket.Progress.CloseAll();
+        socket.Revocation.Start();
         if (login.Issued is null) LogNoTime(log, login.User);
-        if (users.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", "your login was revoked")).ConfigureAwait(false);
-        await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
-        socket.End("the login was revoked");
         return true;
     }
 

@@ -43,6 +43,8 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         Checks = new(this, node, users);
         Kept = new(this, users, log);
         Progress = new(node, users.Time);
+        LostAccess = new(this, node, served);
+        Revocation = new(this, users, log);
         Session = new(this, login, node, users, served, log);
     }
 
@@ -60,6 +62,10 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
 
     public ProgressTracker Progress { get; }
 
+    public LostAccessReporter LostAccess { get; }
+
+    public RevokedLoginCloser Revocation { get; }
+
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
 
@@ -69,6 +75,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     // A collection has one object for its data, and one for its permissions.
     public long TopicsMax => 2L * _users.Options.NamesMax;
 
+    /// <summary>Whether the socket takes no more requests. After a revocation, it stays connected until the files of saved writes have arrived.</summary>
     public bool IsClosed => _isClosed;
 
     /// <summary>Runs the session until the socket closes or the token is cancelled.</summary>
@@ -99,7 +106,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     }
 
     public bool Shares(ContentHash file, bool isVisited) =>
-        _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
+        LostAccess.IsFetching(file) || _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
 
     public void OnSending(string topic, ReadOnlyMemory<byte> message) => Receipts.OnSending(topic, message);
 
@@ -119,6 +126,8 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     /// <summary>Sends a login message, and closes the socket if that times out. Otherwise a device that stops reading could delay its revocation.</summary>
     public async Task SendAsync(LoginMessage message)
     {
+        // A request that was running during a revocation must not report access afterwards.
+        if (_isClosed && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
         using var timeout = new CancellationTokenSource(_node.Limits.RequestTimeout);
         var sent = WriteAsync(message.ToBytes(), timeout.Token).AsTask();
         await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -128,9 +137,15 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     /// <summary>Closes the socket. It first withdraws all access, because the device's messages can still arrive for a moment.</summary>
     public void End(string why)
     {
+        WithdrawAccess();
+        LostAccess.Stop();
+        Close(why);
+    }
+
+    public void WithdrawAccess()
+    {
         _isClosed = true;
         Collections.CloseAll();
-        Close(why);
     }
 
     protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
@@ -167,12 +182,14 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
                 Checks.Recheck(recheck);
                 break;
             case LoginMessage.Open open:
+                Revocation.OnOpen(open);
                 Session.Open(open);
                 break;
             case LoginMessage.Close close:
                 // The device leaves the collection's object and its permissions.
                 if (Collections.ByName.ContainsKey(close.Name)) Interlocked.Add(ref _expectedLeaves, 2);
                 ShownReceipts.Take(close.Name);
+                Revocation.OnClose(close.Name);
                 Session.Close(close.Name);
                 break;
             case LoginMessage.Ended:

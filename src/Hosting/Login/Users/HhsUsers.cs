@@ -62,6 +62,7 @@ public sealed class HhsUsers
     /// <summary>
     /// Revokes all rights of a user, and closes the user's connections. To get access again, the user needs a new login that the callback allows.
     /// </summary>
+    /// <remarks>A connection that still uploads the files of saved writes closes after that upload. It gets no more data meanwhile.</remarks>
     /// <inheritdoc cref="RefreshAsync" path="/param"/>
     public Task RevokeAsync(string userId, CancellationToken cancel = default) =>
         RevokeAsync(HashOf(userId), rights => rights.RevokeAllAsync()).WaitAsync(cancel);

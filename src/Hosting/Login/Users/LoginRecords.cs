@@ -95,6 +95,16 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetUserId(ContentHash objectId, KeyId writer, string userId) => Put($"author/{objectId}/{writer}", userId);
 
+    /// <summary>Returns all keys with which a user may write to an object, or could do so earlier.</summary>
+    public IEnumerable<KeyId> WritersOf(ContentHash objectId, string userId) =>
+        ReadAll($"author/{objectId}/").Where(found => found.Text == userId).Select(found => KeyId.Parse(found.Name));
+
+    /// <summary>Returns the files that had not arrived when an object replaced a forgotten history, each with the user who may still upload it.</summary>
+    public IEnumerable<(ContentHash File, ContentHash User)> MissingFilesOf(ContentHash objectId) =>
+        ReadAll($"missing/{objectId}/").Select(found => (ContentHash.Parse(found.Name), ContentHash.Parse(found.Text)));
+
+    public void SetMissingFile(ContentHash objectId, ContentHash file, ContentHash user) => Put($"missing/{objectId}/{file}", $"{user}");
+
     public void DeleteNameAndAuthor(DeviceRight right)
     {
         Put($"collection/{right.Object}", null);

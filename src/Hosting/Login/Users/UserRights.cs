@@ -69,6 +69,13 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         return RemoveAsync(_records.RightsOf(user), mayReplay: false);
     }
 
+    /// <summary>Revokes one device's rights if its latest login is revoked. A socket can notice a revocation before all keys have lost their rights.</summary>
+    public Task FinishRevocationAsync(KeyId device)
+    {
+        if (_records.FindDevice(user, device) is not { } stored || !IsLoginRevoked(stored)) return Task.CompletedTask;
+        return RemoveAsync(_records.RightsOf(user).Where(right => right.Device == device), mayReplay: false);
+    }
+
     /// <summary>Revokes all rights, and deletes the user's devices with their claims.</summary>
     public async Task DeleteAsync()
     {

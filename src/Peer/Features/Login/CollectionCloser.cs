@@ -68,6 +68,7 @@ internal sealed class CollectionCloser(LoginClient login, OpenObjects objects)
         if (!states.IsDownloaded(collection)) return null;
         if (collection.MayBeOnlyCopy) return LoginClient.OnlyCopy;
         if (login.Failure?.Status == SyncStatus.OtherServer) return NotSaved;
+        if (collection.MissingFiles.Count > 0) return NotSaved;
         if (!collection.MayHaveWritten) return null;
         if (state is not { Unsaved: 0 } || IsAwaitingServer(collection)) return NotSaved;
         if (!states.HasFiles(collection)) return null;

@@ -28,10 +28,11 @@ internal sealed class CopyLifecycle
 
     public GenerationMover Mover { get; }
 
-    /// <summary>Finishes the deletions of an earlier run. An erased collection loses its name too, once it has no rejected writes to show.</summary>
+    /// <summary>Finishes the deletions of an earlier run. An erased collection loses its name too, once it has no rejected writes or unsent files.</summary>
     public void Start()
     {
-        foreach (var collection in _login.Collections.Values.Where(collection => collection is { IsGone: true, Refused.All: [] }).ToList())
+        var erased = _login.Collections.Values.Where(collection => collection is { IsGone: true, Refused.All: [], MissingFiles.Count: 0 });
+        foreach (var collection in erased.ToList())
         {
             if (_login.Remove(collection) is null) _login.States.OnRemoved(collection);
         }
@@ -42,6 +43,24 @@ internal sealed class CopyLifecycle
 
     /// <summary>Returns whether a collection is moving, or whether its erased data may still be in the store's files.</summary>
     public bool IsChanging(ServerCollection collection) => collection.IncomingId is not null || Scrubber.IsPending(collection.ScrubNumber);
+
+    /// <summary>Takes over the server's report for a user who has lost all access. It precedes a wipe, which then rejects only the other writes.</summary>
+    public void OnSaved(ServerCollection collection, LoginMessage.Saved report)
+    {
+        if (collection.Id is not { } id) return;
+        collection.HasFinalReport = true;
+        if (!collection.IsUnloadedAndClean && _objects.Find(id)?.Local?.Replica.Log is { } log)
+            collection.UpdateSaved(Position.Of([.. collection.Saved.Union(report.Heads).Where(log.Contains)]), log);
+
+        var records = new AttachmentRecords(_objects.Journal);
+        var held = report.MissingFiles.Select(records.Find).OfType<AttachmentRecord>().Where(record => record.IsComplete).ToList();
+        // The server may fetch only a file of one of its collections, and no scan can find the reference after a wipe.
+        foreach (var record in held.Where(record => !record.Referrers.Contains(id)))
+            OpenObjects.TryStore(() => records.Put(record with { Referrers = [.. record.Referrers, id] }));
+        collection.MissingFiles.IsPartial = report.MissingFiles.Count == LoginMessage.Saved.FilesMax;
+        Eraser.SetMissingFiles(collection, held.ConvertAll(record => record.Id));
+        collection.Save();
+    }
 
     public Reject? OnGone(LoginMessage.Gone gone)
     {
@@ -56,6 +75,9 @@ internal sealed class CopyLifecycle
     /// <summary>Begins to sync the objects that the server has named for a collection.</summary>
     public Reject? OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
+        // Without a report, the server needs no file any more, for example because the collection was deleted.
+        if (opened.Access != Access.None) collection.HasFinalReport = false;
+        else if (!collection.HasFinalReport) Eraser.SetMissingFiles(collection, null);
         (var announced, collection.AnnouncedMove) = (collection.AnnouncedMove, null);
         if (opened.Objects is not [var id, ..]) return Mover.Cancel(collection);
         var move = announced?.Id == id ? announced : null;

@@ -319,6 +319,10 @@ internal sealed class LoginClient
             case LoginMessage.Schema schema:
                 Schemas.Add(schema);
                 return;
+            case LoginMessage.Saved saved when _byName.TryGetValue(saved.Name, out var collection):
+                Copies.OnSaved(collection, saved);
+                _states.OnAnswered(collection);
+                return;
             case LoginMessage.Moved moved when _byName.TryGetValue(moved.Name, out var collection):
                 collection.AnnouncedMove = moved;
                 return;
@@ -382,6 +386,7 @@ internal sealed class LoginClient
         if (_isServerCurrent) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
         Copies.Scrubber.StartAll();
         foreach (var collection in _byName.Values) collection.OutdateState();
+        foreach (var collection in _byName.Values) collection.HasFinalReport = false;
         foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);
         foreach (var collection in _byName.Values) RequestOpen(collection);
     }

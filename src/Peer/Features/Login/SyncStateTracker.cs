@@ -152,16 +152,20 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <remarks>
     /// This can be true even after the device has lost write access, because an item may have been saved before its attachment finished uploading.
     /// </remarks>
-    public bool HasFiles(ServerCollection collection) => collection.MayHaveWritten && ReferenceMarkers.Has(Journal, collection.Id!.Value);
+    public bool HasFiles(ServerCollection collection) =>
+        collection.MissingFiles.Count > 0 || (collection.MayHaveWritten && ReferenceMarkers.Has(Journal, collection.Id!.Value));
 
     /// <summary>Counts the attachments of a collection that the server has not confirmed.</summary>
     /// <remarks>
     /// The server is asked only after it has reported the user's access on this connection.
-    /// It refuses a user without access, and that refusal would replace its earlier confirmation.
+    /// It refuses a user without access, and that refusal would replace its earlier confirmation. Such a user gets a list of the missing files.
     /// </remarks>
-    public Task<int> CountUnsavedFilesAsync(ServerCollection collection) =>
-        device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
+    public Task<int> CountUnsavedFilesAsync(ServerCollection collection)
+    {
+        if (collection is { Access: Access.None, MissingFiles.Ids: { } missing }) return Task.FromResult(missing.Count);
+        return device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
             collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None, askNow: collection.IsAnswered);
+    }
 
     /// <summary>Schedules a refresh of all states, and wakes all waiting callers.</summary>
     public void RefreshAll()
@@ -224,6 +228,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
     {
+        if (collection.HasFinalReport) return;   // The last announcement is older than the report.
         if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced && !announced.Equals(collection.Saved))
             collection.UpdateSaved(announced, replica.Local.Replica.Log);
     }
@@ -240,9 +245,16 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private void Refresh(ServerCollection collection)
     {
         if (!IsDownloaded(collection) && !TryFinishDownload(collection)) return;
+        if (collection.MissingFiles.Ids is not null && HasAllEntriesAgain(collection)) login.Copies.Eraser.SetMissingFiles(collection, null);
         if (ComputeState(collection) is { } state) Publish(collection, state);
         Signal(collection);
     }
+
+    // When the access returns to a wiped copy, only its entries keep their files from being freed.
+    private bool HasAllEntriesAgain(ServerCollection collection) =>
+        collection is { Access: not Access.None, IsGone: false, HasFinalReport: false }
+        && HasServerAnnounced(collection)
+        && ProgressOf(collection) is { Peers: > 0, Behind: 0, Waiting: 0 };
 
     // Stores the collection's name once its entries and the user's permission have arrived. Returns false while it has no state to report.
     private bool TryFinishDownload(ServerCollection collection)

@@ -167,6 +167,18 @@ internal abstract record LoginMessage
     /// <remarks>Unless the login has ended, the response for a device without a copy follows.</remarks>
     public sealed record Gone(string Name, string Why) : LoginMessage;
 
+    /// <summary>
+    /// The server's report for a former writer who has lost all access. It precedes <see cref="Gone"/>, <see cref="Opened"/> and <see cref="Ended"/>,
+    /// and is repeated when files have arrived.
+    /// </summary>
+    /// <param name="Name">The collection.</param>
+    /// <param name="Heads">The user's newest entries that count. Only the first <see cref="HeadsMax"/> are sent.</param>
+    /// <param name="MissingFiles">The files of those writes that the server lacks, and fetches. Only the first <see cref="FilesMax"/> are sent.</param>
+    public sealed record Saved(string Name, IReadOnlyList<ContentHash> Heads, IReadOnlyList<ContentHash> MissingFiles) : LoginMessage
+    {
+        public const int HeadsMax = 100, FilesMax = 1000;
+    }
+
     /// <summary>The device has dropped its copy of a collection. There is no response.</summary>
     public sealed record Close(string Name) : LoginMessage;
 

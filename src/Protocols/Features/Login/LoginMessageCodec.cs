@@ -46,6 +46,7 @@ internal static class LoginMessageCodec
                 when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
                 new Moved(name, generation, id, Position.Of(heads)) { From = ReadGeneration(origin) },
             ["last-write", var name, var text, ..] when ReadTime(text) is { } time => new LastWrite(name, time),
+            ["saved", var name, .. var lists] => ReadSaved(name, lists),
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
             ["keep", var family, ("0" or "1") and var more, .. var names] => new Keep(family, names, more == "1"),
@@ -53,7 +54,7 @@ internal static class LoginMessageCodec
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Keep or Schema)) message = null;
+        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Saved or Keep or Schema)) message = null;
         return message is not null;
     }
 
@@ -77,6 +78,14 @@ internal static class LoginMessageCodec
         $"{copy.Generation}", copy.HasGrant ? "1" : "0", $"{copy.ReplacedCount}",
         .. copy.FormerWriters.TakeLast(HeldCopy.FormerWritersMax).Select(key => $"{key}"),
     ];
+
+    // An empty text separates the heads from the files.
+    private static Saved? ReadSaved(string name, string[] lists)
+    {
+        int separator = Array.IndexOf(lists, "");
+        if (separator < 0 || ReadHashes(lists[..separator]) is not { Length: <= Saved.HeadsMax } heads) return null;
+        return ReadHashes(lists[(separator + 1)..]) is { Length: <= Saved.FilesMax } files ? new(name, heads, files) : null;
+    }
 
     private static ContentHash[]? ReadHashes(string[] texts) =>
         texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
@@ -110,6 +119,8 @@ internal static class LoginMessageCodec
         Moved(var name, var generation, var id, var heads) moved =>
             ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
         LastWrite(var name, var time) => ["last-write", name, $"{time}"],
+        Saved(var name, var heads, var files) =>
+            ["saved", name, .. heads.Take(Saved.HeadsMax).Select(head => $"{head}"), "", .. files.Take(Saved.FilesMax).Select(file => $"{file}")],
         Gone(var name, var why) => ["gone", name, Shorten(why)],
         Close(var name) => ["close", name],
         Keep(var family, var names, var more) => ["keep", family, more ? "1" : "0", .. names],

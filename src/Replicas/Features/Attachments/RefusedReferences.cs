@@ -2,11 +2,14 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The settings that remember the attachments of refused writes, whose entries are no longer in any log.</summary>
+/// <summary>The settings that remember the attachments of refused or wiped writes, whose entries are no longer in any log.</summary>
 internal static class RefusedReferences
 {
     /// <summary>The prefix of the settings that hold refused writes as JSON. Their attachments are kept, because the user may write them again.</summary>
     public const string WritesPrefix = StoreKeys.Login + "refused/";
+
+    /// <summary>The prefix of the settings that list the attachments which the server lacks for saved writes. They are kept even after a wipe.</summary>
+    public const string MissingPrefix = StoreKeys.Login + "missing-files/";
 
     /// <summary>
     /// Returns the name of the setting which says that a refused write has referred to an attachment. Its value is the object's id.

@@ -40,6 +40,8 @@ public sealed class LoginMessageTests
             (new LoginMessage.Held("boards/a", id), $"""["held","boards/a","{id}"]"""),
             (new LoginMessage.Recheck("boards/a", Position.Of(id)), $"""["recheck","boards/a","{id}"]"""),
             (new LoginMessage.Recheck("boards/a", Position.Empty), """["recheck","boards/a"]"""),
+            (new LoginMessage.Saved("boards/a", [id], [Writer.KeyId.Hash]), $"""["saved","boards/a","{id}","","{Writer.KeyId}"]"""),
+            (new LoginMessage.Saved("boards/a", [], []), """["saved","boards/a",""]"""),
             (new LoginMessage.Gone("boards/a", "deleted"), """["gone","boards/a","deleted"]"""),
             (new LoginMessage.Close("boards/a"), """["close","boards/a"]"""),
             (LoginMessage.Keep.Split("jobs", []).Single(), """["keep","jobs","0"]"""),
@@ -78,6 +80,16 @@ public sealed class LoginMessageTests
     [Fact]
     public void The_largest_schema_fits_the_size_limit() =>
         Assert.True(LoginMessage.TryRead(new LoginMessage.Schema(new('\u20ac', 129), new('"', LoginMessage.Schema.JsonBytesMax)).ToBytes(), out _));
+
+    [Fact]
+    public void A_report_of_saved_writes_is_cut_to_fit_the_size_limit()
+    {
+        ContentHash[] many = [.. Enumerable.Range(0, 2000).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))];
+        Assert.True(LoginMessage.TryRead(new LoginMessage.Saved(new('\u20ac', 128), many, many).ToBytes(), out var read));
+        var report = Assert.IsType<LoginMessage.Saved>(read);
+        Assert.Equal(many[..LoginMessage.Saved.HeadsMax], report.Heads);
+        Assert.Equal(many[..LoginMessage.Saved.FilesMax], report.MissingFiles);
+    }
 
     [Fact]
     public void The_widest_receipt_is_read_again_and_holds_only_for_its_server_object_and_heads()

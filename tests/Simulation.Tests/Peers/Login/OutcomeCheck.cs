@@ -45,9 +45,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (write.IsRemoval) return;
         if (rejected is not null && !MayCountAndBeRejected(write, rejected))
             world.Fail("once", $"{write} counts, and is reported as rejected: {rejected.Reason}");
-        bool mayBeWiped = write.Device.WasDemoted && world.Server.WipesOnLostAccess;
-        if (write is { IsAcknowledged: true, File: { } file } && !mayBeWiped && !world.Server.HasFile(file))
-            world.Fail("lost", $"the server lacks the file of {write}");
+        if (write is { IsAcknowledged: true, File: { } file } && !world.Server.HasFile(file)) world.Fail("lost", $"the server lacks the file of {write}");
         if (write.ObjectId == world.Server.Id && !world.Server.HasOnDisk(write.Token))
             world.Fail("leak", $"the search of the disks does not even find the accepted {write}");
     }
@@ -58,8 +56,9 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (world.Workload is ListWorkload) return true;
         // A device's backup can propose a write again in another generation, where it is judged anew.
         if (write.Device.WasRestored && write.ObjectId != world.Server.Id) return true;
-        // A wipe reports all unconfirmed writes, because a device without access cannot ask which of them were saved.
-        return write.Device.WasDemoted && world.Server.WipesOnLostAccess && rejected.Reason is ServerSocket.ErasedReason or LogReplay.RightLost;
+        // The server reports its newest entries of the device, which the device's backup can lack.
+        return write.Device is { WasRestored: true, WasDemoted: true } && world.Server.WipesOnLostAccess
+            && rejected.Reason is ServerSocket.ErasedReason or LogReplay.RightLost;
     }
 
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)

@@ -15,6 +15,7 @@ internal sealed class ServerSocket
     private readonly ServerWorld _world;
     private readonly SimulatedDevice _device;
     private readonly LoginFrames _frames;
+    private readonly ServerReports _reports;
     private readonly List<LoginMessage.Receipt> _receipts = [];
     private LoginMessage.Open? _request;
     private SessionDriver? _session;
@@ -22,7 +23,7 @@ internal sealed class ServerSocket
 
     public ServerSocket(ServerWorld world, SimulatedDevice device, IFrameTransport wire)
     {
-        (_world, _device) = (world, device);
+        (_world, _device, _reports) = (world, device, new(world, device, Recheck));
         var loop = Server.Peer.Loop;
         _frames = new(wire, (_, message) => Task.FromResult(loop.Post(() => Server.Enqueue(() => OnMessage(message)))));
     }
@@ -92,6 +93,7 @@ internal sealed class ServerSocket
     {
         long generation = Server.Generation.Number;
         var writer = open.Writer ?? _device.Peer.Identity.PublicKey;
+        _device.WriterKeys.Add(writer.KeyId);
         bool hasGrant = open.Copy is { HasGrant: true } && open.Copy.Generation == generation;
         if (Server.IsServing && Server.Rights.Apply(_device, writer, hasGrant) is { } retired)
         {
@@ -100,9 +102,10 @@ internal sealed class ServerSocket
             return;
         }
 
+        var access = Server.IsServing ? _device.Access : Access.None;
+        if (access == Access.None && _reports.Report(open.Copy) is { } saved) Send(saved, $"saved, lacks {saved.MissingFiles.Count} files");
         var copy = MustErase(open.Copy) ? null : open.Copy;
         if (copy != open.Copy) Send(new LoginMessage.Gone(open.Name, ErasedReason), "gone");
-        var access = Server.IsServing ? _device.Access : Access.None;
         if (access != Access.None)
         {
             ShowReceipts();

@@ -17,6 +17,9 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
 
     public KeyId Key => Peer.Identity.KeyId;
 
+    /// <summary>The keys that the device has used in its requests. They stand for the server's records of authors.</summary>
+    public HashSet<KeyId> WriterKeys { get; } = [];
+
     /// <summary>The user's access according to the app's own database, which a restore of the server does not affect.</summary>
     public Access Access { get; set; } = Access.Write;
 

@@ -75,6 +75,9 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <summary>Whether the server has answered the request for this collection on the current connection.</summary>
     public bool IsAnswered { get; set; }
 
+    /// <summary>Whether the server has reported the saved writes on the current connection, because the user has lost all access.</summary>
+    public bool HasFinalReport { get; set; }
+
     /// <summary>Whether the log was replaced on the current connection, so that its sync has restarted without a loss of contact.</summary>
     public bool IsReplayed { get; private set; }
 
@@ -108,6 +111,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     public IReplayRules Rules => Kind == "space" ? SpaceRules : CollectionRules;
 
     public StoredReceipts Receipts => _receipts ??= new(name, Journal);
+
+    public MissingFiles MissingFiles => field ??= new(name, Journal);
 
     public Replayer Replayer => field ??= new(this, objects, connections);
 

@@ -29,7 +29,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         var source = driver is null ? null : ServerCollection.ReadableObjectOf(driver);
         var old = source is null ? null : new OldCopy(collection, source, new(Journal, source));
         var rejected = collection.Refused.All.Concat(old?.Reject(old.MissingFrom(old.Confirmed), reason) ?? []);
-        if (old is not null && ReferenceMarkers.Has(Journal, id)) rejected = rejected.Concat(old.RejectUnsentFiles(IsUnsent));
+        if (old is not null && ReferenceMarkers.Has(Journal, id)) rejected = rejected.Concat(old.RejectUnsentFiles(file => IsUnsent(collection, file)));
         var removed = Journal.ReadIndex(id).Select(entry => entry.Header.Hash).Where(entry => entry != id).ToHashSet();
         var state = collection.Stored with
         {
@@ -38,7 +38,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         var views = driver is { IsStored: true } ? OpenViews.Capture(driver.Machine, removed) : null;
         var error = Commit(new(id, removed, [],
         [
-            .. ContentSettingsOf(id), collection.Receipts.Removal, .. state.ToSettings(collection.Name), NoteFor(id),
+            .. ContentSettingsOf(id), collection.Receipts.Removal, collection.MissingFiles.Setting, .. state.ToSettings(collection.Name), NoteFor(id),
             // If the access returns, so do the ignored entries that the server has stored. They must not be reported again.
             .. RefusedWrites.SettingsFor(id, storedCount: null, [.. rejected.Select(write => write.WithOwnValues())], old?.Uncounted() ?? []),
         ]));
@@ -61,7 +61,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         List<(string, byte[]?)> settings =
         [
             .. dropped.SelectMany(SettingsOf), .. StoredCollection.RemovalOf(collection.Name), collection.Receipts.Removal,
-            .. objects.Redirects.SettingsFor(id, null), Scrubber.LazyNote,
+            .. objects.Redirects.SettingsFor(id, null), collection.MissingFiles.Removal, Scrubber.LazyNote,
         ];
         if (collection.IsNamed) settings.Add((StoreKeys.Name + collection.Name, null));
         if (collection.IsGone || ReferenceMarkers.Has(Journal, id)) settings.Add(scrubber.NoteFor(id, FilesOf(id), scrubs: collection.IsGone));
@@ -84,6 +84,25 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         collection.Refused.OnDismissed();
         collection.ScrubNumber = scrubber.NextRun;
         return null;
+    }
+
+    /// <summary>Replaces the list of the files that the server still needs. A file that a wipe has spared is erased when it leaves the list.</summary>
+    /// <remarks>A full store is ignored, because the server repeats its list on each connection, and a wipe stores the list too.</remarks>
+    public void SetMissingFiles(ServerCollection collection, IReadOnlyList<ContentHash>? files)
+    {
+        var earlier = collection.MissingFiles.Ids;
+        bool isSame = earlier is null ? files is null : files?.SequenceEqual(earlier) == true;
+        if (isSame) return;
+        collection.MissingFiles.Ids = files;
+        List<(string, byte[]?)> settings = [collection.MissingFiles.Setting];
+        var released = (earlier ?? []).Except(files ?? []).ToList();
+        bool mayBeSpared = collection.IsGone || collection.Access != Access.None;
+        if (released.Count > 0 && mayBeSpared)
+        {
+            settings.Add(scrubber.NoteFor(collection.Id!.Value, released, scrubs: true));
+            collection.ScrubNumber = scrubber.NextRun;
+        }
+        Commit(LogReplacement.OfSettings(settings));
     }
 
     /// <summary>Erases an object that never became the collection's copy, such as a half-fetched generation.</summary>
@@ -132,8 +151,14 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null),
     ];
 
-    // A negative answer does not count, because the server also gives one for a file that it has just erased.
-    private bool IsUnsent(ContentHash file) => new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };
+    // Returns true for a file that the server may lack, and will not fetch.
+    private bool IsUnsent(ServerCollection collection, ContentHash file)
+    {
+        var missing = collection.MissingFiles;
+        if (collection.HasFinalReport && (!missing.IsPartial || missing.Ids!.Contains(file))) return false;
+        // A negative answer does not count, because the server also gives one for a file that it has just erased.
+        return new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };
+    }
 
     // The whole history is read, because scans see only the present items.
     private IEnumerable<ContentHash> FilesOf(ContentHash id)

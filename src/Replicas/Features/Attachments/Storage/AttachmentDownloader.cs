@@ -53,6 +53,15 @@ internal sealed class AttachmentDownloader
         foreach (var download in _running.Where(download => !download.IsOpen).ToList()) download.Running!.Cancel();
     }
 
+    /// <summary>Downloads a file from one peer, if the limits for automatic downloads allow it. Returns true if the file is then complete.</summary>
+    public async Task<bool> FetchFromAsync(KeyId peer, ContentHash referrer, ContentHash id, long size, CancellationToken cancel)
+    {
+        var download = new PendingDownload(id, new()) { SmallSize = size, Referrers = { new(referrer) } };
+        if (size > _setup.Settings.FetchMax || !_downloads.IsAutomatic(download) || !_disk.SpaceCheck(0)(download)) return false;
+        var transfer = await _queue.Resume(_setup.Peers.FetchAsync(id, PieceCodec.CountOf(size), peer, cancel));
+        return transfer.Outcome == TransferOutcome.Whole;
+    }
+
     private void StartDue()
     {
         _isPosted = false;

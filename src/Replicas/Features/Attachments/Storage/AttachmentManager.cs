@@ -159,6 +159,16 @@ internal sealed class AttachmentManager : IAttachmentManager
     public Task<TimeSpan> QueueIdleTimeAsync(ContentHash id, CancellationToken cancel) =>
         _queue.RunAsync(() => Task.FromResult(_downloads.QueueIdleTime(id)), cancel);
 
+    /// <summary>Downloads an object's attachment from a peer that does not sync the object. Returns true if the file is then complete.</summary>
+    public Task<bool> FetchFromAsync(KeyId peer, ContentHash objectId, ContentHash id, long size, CancellationToken cancel) => _queue.RunAsync(async () =>
+    {
+        if (!IsStarted) _records.ClearCache();   // Another node counts the downloaded bytes.
+        bool isComplete = await _queue.Resume(_downloader.FetchFromAsync(peer, objectId, id, size, cancel));
+        // This wakes the file's own pending download, which finds the pieces, and writes the record with all referrers in their order.
+        if (isComplete) _peerEvents.OnJoined(peer);
+        return isComplete;
+    }, cancel);
+
     // The following methods report the status of attachments.
 
     /// <inheritdoc/>

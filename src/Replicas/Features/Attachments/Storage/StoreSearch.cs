@@ -94,10 +94,11 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         return [.. finder.FoundIds, .. ids.Where(id => RefusedReferences.IsMarked(Journal, id))];
     }
 
-    /// <summary>Returns those of the given attachment ids that occur in a refused write which the user has not dismissed.</summary>
+    /// <summary>Returns those of the given attachment ids that occur in a refused write which is not dismissed, or that the server still needs.</summary>
     public HashSet<ContentHash> FindInRefusedWrites(IReadOnlyList<ContentHash> ids)
     {
-        var writes = Journal.Settings(RefusedReferences.WritesPrefix).Select(setting => Encoding.UTF8.GetString(setting.Value.Span)).ToList();
+        var settings = Journal.Settings(RefusedReferences.WritesPrefix).Concat(Journal.Settings(RefusedReferences.MissingPrefix));
+        var writes = settings.Select(setting => Encoding.UTF8.GetString(setting.Value.Span)).ToList();
         return [.. ids.Where(id => writes.Exists(json => json.Contains(id.ToString(), StringComparison.Ordinal)))];
     }
 

@@ -1,0 +1,56 @@
+using System.Collections.Concurrent;
+using Hhs.Protocols.Login;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Ends the socket of a revoked login. The device first learns which of its writes are saved, and hands over their files.</summary>
+/// <remarks>Any thread may call this class. Source: docs/protocol/login.md#when-a-right-ends.</remarks>
+internal sealed partial class RevokedLoginCloser(LoginSocket socket, HhsUsers users, ILogger log)
+{
+    // A revoked login's requests are never answered, but they name the collections that its device has. They arrive before the handshake ends.
+    private readonly ConcurrentDictionary<string, LoginMessage.Open> _requests = new(StringComparer.Ordinal);
+    private int _isStarted;
+
+    public void OnOpen(LoginMessage.Open request)
+    {
+        if (_requests.ContainsKey(request.Name) || _requests.Count < users.Options.NamesMax) _requests[request.Name] = request;
+    }
+
+    public void OnClose(string name) => _requests.TryRemove(name, out _);
+
+    /// <summary>Withdraws all access at once. The rest runs in the background, because it needs the user's lock, which the caller may hold.</summary>
+    public void Start()
+    {
+        socket.WithdrawAccess();
+        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = Task.Run(RunAsync);
+    }
+
+    private async Task RunAsync()
+    {
+        var device = socket.Session.Device;
+        await TryAsync(() => users.WithUserLockAsync(device.User, rights => rights.FinishRevocationAsync(device.Key))).ConfigureAwait(false);
+        foreach (var request in _requests.Values)
+            await TryAsync(() => WritePermissions.RetryIfReplacedAsync(() => socket.LostAccess.ReportAsync(request))).ConfigureAwait(false);
+        if (users.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", "your login was revoked")).ConfigureAwait(false);
+        await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
+        await socket.LostAccess.WhenFetchedAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        socket.End("the login was revoked");
+    }
+
+    // One broken collection must prevent neither the wipe nor the end of the socket.
+    private async Task TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            LogNoReport(log, failure);
+        }
+    }
+
+    [LoggerMessage(9, LogLevel.Warning, "A device with a revoked login cannot be told which of its writes are saved")]
+    private static partial void LogNoReport(ILogger log, Exception failure);
+}
