@@ -1,3 +1,5 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 
@@ -42,6 +44,23 @@ public sealed class DeclinedEntriesTests
     }
 
     [Fact]
+    public void Postponed_entries_are_fetched_at_once_when_their_device_has_answered()
+    {
+        var key = new KeyId(ContentHash.Of([1]));
+        _host.Leave(_device);
+        var device = new PeerId("with a key");
+        _host.Do(new SyncInput.PeerJoined(device, PeerKind.Native, _host.Now) { KeyId = key });
+        _host.Hear(device, _copy.Frontier());
+        Decline(isRefused: false, device);
+
+        _host.Do(new SyncInput.FetchDeclined(new(ContentHash.Of([2])), _host.Now));
+        Assert.Empty(_host.Sent(device).OfType<SyncMessage.HeaderRequest>());
+        _host.Do(new SyncInput.FetchDeclined(key, _host.Now));
+        _host.Answer(device, _copy);
+        Assert.Equal(_copy.Frontier, _host.Replica.Frontier);
+    }
+
+    [Fact]
     public void Another_peer_is_asked_for_them_at_once()
     {
         Decline(isRefused: true);
@@ -55,10 +74,10 @@ public sealed class DeclinedEntriesTests
         _host.Answer(peer, copy);
     }
 
-    private void Decline(bool isRefused)
+    private void Decline(bool isRefused, PeerId? from = null)
     {
         _host.Judge = _ => null;
-        _host.Answer(_device, _copy);
+        _host.Answer(from ?? _device, _copy);
         _host.Do(new SyncInput.EntryDeclined(_host.Offered[0].Hash, isRefused, _host.Now));
         _host.Offered.Clear();
         _host.Judge = null;
