@@ -20,7 +20,7 @@ public sealed class ServerErasureTests
     {
         Assert.DoesNotContain(server.Node.Journal.Objects, stored => stored.EntryCount > 0);
         var settings = server.Node.Journal.Settings("").Select(setting => $"{setting.Key} {Encoding.UTF8.GetString(setting.Value.Span)}");
-        Assert.All(settings, setting => Assert.DoesNotMatch("boards/a|login/(author|check|last-entries)/", setting));
+        Assert.All(settings, setting => Assert.DoesNotMatch("boards/a|login/(author|check|last-entries|last-times)/", setting));
     }
 
     [Fact(Timeout = Hang.Test)]

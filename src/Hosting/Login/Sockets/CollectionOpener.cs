@@ -121,11 +121,7 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
             request = request with { Copy = null };
             await socket.SendAsync(new LoginMessage.Gone(name, why)).ConfigureAwait(false);
         }
-        if (id is not null && generation != (request.Copy?.Generation ?? 0))
-        {
-            var moved = new LoginMessage.Moved(name, generation, id.Value, CopiedHeadsOf(request)) { From = request.Copy?.Generation };
-            await socket.SendAsync(moved).ConfigureAwait(false);
-        }
+        if (id is not null && generation != (request.Copy?.Generation ?? 0)) await SendMoveAsync(request, generation, id.Value).ConfigureAwait(false);
 
         // The request is answered again after each change, so it must describe the copy that the device now downloads.
         if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
@@ -155,11 +151,14 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     private static bool IsCopyDeleted(LoginMessage.Open request, NameGeneration generation) =>
         request.Copy is { } copy && generation.FateOf(copy.Generation) == CopyFate.Gone;
 
-    private Position CopiedHeadsOf(LoginMessage.Open request)
+    private async Task SendMoveAsync(LoginMessage.Open request, long generation, ContentHash id)
     {
-        if (request.Copy is not { } copy) return Position.Empty;
-        KeyId[] writers = [.. copy.FormerWriters, (request.Writer ?? Session.PublicKey).KeyId];
-        return _generations.LastEntriesOf(request.Name, copy.Generation, writers);
+        var (name, copy) = (request.Name, request.Copy);
+        KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? Session.PublicKey).KeyId];
+        var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
+        await socket.SendAsync(new LoginMessage.Moved(name, generation, id, heads) { From = copy?.Generation }).ConfigureAwait(false);
+        if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
+            await socket.SendAsync(new LoginMessage.LastWrite(name, time)).ConfigureAwait(false);
     }
 
     // The object may run on another instance, which must know of the check and of the device's receipts before an entry arrives.

@@ -4,7 +4,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Peer.Objects;

@@ -146,6 +146,35 @@ public sealed class RestoredDeviceTests
         Assert.Contains("already saved", ann.Heard.OfType<LoginMessage.Refused>().Last().Reason);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(1), InlineData(2)]
+    public async Task After_a_forgetting_new_work_is_saved_and_the_unsaved_write_of_the_backup_counts_once(int forgettings)
+    {
+        await using var server = await NewPartsServer().StartAsync();
+        await server.Parts().PutAsync("pen", new("pen"));
+        await using (var ann = await UserDevice.LogInAsync(server, "ann", new FileJournal(_file)))
+        {
+            var parts = await ann.MapAsync<Part>(Map);
+            await ann.LeaveAsync();
+            await parts.AddStockAsync("pen", 1);
+            await BackUpAsync(ann);
+            await parts.AddStockAsync("pen", 10);
+            if (forgettings > 1) await server.PartMaps().ForgetHistoryAsync("a");
+            await ann.ReturnAsync(server);
+        }
+
+        await using (var offline = await RestoreAsync(server, incoming: _ => null))
+        {
+            await new ReplicatedMap<Part>(Map, offline.Peer.Device, new(ItemOptions.ForWeb<Part>(null))).AddStockAsync("pen", 100);
+            await BackUpAsync(offline);
+        }
+        await server.PartMaps().ForgetHistoryAsync("a");
+
+        await using var online = await RestoreAsync(server);
+        Assert.Equal("""{"stock":1}""", $"{Assert.Single((await online.SavedAsync(Map)).Refused).Item}");
+        Assert.Equal(111, (await server.Parts().GetAsync("pen"))!.Stock);
+    }
+
     private string? CheckSale(SpaceChange<Shop> change) => _isStrict && change.AddedTo(change.Members.Sales).Any(sale => sale!.Buyer == "bad") ? "No." : null;
 
     private string? CheckPart(Change<Part> change) => _isStrict && change.After is { Name: "bad" } or { Stock: < 0 } ? "No." : null;
