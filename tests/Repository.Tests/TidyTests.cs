@@ -245,6 +245,8 @@ public sealed partial class TidyTests
         ["Model/Types/Set"] = "tests/Model.Tests/Types",                  // one folder of vector suites for all types
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
         ["Replicas/Compatibility"] = "tests/Repository.Tests",            // PublicApiTests
+        ["Replicas/Features/Feed"] = "tests/Hosting.Tests/Feed",
+        ["Replicas/Features/RejectedWrites"] = "tests/Hosting.Tests/RejectedWrites",
         ["Replicas/Features/Login"] = "tests/Hosting.Tests/Login",
         ["Replicas/Features/Tables"] = "tests/Sql.Tests",
         ["Replicas/Objects/Messages"] = "tests/Actors.Tests/Node",
@@ -255,6 +257,7 @@ public sealed partial class TidyTests
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
         ["Replicas/LocalDevice"] = "tests/Peer.Tests/LocalDevice",
         ["Actors/Compatibility"] = "tests/Repository.Tests",              // PublicApiTests
+        ["Actors/Features/Feed"] = "tests/Hosting.Tests/Feed",
         ["Actors/Features/Login"] = "tests/Hosting.Tests/Login",
         ["Actors/Gossip"] = "tests/Actors.Tests/Node",                    // carries out what Protocols/Sync decides
         ["Actors/Objects"] = "tests/Actors.Tests/Node",                   // seen through the facade

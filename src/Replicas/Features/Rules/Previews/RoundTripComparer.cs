@@ -10,7 +10,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// <para>
 /// The check sees the object, whereas pages show the JSON. Setters, constructors, computed properties and converters can make the two differ.
-/// This class walks through both, and <see cref="ValueComparer"/> compares the single values.
+/// This class walks through both, and <see cref="ScalarComparer"/> compares the single values.
 /// </para>
 /// <para>
 /// It calls only the getters of stored properties. Serializing the whole item would also run getters that throw for an honest, incomplete item.
@@ -23,7 +23,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="allowUnknownProperties">True to let properties pass that a converter drops.</param>
 internal sealed class RoundTripComparer(JsonTypeInfo itemType, JsonSerializerOptions readOptions, ClassShapes shapes, bool allowUnknownProperties)
 {
-    private readonly ValueComparer _values = new(itemType.Options, readOptions, allowUnknownProperties);
+    private readonly ScalarComparer _values = new(itemType.Options, readOptions, allowUnknownProperties);
 
     /// <summary>Describes the first difference that a change causes, or returns null. An item can still be edited if it had differences before.</summary>
     /// <param name="change">A change that is no removal.</param>
@@ -57,7 +57,7 @@ internal sealed class RoundTripComparer(JsonTypeInfo itemType, JsonSerializerOpt
         try
         {
             if (owner is not null) node = node with { Value = node.Property!.Json.Get!(owner) };
-            if (!ValueComparer.IsPlainlyEqual(node)) CompareByKind(node, walk);
+            if (!ScalarComparer.IsPlainlyEqual(node)) CompareByKind(node, walk);
         }
         // The app's getters and converters can throw any exception on a device's data.
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -108,7 +108,7 @@ internal sealed class RoundTripComparer(JsonTypeInfo itemType, JsonSerializerOpt
         {
             object key = entries is null ? name : KeyOf(name, literal, type);
             var entry = node.Child(name, literal, entries is null ? _values.Read(literal, type.ElementType!) : entries[key], type.ElementType!);
-            if (ValueComparer.FindForbidden(key, node.AllowsNonFinite) is { } problem) walk.Differences.Add(new(entry, $"has a key that {problem}"));
+            if (ScalarComparer.FindForbidden(key, node.AllowsNonFinite) is { } problem) walk.Differences.Add(new(entry, $"has a key that {problem}"));
             Compare(entry, walk);
         }
     }

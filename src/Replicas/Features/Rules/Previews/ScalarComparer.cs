@@ -18,7 +18,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="options">The options with which items are serialized.</param>
 /// <param name="readOptions">The options with which items are deserialized.</param>
 /// <param name="allowUnknownProperties">True to let properties pass that a converter drops.</param>
-internal sealed class ValueComparer(JsonSerializerOptions options, JsonSerializerOptions readOptions, bool allowUnknownProperties)
+internal sealed class ScalarComparer(JsonSerializerOptions options, JsonSerializerOptions readOptions, bool allowUnknownProperties)
 {
     private readonly ConcurrentDictionary<PropertyShape, JsonTypeInfo<StrongBox<object?>>> _boxTypes = new();
 
