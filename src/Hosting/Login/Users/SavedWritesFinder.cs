@@ -18,8 +18,8 @@ internal sealed class SavedWritesFinder(HhsNode node, LoginDevice device)
     public async Task<SavedWrites?> FindAsync(LoginMessage.Open request, ServedCollection collection)
     {
         if (collection.Id is not { } id) return null;
-        var query = new SavedWrites.Get([.. _records.WritersOf(id, device.UserId!)], [.. EarlierFilesOf(id)]);
-        var forgotten = ForgottenHeadsOf(request, collection.Generation, isKnownWriter: query.Keys.Length > 0);
+        var query = new SavedWrites.Get(_records.WritersOf(id, device.UserId!).ToArray(), EarlierFilesOf(id).ToArray());
+        var forgotten = ForgottenHeadsOf(request, collection.Generation, isKnownWriter: query.Keys.Count > 0);
         if (query is { Keys: [], EarlierFiles: [] }) return forgotten.Length == 0 ? null : new(forgotten, []);
 
         var handle = await node.OpenAsync(id).ConfigureAwait(false);

@@ -2,7 +2,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
@@ -21,7 +20,7 @@ internal sealed record SavedWrites(ContentHash[] Heads, SavedWrites.File[] Files
     /// <summary>A query for the <see cref="SavedWrites"/> of some keys. It reads the whole log.</summary>
     /// <param name="Keys">The user's keys.</param>
     /// <param name="EarlierFiles">The attachments of the user's writes in a history that was forgotten.</param>
-    public sealed record Get(KeyId[] Keys, ContentHash[] EarlierFiles) : IObjectQuery
+    public sealed record Get(IReadOnlyList<KeyId> Keys, IReadOnlyList<ContentHash> EarlierFiles) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at)
         {
