@@ -109,8 +109,7 @@ internal sealed class ServerSocket
         if (access != Access.None)
         {
             ShowReceipts();
-            if (generation != (copy?.Generation ?? 0))
-                Send(new LoginMessage.Moved(open.Name, generation, Server.Id, CopiedHeads(copy, writer.KeyId)) { From = copy?.Generation }, "moved");
+            if (generation != (copy?.Generation ?? 0)) SendMove(open.Name, generation, copy, writer.KeyId);
             copy ??= new(generation, HasGrant: false, []);
         }
         SetOpen(open with { Copy = copy }, access == Access.None ? [] : Server.ObjectIds);
@@ -120,10 +119,13 @@ internal sealed class ServerSocket
     private bool MustErase(LoginMessage.HeldCopy? copy) =>
         (_device.Access == Access.None && Server.WipesOnLostAccess) || Server.Generation.FateOf(copy?.Generation) == CopyFate.Gone;
 
-    private Position CopiedHeads(LoginMessage.HeldCopy? copy, KeyId writer)
+    private void SendMove(string name, long generation, LoginMessage.HeldCopy? copy, KeyId writer)
     {
-        if (copy is null) return Position.Empty;
-        return new GenerationStore(Server.Peer.Journal).LastEntriesOf(ServerWorld.CollectionName, copy.Generation, [.. copy.FormerWriters, writer]);
+        var store = new GenerationStore(Server.Peer.Journal);
+        KeyId[] writers = [.. copy?.FormerWriters ?? [], writer];
+        var heads = copy is null ? Position.Empty : store.LastEntriesOf(name, copy.Generation, writers);
+        Send(new LoginMessage.Moved(name, generation, Server.Id, heads) { From = copy?.Generation }, "moved");
+        if (copy is not null && store.LastTimeOf(name, copy.Generation, writers) is { } time) Send(new LoginMessage.LastWrite(name, time), "last write");
     }
 
     private void ShowReceipts()
