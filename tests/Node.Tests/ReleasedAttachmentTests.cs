@@ -26,20 +26,20 @@ public sealed class ReleasedAttachmentTests
         Assert.True(PeerAddress.TryParse(address, out var between, out string why), why);
         await using var ann = await HhsNode.StartAsync(settings with { Peers = [between], Listen = [new("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(settings with { Peers = [between] });
-        var (anns, bobs) = (await ann.OpenLogAsync(id, cancel), await bob.OpenLogAsync(id, cancel));
-        string session = Assert.Single(await ann.PeersAsync(cancel)).Session;
+        var (anns, bobs) = (await ann.OpenAsync<LogHandle>(id, cancel), await bob.OpenAsync<LogHandle>(id, cancel));
+        string session = Assert.Single(await ann.Peers.ListAsync(cancel)).Session;
 
         var photo = await ann.Attachments.AddAsync(new MemoryStream(new byte[200_000]), "fern.jpg", cancel: cancel);
         await anns.AppendAsync(photo.ToLiteral(), cancel);
         await Eventually.Holds(async () => await bobs.CountAsync() == 1, "Bob has the reference");
-        Assert.Equal(new(0, false), await bob.Attachments.StatusAsync(photo, cancel));
-        bob.AddPeer(ann.Address());
+        Assert.Equal(new(Here: 0, IsElsewhere: false), await bob.Attachments.StatusAsync(photo, cancel));
+        bob.Peers.Add(ann.Address());
         await Eventually.Holds(async () => (await bob.Attachments.StatusAsync(photo, cancel)).Here == photo.Size, "Bob has the photo from Ann");
         await anns.AppendAsync("afterwards", cancel);
         await Eventually.Holds(async () => (await OldAsync("show", "photos", "--json")).Contains("afterwards", StringComparison.Ordinal), "it goes on syncing");
 
         Assert.Single((await OldAsync("list", "--json")).TrimEnd().Split('\n'));
-        Assert.Contains(await ann.PeersAsync(cancel), peer => peer.Session == session);
+        Assert.Contains(await ann.Peers.ListAsync(cancel), peer => peer.Session == session);
 
         async Task<string> OldAsync(params string[] arguments)
         {

@@ -29,14 +29,14 @@ public sealed class ReleasedBetweenTests
         Assert.True(PeerAddress.TryParse(address, out var between, out string why), why);
         await using var bob = await HhsNode.StartAsync(settings with { Name = "Bob", Peers = [between] });
 
-        var anns = isPrivate ? await ann.CreatePrivateTextAsync(cancel) : await ann.CreateTextAsync();
+        var anns = isPrivate ? await ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: cancel) : await ann.Objects.CreateAsync<TextHandle>();
         if (isPrivate)
         {
-            foreach (string member in (string[])[card, await bob.CardAsync(cancel)]) await anns.Object.AddMemberAsync(member, cancel: cancel);
+            foreach (string member in (string[])[card, await bob.Devices.CardAsync(cancel)]) await anns.Object.AddMemberAsync(member, cancel: cancel);
         }
         await anns.InsertAsync(0, "milk and bread", cancel);
         await OldAsync(["join", $"{anns.Id}", "--name", "notes", "--until-synced", "--timeout", $"{Hang.Wait.TotalSeconds}", .. toAnn]);
-        var bobs = await bob.OpenTextAsync(anns.Id, cancel);
+        var bobs = await bob.OpenAsync<TextHandle>(anns.Id, cancel);
         await bobs.Object.WhenSyncedAsync(cancel);
         await AllShowAsync("milk and bread");
         await anns.Object.Presence.SetAsync(Literal.Map.Empty, cancel);   // a frame that the released node must never get

@@ -56,14 +56,14 @@ public sealed class KeyMaintenanceTests : IDisposable
     public async Task An_object_that_was_joined_and_had_not_come_is_looked_for_after_a_reload_and_a_deleted_one_is_not()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        CounterHandle wanted = await node.CreateCounterAsync(1), deleted = await node.CreateCounterAsync(2);
+        CounterHandle wanted = await node.CounterAsync("wanted", initial: 1), deleted = await node.CounterAsync("deleted", initial: 2);
         await using (var tab = NewTab(new(_path)))
         {
             tab.SetOnline(false);
             foreach (var counter in (CounterHandle[])[wanted, deleted])
             {
                 Assert.True(ObjectInvitations.TryWrite(counter.Id, CounterType.Id, node.KeyId.Hash, [node.Address()], [], out byte[] bytes, out _));
-                await tab.Names.JoinAsync(InvitationUri.Write(bytes), null);
+                await tab.Names.JoinAsync(InvitationUri.Write(bytes), name: null);
             }
             await tab.DropAsync(deleted.Id);
         }

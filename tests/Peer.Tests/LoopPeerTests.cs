@@ -25,7 +25,7 @@ public sealed class LoopPeerTests
     public async Task What_a_node_and_a_tab_write_while_they_are_apart_is_on_both_when_they_meet()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 100; i++) await set.AddAsync($"of the node {i}");
 
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -66,7 +66,8 @@ public sealed class LoopPeerTests
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         await using var node = await HhsNode.StartAsync(new() { Identity = tab.Identity, Listen = [new("ws://127.0.0.1:0")] });   // the object's id names its creator
         var create = CapabilityPayloads.Create(CapabilityType.Original, "team", [tab.Identity.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var theirs = new CapabilitiesHandle(await node.CreateAsync(create, RuleSet.D3c0937.Name, TestContext.Current.CancellationToken));
+        var theirs = new CapabilitiesHandle(
+            await node.Objects.CreateAsync(create, original: RuleSet.D3c0937.Name, cancel: TestContext.Current.CancellationToken));
         var ours = new CapabilitiesHandle(await tab.CreateAsync(create, RuleSet.Newest));
         Assert.Equal(theirs.Id, ours.Id);
         foreach (var each in (CapabilitiesHandle[])[theirs, ours]) await each.AddIdentityAsync(SecretKey.Generate(SystemRandom.Instance).PublicKey);
@@ -79,7 +80,7 @@ public sealed class LoopPeerTests
     public async Task A_part_of_a_log_is_kept_up_written_offline_and_there_after_a_restart()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var log = await node.CreateLogAsync();
+        var log = await node.Objects.CreateAsync<LogHandle>();
         for (int i = 0; i < 50; i++) await log.AppendAsync($"record {i}");
         Assert.True(Actors.Parts.PartSelection.TryParse("last 10", out var last, out _));
         string path = Path.GetTempFileName();
@@ -109,7 +110,7 @@ public sealed class LoopPeerTests
     public async Task What_is_written_to_a_part_after_a_write_that_found_no_room_is_there_after_a_restart()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var log = await node.CreateLogAsync();
+        var log = await node.Objects.CreateAsync<LogHandle>();
         await log.AppendAsync("of the node");
         string path = Path.GetTempFileName();
         var file = new DiskFile(path);
@@ -142,7 +143,7 @@ public sealed class LoopPeerTests
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         tab.AddPeer(node.Address());
 
-        var part = new LogHandle(await node.TakePartAsync(log.Id, "last 10", trusted: [tab.Identity.KeyId]));
+        var part = new LogHandle(await node.Parts.TakeAsync(log.Id, "last 10", trusted: [tab.Identity.KeyId]));
         Assert.Equal(50, await part.CountAsync());
         await part.AppendAsync("of the node");
         await log.AppendAsync("of the tab");
@@ -153,7 +154,7 @@ public sealed class LoopPeerTests
     public async Task Another_part_of_an_object_takes_the_place_of_the_first_on_the_same_connection()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var log = await node.CreateLogAsync();
+        var log = await node.Objects.CreateAsync<LogHandle>();
         for (int i = 0; i < 50; i++) await log.AppendAsync($"record {i}");
         int dialled = 0;
         await using var tab = new LoopPeer(new MemoryJournal(), address =>
@@ -188,7 +189,7 @@ public sealed class LoopPeerTests
     public async Task Two_hundred_objects_come_at_once_and_go_back_changed()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var counters = await Task.WhenAll(Enumerable.Range(0, 200).Select(i => node.CreateCounterAsync(i)));
+        var counters = await Task.WhenAll(Enumerable.Range(0, 200).Select(i => node.CounterAsync($"counter {i}", initial: i)));
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
         await Task.WhenAll(counters.Select(async counter =>
@@ -204,7 +205,7 @@ public sealed class LoopPeerTests
     public async Task What_a_connection_could_not_bring_before_it_died_comes_with_the_next()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
         await Task.WhenAll(Enumerable.Range(0, 1_000).Select(i => set.AddAsync(string.Concat(Enumerable.Range(0, 20).Select(k => ContentHash.Of(BitConverter.GetBytes((20 * i) + k)))))));
         var isUp = new TaskCompletionSource();
         int dialled = 0;
@@ -237,7 +238,7 @@ public sealed class LoopPeerTests
             tab.AddPeer(node.Address());
             var set = new SetHandle(await tab.CreateAsync(Model.Types.Set.SetPayloads.Create(new() { Seed = "a set" }, forOriginals: false)));
             await set.AddAsync("there was room");
-            var copy = await node.OpenSetAsync(set.Id);
+            var copy = await node.OpenAsync<SetHandle>(set.Id);
             await Eventually.Holds(() => copy.ContainsAsync("there was room"), "the node has it");
 
             await using var changes = set.ChangesAsync().GetAsyncEnumerator();
@@ -274,12 +275,12 @@ public sealed class LoopPeerTests
         tab.AddPeer(friend.Address());
         tab.AddPeer(other.Address());
 
-        Assert.Equal(1, await (await friend.OpenCounterAsync(hidden.Id)).ValueAsync());
-        var asked = await other.FollowCounterAsync(hidden.Id);
-        await (await other.FollowCounterAsync(open.Id)).WhenHereAsync().WaitAsync(Hang.Wait);   // asked for later
+        Assert.Equal(1, await (await friend.OpenAsync<CounterHandle>(hidden.Id)).ValueAsync());
+        var asked = await other.FollowAsync<CounterHandle>(hidden.Id);
+        await (await other.FollowAsync<CounterHandle>(open.Id)).WhenHereAsync().WaitAsync(Hang.Wait);   // asked for later
         await Assert.ThrowsAsync<ObjectNotHereException>(() => asked.ValueAsync());
 
-        await tab.SetAllowListAsync(hidden.Id, null);
+        await tab.SetAllowListAsync(hidden.Id, allowed: null);
         await asked.WhenHereAsync().WaitAsync(Hang.Wait);
         Assert.Equal(1, await asked.ValueAsync());
     }
@@ -288,7 +289,7 @@ public sealed class LoopPeerTests
     public async Task Whoever_has_invited_a_tab_is_offered_the_object_whatever_others_are_not()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var counter = await node.CreateCounterAsync(1);
+        var counter = await node.CounterAsync("shared", initial: 1);
         Assert.True(ObjectInvitations.TryWrite(counter.Id, Model.Types.Counter.CounterType.Id, node.KeyId.Hash, [node.Address()], [], out byte[] invitation, out string why), why);
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var copy = new CounterHandle(await tab.Names.JoinAsync(InvitationUri.Write(invitation), "shared"));
@@ -302,7 +303,7 @@ public sealed class LoopPeerTests
     public async Task A_connection_that_looks_open_and_is_dead_has_to_answer_when_the_page_wakes()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
         var made = new List<SleepingFrames>();
         await using var tab = new LoopPeer(new MemoryJournal(), async address =>
         {

@@ -13,9 +13,9 @@ public sealed class ArgumentTests : IDisposable
     public async Task An_object_that_was_named_in_code_is_a_table_and_null_is_refused_at_the_call()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var tags = await node.CreateSetAsync();
+        var tags = await node.Objects.CreateAsync<SetHandle>();
         await tags.AddAsync("red");
-        await node.NameAsync(tags.Id, "tags");
+        await node.Objects.NameAsync(tags.Id, "tags");
         string file = Path.Combine(_folder.FullName, "shop.db");
 
         await Assert.ThrowsAsync<ArgumentNullException>(() => node.QueryRawAsync(null!));

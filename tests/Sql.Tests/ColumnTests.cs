@@ -47,7 +47,7 @@ public sealed class ColumnTests : IAsyncLifetime
         Assert.Equal(shown, await AskAsync(Sql));
         await using var tables = await _node.TablesAsync(File, ["apps"]);
         Assert.Equal(shown, TextRows.Read(File, Sql));
-        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+        Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -90,7 +90,7 @@ public sealed class ColumnTests : IAsyncLifetime
     public async Task The_app_reads_what_EF_Core_and_Dapper_have_written_and_nothing_else_is_taken()
     {
         var noon = new DateTime(2026, 1, 2, 12, 0, 0, DateTimeKind.Utc);
-        var first = new Order(5, Kind.Normal, Guid.NewGuid(), noon, noon, new(2026, 12, 31), TimeSpan.FromMinutes(5), 1.10m, false);
+        var first = new Order(5, Kind.Normal, Guid.NewGuid(), noon, noon, new(2026, 12, 31), TimeSpan.FromMinutes(5), 1.10m, Paid: false);
         var next = new Order(6, Kind.Urgent, Guid.NewGuid(), new(2026, 1, 3, 8, 0, 0, TimeSpan.FromHours(2)), noon.AddDays(1.5), new(2027, 1, 1),
             TimeSpan.FromHours(26), 1m / 3m, true);
         var orders = await _node.MapAsync<Order>("orders");
@@ -129,7 +129,7 @@ public sealed class ColumnTests : IAsyncLifetime
         await using var tables = await _node.TablesAsync(File, [TableChoice.Of<NextTodo>("todos")], takeEdits: true);
         Assert.Equal(["a rolls   ", "b milk 1 1 "], TextRows.Read(File, "select key, text, done, hours, more from todos order by key"));
         await tables.TransactAsync(db => db.Execute("update todos set done = '1', hours = '3' where key = 'a'"));
-        Assert.Equal(new NextTodo("rolls", true, 3), await todos.GetAsync("a"));
+        Assert.Equal(new NextTodo("rolls", Done: true, Hours: 3), await todos.GetAsync("a"));
         await Assert.ThrowsAsync<HhsException>(() => tables.TransactAsync(db => db.Execute("update todos set hours = 2.5")));
     }
 

@@ -32,22 +32,22 @@ public sealed class EditTests : IAsyncLifetime
     public async Task Rows_that_are_written_are_items_with_the_values_that_apps_expect()
     {
         var map = await _node.MapAsync<Todo>("todos");
-        await map.PutAsync("a", new("milk", false, 1, ["shop"]));
-        await map.PutAsync("b", new("bread", true));
+        await map.PutAsync("a", new("milk", Done: false, Hours: 1, ["shop"]));
+        await map.PutAsync("b", new("bread", Done: true));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);
         Write("update todos set Done = 1, Hours = 2.5 * 2 where key = 'a'; delete from todos where key = 'b'; insert into todos (Text, Done) values ('it''s new', 0)");
         Write("update todos set Tags = '[\"shop\",\"big\"]' where key = 'a'");
         await Eventually.Holds(async () => (await map.GetAsync("a"))?.Tags?.Length == 2, "the node looks by itself");
         var all = await map.ToDictionaryAsync();
         Assert.Equal((true, 5, "milk"), (all["a"].Done, all["a"].Hours, all["a"].Text));
-        Assert.Equal(new Todo("it's new", false), all.Single(item => item.Key != "a").Value);
+        Assert.Equal(new Todo("it's new", Done: false), all.Single(item => item.Key != "a").Value);
         await tables.WhenCurrentAsync();
         Assert.Equal(["it's new 0", "milk 1"], Read("select Text, Done from todos order by 1"));
         Assert.Contains("keeps its key", Assert.Throws<SqliteException>(() => Write("update todos set key = 'c' where key = 'a'")).Message, StringComparison.Ordinal);
 
         Write("insert or replace into todos (key, Text, Done) values ('a', 'only this', 0)");
         await tables.WhenCurrentAsync();
-        Assert.Equal(new Todo("only this", false), await map.GetAsync("a"));
+        Assert.Equal(new Todo("only this", Done: false), await map.GetAsync("a"));
         Write("update todos set Text = null where key = 'a'");
         await tables.WhenCurrentAsync();
         Assert.Null((await map.GetAsync("a"))!.Text);
@@ -58,7 +58,7 @@ public sealed class EditTests : IAsyncLifetime
     {
         var list = await _node.ListAsync<string>("list");
         await list.AddRangeAsync(["a", "b", "c"]);
-        var (set, log) = (await _node.CreateSetAsync(), await _node.CreateLogAsync());
+        var (set, log) = (await _node.Objects.CreateAsync<SetHandle>(), await _node.Objects.CreateAsync<LogHandle>());
         var names = new LocalNames(_node.Journal);
         names.Assign("shopping", set.Id);
         names.Assign("notes", log.Id);
@@ -82,7 +82,7 @@ public sealed class EditTests : IAsyncLifetime
     public async Task Keys_are_texts_however_they_are_written()
     {
         var map = await _node.MapAsync<Todo>("todos");
-        await map.PutAsync("a", new("milk", false));
+        await map.PutAsync("a", new("milk", Done: false));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);
         Write("insert into todos (key, Text) values (5, 'eggs'), (' 5', 'jam'), ('', 'nothing')");
         Assert.Contains("key is a text", Assert.Throws<SqliteException>(() => Write("insert into todos (key) values (x'05')")).Message, StringComparison.Ordinal);
@@ -108,8 +108,10 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_first_row_of_an_empty_object_can_be_written_there()
     {
-        var (set, log, map) = (await _node.CreateSetAsync(), await _node.CreateLogAsync(), await _node.MapAsync<string>("names"));
-        var (names, late) = (new LocalNames(_node.Journal), await _node.CreateLogAsync());
+        var set = await _node.Objects.CreateAsync<SetHandle>();
+        var log = await _node.Objects.CreateAsync<LogHandle>();
+        var map = await _node.MapAsync<string>("names");
+        var (names, late) = (new LocalNames(_node.Journal), await _node.Objects.CreateAsync<LogHandle>());
         names.Assign("shopping", set.Id);
         names.Assign("notes", log.Id);
         names.Assign("late", late.Id);
@@ -132,7 +134,7 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Rows_of_a_sequence_are_changed_moved_and_deleted()
     {
-        var (steps, tasks) = (await _node.CreateSequenceAsync(), await _node.CreateSequenceAsync());
+        var (steps, tasks) = (await _node.Objects.CreateAsync<SequenceHandle>(), await _node.Objects.CreateAsync<SequenceHandle>());
         new LocalNames(_node.Journal).Assign("steps", steps.Id);
         new LocalNames(_node.Journal).Assign("tasks", tasks.Id);
         await steps.InsertAsync(0, "a", "b", "c", "d");
@@ -157,7 +159,7 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Fields_of_a_record_are_rows()
     {
-        var record = await _node.CreateRecordAsync();
+        var record = await _node.Objects.CreateAsync<RecordHandle>();
         await record.SetAsync("legs", 4);
         await record.SetAsync("name", "zebra");
         new LocalNames(_node.Journal).Assign("animal", record.Id);
@@ -172,11 +174,10 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task What_the_object_refuses_goes_back_with_the_reason_and_the_rest_is_written()
     {
-        var record = await _node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
-        new LocalNames(_node.Journal).Assign("todos", record.Id);
+        await _node.RecordAsync("todos", schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
         var map = await _node.MapAsync<Todo>("todos");
-        await map.PutAsync("a", new("milk", false, 1));
-        await map.PutAsync("b", new("bread", false, 1));
+        await map.PutAsync("a", new("milk", Done: false, Hours: 1));
+        await map.PutAsync("b", new("bread", Done: false, Hours: 1));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);
         Write("update todos set Hours = 40");
         await tables.WhenCurrentAsync();
@@ -188,9 +189,9 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Edits_that_were_written_before_a_crash_are_not_written_twice()
     {
-        var log = await _node.CreateLogAsync();
+        var log = await _node.Objects.CreateAsync<LogHandle>();
         var list = await _node.ListAsync<string>("list");
-        var (counter, text) = (await _node.CreateCounterAsync(), await _node.CreateTextAsync());
+        var (counter, text) = (await _node.Objects.CreateAsync<CounterHandle>(), await _node.Objects.CreateAsync<TextHandle>());
         var names = new LocalNames(_node.Journal);
         names.Assign("notes", log.Id);
         names.Assign("seats", counter.Id);
@@ -224,7 +225,7 @@ public sealed class EditTests : IAsyncLifetime
     public async Task What_was_written_is_taken_although_nothing_may_be_written_from_now_on()
     {
         var map = await _node.MapAsync<Todo>("todos");
-        await map.PutAsync("a", new("milk", false));
+        await map.PutAsync("a", new("milk", Done: false));
         await using (await _node.TablesAsync(File, ["todos"], takeEdits: true))
         {
         }
@@ -238,7 +239,7 @@ public sealed class EditTests : IAsyncLifetime
     public async Task An_edit_stands_beside_what_its_author_has_not_seen_and_the_next_one_settles_it()
     {
         var map = await _node.MapAsync<Todo>("todos");
-        await map.PutAsync("a", new("milk", false));
+        await map.PutAsync("a", new("milk", Done: false));
         await using (await _node.TablesAsync(File, ["todos"], takeEdits: true))
         {
         }
@@ -259,8 +260,10 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_counter_takes_the_difference_a_text_the_part_that_changed_and_a_register_the_value()
     {
-        var (counter, text, register) = (await _node.CreateCounterAsync(), await _node.CreateTextAsync(), await _node.CreateRegisterAsync());
-        var (big, read) = (await _node.CreateTextAsync("big"), await _node.CreateCounterAsync("read"));
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        var register = await _node.Objects.CreateAsync<RegisterHandle>();
+        var (big, read) = (await _node.Objects.CreateAsync<TextHandle>("big"), await _node.Objects.CreateAsync<CounterHandle>("read"));
         var names = new LocalNames(_node.Journal);
         foreach (var (name, id) in (ReadOnlySpan<(string, Model.Hashing.ContentHash)>)[("seats", counter.Id), ("diary", text.Id), ("open", register.Id), ("big", big.Id), ("read", read.Id)])
             names.Assign(name, id);
@@ -302,16 +305,16 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task What_becomes_of_each_edit_is_told_live()
     {
-        var (map, seats) = (await _node.MapAsync<Todo>("todos"), await _node.CreateCounterAsync());
+        var (map, seats) = (await _node.MapAsync<Todo>("todos"), await _node.Objects.CreateAsync<CounterHandle>());
         new LocalNames(_node.Journal).Assign("seats", seats.Id);
-        await map.PutAsync("a", new("milk", false));
+        await map.PutAsync("a", new("milk", Done: false));
         await using var tables = await _node.TablesAsync(File, ["todos", "seats"], takeEdits: true);
         var edits = tables.EditsAsync();
         Write("update todos set Done = 1");
         await tables.WhenCurrentAsync();
         await using var told = edits.GetAsyncEnumerator();   // what came before somebody looks is not lost
         Assert.True(await told.MoveNextAsync());
-        Assert.Equal(new("todos", "a", "update", EditFate.Taken, null), told.Current);
+        Assert.Equal(new("todos", "a", "update", EditFate.Taken, Reason: null), told.Current);
         Assert.True((await map.GetAsync("a"))!.Done);
         Write("update hhs_values set value = 'many' where name = 'seats'");
         Assert.True(await told.MoveNextAsync());
@@ -325,7 +328,7 @@ public sealed class EditTests : IAsyncLifetime
     {
         var listeners = new EditListeners();
         var told = listeners.Subscribe(CancellationToken.None, CancellationToken.None);
-        for (int i = 0; i < 2; i++) listeners.Publish([.. Enumerable.Repeat(new TableEdit("todos", "a", "update", EditFate.Taken, null), 100_001)]);
+        for (int i = 0; i < 2; i++) listeners.Publish([.. Enumerable.Repeat(new TableEdit("todos", "a", "update", EditFate.Taken, Reason: null), 100_001)]);
         int heard = 0;
         var ended = await Assert.ThrowsAsync<HhsException>(async () => { await foreach (var _ in told) heard++; });
         Assert.Equal((100_001, RejectCode.OverLimit), (heard, ended.Why.Code));
@@ -334,7 +337,7 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Tables_come_back_where_the_file_was_deleted_before_a_transaction()
     {
-        await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("milk", false));
+        await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("milk", Done: false));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);
         foreach (string file in Directory.GetFiles(_folder)) System.IO.File.Delete(file);
         await Record.ExceptionAsync(() => tables.TransactAsync(db => db.Execute("update todos set Done = 1")));   // or they are back already

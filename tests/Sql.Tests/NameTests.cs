@@ -1,11 +1,13 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Space;
 using Hhs.Sql.Tests.Typed;
 
 namespace Hhs.Sql.Tests;
 
 /// <summary>Objects that were made in code, and have no name.</summary>
+/// <remarks>These tests call the former <c>CreateSpaceAsync</c> on purpose, because only that method saves a seed as a name.</remarks>
 public sealed class NameTests(Databases databases) : IClassFixture<Databases>, IAsyncLifetime
 {
     private HhsNode _node = null!;
@@ -30,7 +32,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
         Assert.Equal(["3 300"], await AskAsync("select count(*), (select value from hhs_values where name = 'theatre_stock') from theatre_seats"));
         await RefusedAsync("NameAsync", () => _node.TablesAsync(database.Target, [second.Id.ToString()]));
 
-        await _node.DropAsync(theatre.Id);
+        await _node.Objects.DropAsync(theatre.Id);
         await RefusedAsync("no object here", () => AskAsync("select * from theatre_seats"));
     }
 
@@ -42,7 +44,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
         await (await _node.CreateSpaceAsync("after")).AddRecordAsync("seats");
         await (await _node.MapAsync<int>("after")).PutAsync("a", 2);
         await (await _node.CreateSpaceAsync("shop")).AddCounterAsync("stock", initial: 9);
-        await _node.NameAsync((await _node.CreateCounterAsync("stock", 3)).Id, "shop_stock");
+        await _node.Objects.NameAsync((await _node.Objects.CreateAsync(CounterPayloads.Create("stock", 3))).Id, "shop_stock");
         await _node.CreateSpaceAsync("-\n");
         Assert.Equal(["1 2 3"], await AskAsync("select b.value, a.value, v.value from \"before\" b, \"after\" a, hhs_values v"));
     }
@@ -53,14 +55,14 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
         await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });
         await foreign.AddRecordAsync("seats");
-        await (await _node.JoinAsync(await stranger.Device.InviteAsync(foreign.Id, null, default))).WhenSyncedAsync();
-        var (file, tags) = (databases.New("sqlite").Target, await _node.CreateSetAsync());
+        await (await _node.JoinAsync(await stranger.Device.InviteAsync(foreign.Id, link: null, default))).WhenSyncedAsync();
+        var (file, tags) = (databases.New("sqlite").Target, await _node.Objects.CreateAsync<SetHandle>());
         foreach (string name in (string[])["theatre", "theatre_seats", "tags", foreign.Id.ToString(), tags.Id.ToString()])
             await RefusedAsync("NameAsync", () => _node.TablesAsync(file, [name]));
         await RefusedAsync("NameAsync", () => AskAsync("select * from theatre_seats"));
         await RefusedAsync("NameAsync", () => AskAsync("select * from tags"));
 
-        await _node.NameAsync(tags.Id, "tags");
+        await _node.Objects.NameAsync(tags.Id, "tags");
         await using var tables = await _node.TablesAsync(file, [tags.Id.ToString()]);
         Assert.Equal("tags", (await tables.StatusAsync()).Single().Name);
     }

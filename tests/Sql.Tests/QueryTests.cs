@@ -22,9 +22,9 @@ public sealed class QueryTests : IAsyncLifetime
         await people.PutAsync("ann", new("Ann", "Genk", "0471"));
         await people.PutAsync("bob", new("Bob", "Hasselt; drop table people", "0472"));
         var orders = await _node.MapAsync<Order>("order");
-        await orders.PutAsync("1", new("ann", 1.10m, true));
-        await orders.PutAsync("2", new("ann", 20.50m, false, "a"));
-        await orders.PutAsync("3", new("bob", 3m, true));
+        await orders.PutAsync("1", new("ann", 1.10m, Paid: true));
+        await orders.PutAsync("2", new("ann", 20.50m, Paid: false, "a"));
+        await orders.PutAsync("3", new("bob", 3m, Paid: true));
     }
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
@@ -47,7 +47,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task An_object_without_items_answers_with_no_rows()
     {
-        new LocalNames(_node.Journal).Assign("shopping", (await _node.CreateSetAsync()).Id);
+        new LocalNames(_node.Journal).Assign("shopping", (await _node.Objects.CreateAsync<SetHandle>()).Id);
         Assert.Empty(await AskAsync($"select value from shopping"));
     }
 
@@ -83,9 +83,9 @@ public sealed class QueryTests : IAsyncLifetime
         Assert.Equal(["1 first", "2 second"], await AskAsync($"select place, name from to_do order by place"));
         Assert.Equal(["integer"], await AskAsync($"select distinct typeof(place) from to_do"));
 
-        var set = await _node.CreateSetAsync(new SetOptions { Seed = "s" });
+        var set = new SetHandle(await _node.Objects.CreateAsync(SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: true)));
         await set.AddAsync("bread");
-        var counter = await _node.CreateCounterAsync("c");
+        var counter = await _node.Objects.CreateAsync<CounterHandle>("c");
         await counter.IncrementAsync(3);
         var names = new LocalNames(_node.Journal);
         names.Assign("shopping", set.Id);
@@ -98,7 +98,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task Letters_of_all_languages_are_found_and_sorted()
     {
-        var names = await _node.CreateSetAsync(new SetOptions { Seed = "names" });
+        var names = new SetHandle(await _node.Objects.CreateAsync(SetPayloads.Create(new SetOptions { Seed = "names" }, forOriginals: true)));
         new LocalNames(_node.Journal).Assign("names", names.Id);
         foreach (string name in (string[])["Élodie", "E\u0301tienne", "zoe", "Öz", "anna", "Elsa", "elodie", "100%", "😀!"]) await names.AddAsync(name);
         Assert.Equal(["Élodie"], await AskAsync($"select value from names where value like 'é%' and value not like 'éT_E%'"));
@@ -115,7 +115,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task Members_of_a_space_are_tables_by_its_name_and_theirs()
     {
-        var space = await _node.CreateSpaceAsync("theatre");
+        var space = await _node.Objects.CreateAsync<SpaceHandle>("theatre");
         new LocalNames(_node.Journal).Assign("theatre", space.Id);
         var guests = await space.AddMapAsync<Person>("guests");
         var (seats, queue, sold) = (await space.AddRecordAsync("seats"), await space.AddListAsync("queue"), await space.AddCounterAsync("sold"));
@@ -187,7 +187,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task A_records_own_key_and_author_do_not_take_the_place_of_the_entrys()
     {
-        var log = await _node.CreateLogAsync("books");
+        var log = await _node.Objects.CreateAsync<LogHandle>("books");
         var entry = await log.AppendAsync(Literal.Map.Of(("author", "Lispector"), ("key", "A 12"), ("title", "Agua viva")));
         new LocalNames(_node.Journal).Assign("books", log.Id);
         Assert.Equal([$"{entry} A 12 Lispector Agua viva"], await AskAsync($"select key, key_, author_, title from books"));
@@ -220,7 +220,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task Maps_of_any_type_can_be_asked_also_private_ones_and_those_of_lists()
     {
-        var notes = await _node.PrivateMapAsync<Person>("my notes");
+        var notes = await _node.MapAsync<Person>("my notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk", ""));
         Assert.Equal(["a"], (await notes.QueryAsync($"""city like {"ge%"} and exists (select 1 from people where people.name = my_notes.name)""")).Keys);
 

@@ -25,7 +25,7 @@ public sealed class SpaceTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _node = await HhsNode.StartAsync(new());
-        _theatre = await _node.CreateSpaceAsync();
+        _theatre = await _node.Objects.CreateAsync<SpaceHandle>();
         new LocalNames(_node.Journal).Assign("theatre", _theatre.Id);
     }
 
@@ -119,13 +119,13 @@ public sealed class SpaceTests : IAsyncLifetime
         string bobs = Path.Combine(_folder, "bob.db");
         HhsSettings here = new() { DataDirectory = Path.Combine(_folder, "ann"), Listen = [new("ws://127.0.0.1:0")] }, there = new() { DataDirectory = Path.Combine(_folder, "bob") };
         await using var ann = await HhsNode.StartAsync(here);
-        var theatre = await ann.CreateSpaceAsync();
+        var theatre = await ann.Objects.CreateAsync<SpaceHandle>();
         var seats = await theatre.AddRecordAsync("seats");
         new LocalNames(ann.Journal).Assign("theatre", theatre.Id);
         await using var tables = await ann.TablesAsync(File, ["theatre"], takeEdits: true);
         await using (var bob = await HhsNode.StartAsync(there with { Peers = [ann.Address()] }))
         {
-            await (await bob.FollowSpaceAsync(theatre.Id)).Object.WhenSyncedAsync();
+            await (await bob.FollowAsync<SpaceHandle>(theatre.Id)).Object.WhenSyncedAsync();
             new LocalNames(bob.Journal).Assign("theatre", theatre.Id);
             await using var _ = await bob.TablesAsync(bobs, ["theatre"], takeEdits: true);
         }
@@ -140,7 +140,7 @@ public sealed class SpaceTests : IAsyncLifetime
         await using var both = await again.TablesAsync(bobs, []);
         await using var told = both.EditsAsync().GetAsyncEnumerator();
         var lost = told.MoveNextAsync().AsTask();
-        again.AddPeer(ann.Address());
+        again.Peers.Add(ann.Address());
         await Eventually.Holds(() => Read("select * from theatre_seats", bobs) is ["12 ann"] && Read("select * from theatre_seats") is ["12 ann"], "the seat is Ann's on both sides");
         Assert.Equal([$"12 {ann.KeyId} was first: seats set 12=ann", $"13 {ann.KeyId} was first: seats set 12=ann"], Read("select key, reason from hhs_refused order by 1", bobs));
         Assert.True(await lost);
@@ -332,7 +332,7 @@ public sealed class SpaceTests : IAsyncLifetime
         string bobs = Path.Combine(_folder, "bob.db");
         HhsSettings here = new() { DataDirectory = Path.Combine(_folder, "ann"), Listen = [new("ws://127.0.0.1:0")] }, there = new() { DataDirectory = Path.Combine(_folder, "bob") };
         await using var ann = await HhsNode.StartAsync(here);
-        var theatre = await ann.CreateSpaceAsync();
+        var theatre = await ann.Objects.CreateAsync<SpaceHandle>();
         var (seats, guests, notes) = (await theatre.AddRecordAsync("seats"), await theatre.AddSetAsync("guests"), await theatre.AddLogAsync("notes"));
         var (plays, queue) = (await theatre.AddMapAsync<Play>("plays"), await theatre.AddListAsync("queue"));
         await theatre.TransactAsync(tx => tx.Put(plays, "stays", new("first", 1)).Set(seats, "stays", "x").Add(guests, "stays").Insert(queue, -1, "x").Append(notes, "0"));
@@ -343,7 +343,7 @@ public sealed class SpaceTests : IAsyncLifetime
         {
             await using (var bob = await HhsNode.StartAsync(there with { Peers = [ann.Address()] }))
             {
-                var copy = await bob.FollowSpaceAsync(theatre.Id);
+                var copy = await bob.FollowAsync<SpaceHandle>(theatre.Id);
                 await copy.Object.WhenSyncedAsync();
                 new LocalNames(bob.Journal).Assign("theatre", theatre.Id);
                 await using var bobsTables = await bob.TablesAsync(bobs, ["theatre"], takeEdits: true);

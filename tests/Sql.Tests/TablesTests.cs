@@ -33,7 +33,9 @@ public sealed class TablesTests : IAsyncLifetime
         await people.PutAsync("bob", new("Bob", "Hasselt"));
         var todo = await _node.ListAsync<string>("to do");
         await todo.AddAsync("second");
-        var (set, log, counter) = (await _node.CreateSetAsync(), await _node.CreateLogAsync(), await _node.CreateCounterAsync());
+        var set = await _node.Objects.CreateAsync<SetHandle>();
+        var log = await _node.Objects.CreateAsync<LogHandle>();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         var names = new LocalNames(_node.Journal);
         names.Assign("shopping", set.Id);
         names.Assign("order", log.Id);
@@ -84,7 +86,7 @@ public sealed class TablesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_private_object_is_followed_too()
     {
-        var notes = await _node.PrivateMapAsync<Person>("notes");
+        var notes = await _node.MapAsync<Person>("notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk"));
         await using var tables = await _node.TablesAsync(Path, ["notes"]);
         await notes.PutAsync("b", new("Bob", "Genk"));
@@ -172,7 +174,7 @@ public sealed class TablesTests : IAsyncLifetime
         await people.PutAsync("ann", new("Ann", "Genk"));
         await places.PutAsync("a", new("a", ""));
         await using var tables = await _node.TablesAsync(Path, ["people", "places"]);
-        await _node.DropAsync((await places.RecordAsync()).Id);
+        await _node.Objects.DropAsync((await places.RecordAsync()).Id);
         await people.PutAsync("bob", new("Bob", "Genk"));
         await Eventually.Holds(() => Read("select count(*) from people") is ["2"], "the other one follows");
         Assert.Contains("places: its object is not here", (await Assert.ThrowsAsync<HhsException>(() => tables.WhenCurrentAsync())).Message, StringComparison.Ordinal);

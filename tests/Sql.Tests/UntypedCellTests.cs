@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Model.Types.Counter;
 using Hhs.Sql.Tests.Typed;
 
 namespace Hhs.Sql.Tests;
@@ -25,7 +26,7 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
         long[] ids = [1_234_567_890_123_456_800, -1_234_567_890_123_456_800, 1L << 53, (1L << 53) + 1, long.MaxValue, long.MinValue];
         var (database, payments) = (databases.New("sqlite"), await _node.MapAsync<Payment>("payments"));
         await payments.PutAsync(ids.Select((id, i) => KeyValuePair.Create($"{i}", new Payment(id))));
-        foreach (var (i, id) in ids.Index()) await _node.NameAsync((await _node.CreateCounterAsync($"{i}", id)).Id, $"c{i}");
+        foreach (var (i, id) in ids.Index()) await _node.Objects.NameAsync((await _node.Objects.CreateAsync(CounterPayloads.Create($"{i}", id))).Id, $"c{i}");
         await using var tables = await _node.TablesAsync(database.Target, [isOfType ? TableChoice.Of<Payment>("payments") : "payments"], takeEdits: true);
         string[] digits = [.. ids.Select(id => FormattableString.Invariant($"{id}"))];
         Assert.Equal(digits, database.Ask("select cast(id as text) from payments order by key"));
@@ -46,7 +47,7 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
         await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Of<Visit>("visits")], takeEdits: true);
         const string Cells = "'2026-01-03 03:04:05.1234567', '2026-01-03 03:04:05+02:00', '0001-01-01 00:00:00', "
             + "'2026-01-03', '03:04:05.5000000', '1.02:00:00'";
-        await visits.PutAsync("a", new(DateTime.UnixEpoch, DateTimeOffset.UnixEpoch, null, default, default, default));
+        await visits.PutAsync("a", new(DateTime.UnixEpoch, DateTimeOffset.UnixEpoch, Paid: null, Day: default, Hour: default, Stay: default));
         await tables.WhenCurrentAsync();
         database.Ask($"insert into visits values ('b', {Cells}); update visits set (due, at, paid, day, hour, stay) = ({Cells}) where key = 'a'");
         await tables.WhenCurrentAsync();

@@ -17,9 +17,9 @@ public sealed class ArchiveTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Objects_go_into_another_store_with_whom_they_are_judged_by()
     {
-        var team = await Node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var team = await Node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         await team.GrantAsync(Node.KeyId, "write");
-        var notes = await Node.CreateLogAsync(team.Require(("append", "write")));
+        var notes = await Node.Objects.CreateAsync<LogHandle>(authority: team.Require(("append", "write")));
         for (int i = 0; i < 600; i++) await notes.AppendAsync($"note {i}");
         var written = await Node.ExportArchiveAsync([notes.Id], At("notes.hhs"));
         Assert.Equal([team.Id, notes.Id], written.Objects.Select(o => o.Id));
@@ -27,7 +27,8 @@ public sealed class ArchiveTests : Scratch
         var read = await other.ImportArchiveAsync(At("notes.hhs"));
         Assert.Null(read.Stopped);
         Assert.Equal(written.Objects.Select(o => (o.Id, o.Entries)), read.Objects.Select(o => (o.Id, o.New)));
-        Assert.Equal((await notes.RecordsAsync()).Select(r => r.Entry), (await (await other.OpenLogAsync(notes.Id)).RecordsAsync()).Select(r => r.Entry));
+        var copy = await other.OpenAsync<LogHandle>(notes.Id);
+        Assert.Equal((await notes.RecordsAsync()).Select(r => r.Entry), (await copy.RecordsAsync()).Select(r => r.Entry));
         Assert.All((await other.ImportArchiveAsync(At("notes.hhs"))).Objects, o => Assert.Equal(0, o.New));
     }
 
@@ -42,7 +43,7 @@ public sealed class ArchiveTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_damaged_archive_says_what_was_taken_and_a_better_copy_brings_the_rest()
     {
-        var set = await Node.CreateSetAsync();
+        var set = await Node.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 400; i++) await set.AddAsync($"element {i}");
         await Node.ExportArchiveAsync([set.Id], At("whole.hhs"));
         byte[] whole = await File.ReadAllBytesAsync(At("whole.hhs"));
@@ -65,7 +66,7 @@ public sealed class ArchiveTests : Scratch
             var report = await other.ImportArchiveAsync(At("damaged.hhs"));
             Assert.True(report.Stopped is InvalidDataException or HhsException, $"{what}: {report.Stopped}");
             int stored = report.Objects[0].New;
-            Assert.Equal(stored, await EntriesAsync((await other.OpenSetAsync(set.Id)).Object));
+            Assert.Equal(stored, await EntriesAsync((await other.OpenAsync<SetHandle>(set.Id)).Object));
             Assert.Equal(401 - stored, (await other.ImportArchiveAsync(At("whole.hhs"))).Objects[0].New);
         }
     }
@@ -83,7 +84,7 @@ public sealed class ArchiveTests : Scratch
         await File.WriteAllBytesAsync(At("b.hhs"), Pack(Archive(other.Hash.ToString(), create)));
         report = await Node.ImportArchiveAsync(At("b.hhs"));
         Assert.Contains("whose hash is the object's id", report.Stopped!.Message, StringComparison.Ordinal);
-        Assert.Equal([create.Hash], (await Node.ObjectsAsync()).Select(o => o.Id));
+        Assert.Equal([create.Hash], (await Node.Objects.ListAsync()).Select(o => o.Id));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -159,7 +160,7 @@ public sealed class ArchiveTests : Scratch
         Assert.Equal(1, await ReadsAsync(Node.Journal, async journal =>
         {
             using var file = File.Create(At("all.hhs"));
-            await new ArchiveExport(journal, file, null, default).WriteAsync(ids);
+            await new ArchiveExport(journal, file, progress: null, default).WriteAsync(ids);
         }));
         await using var other = await HhsNode.StartAsync(new());
         for (int again = 0; again < 2; again++)
@@ -167,7 +168,7 @@ public sealed class ArchiveTests : Scratch
             Assert.Equal(1, await ReadsAsync(other.Journal, async journal =>
             {
                 using var file = File.OpenRead(At("all.hhs"));
-                Assert.All((await new ArchiveImport(other, journal, file, null, default).ReadAsync()).Objects, o => Assert.StartsWith("map ", o.Name, StringComparison.Ordinal));
+                Assert.All((await new ArchiveImport(other, journal, file, progress: null, default).ReadAsync()).Objects, o => Assert.StartsWith("map ", o.Name, StringComparison.Ordinal));
             }));
         }
     }

@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Model.Json;
 
 namespace Hhs.Files.Tests.Spelling;
@@ -176,7 +177,7 @@ public sealed class CountryTests : Scratch
             Assert.Equal(row.Option, Reading.Reads.Refused(file, row.Options).Option);
             return;
         }
-        var source = file.Scan(row.Options, null, CancellationToken.None);
+        var source = file.Scan(row.Options, valueName: null, CancellationToken.None);
         var values = source.Rows().Skip(1).Select(read => read.Fields!.Single(field => field.Key == row.Name).Value);
         Assert.Equal(row.Values ?? [.. row.Cells.Select(cell => (Literal)cell)], values);
         if (row.Note is not null) Assert.Contains(row.Note, Assert.Single(source.Notes), StringComparison.Ordinal);
@@ -189,7 +190,9 @@ public sealed class CountryTests : Scratch
         foreach (var row in Table.Where(row => row.Option is null))
         {
             string file = Write("in.csv", row.File);
-            var (texts, values, again) = (await Node.CreateLogAsync(), await Node.CreateLogAsync(), await Node.CreateLogAsync());
+            var texts = await Node.Objects.CreateAsync<LogHandle>();
+            var values = await Node.Objects.CreateAsync<LogHandle>();
+            var again = await Node.Objects.CreateAsync<LogHandle>();
             await texts.Object.ImportAsync(file, new() { Text = [row.Name] });
             Assert.Equal((row.Where, 0), (row.Where, (await texts.Object.ImportAsync(file, row.Options)).Added));
             await values.Object.ImportAsync(file, row.Options);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Hhs.Actors.Node;
 
 namespace Hhs.Files.Tests.Exporting;
 
@@ -11,7 +12,7 @@ public sealed class FileTests : Scratch
     public async Task A_link_and_the_rights_of_the_file_behind_it_stay()
     {
         Platform.NeedsUnix("file modes and links");
-        var set = await Node.CreateGrowSetAsync();
+        var set = await Node.Objects.CreateAsync<GrowSetHandle>();
         await set.AddAsync("milk");
         File.SetUnixFileMode(Write("there.csv", "old"), Owners);
         File.CreateSymbolicLink(At("link.csv"), At("there.csv"));
@@ -24,7 +25,7 @@ public sealed class FileTests : Scratch
     public async Task A_pipe_or_a_device_is_refused_and_stays()
     {
         Platform.NeedsUnix("mkfifo");
-        var set = await Node.CreateGrowSetAsync();
+        var set = await Node.Objects.CreateAsync<GrowSetHandle>();
         using (var make = Process.Start("mkfifo", [At("pipe")])) await make.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.Contains("is a pipe or a device", (await Assert.ThrowsAsync<IOException>(() => set.Object.ExportAsync(At("pipe")))).Message, StringComparison.Ordinal);
         await using var there = new FileStream(At("pipe"), FileMode.Open, FileAccess.ReadWrite);

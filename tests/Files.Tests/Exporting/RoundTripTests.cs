@@ -24,10 +24,10 @@ public sealed class RoundTripTests : Scratch
         Literal[] values = [5, -1.5, 1.234, 1e300, 1234567890123456, true, new Literal.Array(1, "2"), Literal.Map.Of(("a", "b")), Literal.Map.Empty];
         foreach (Literal[] elements in (Literal[][])[Odd, values, [.. Odd, .. values], ["milk"], ["1.10", "2.20"], [1.234]])
         {
-            var set = await Node.CreateGrowSetAsync();
+            var set = await Node.Objects.CreateAsync<GrowSetHandle>();
             await set.AddAsync(elements);
             Assert.Equal(elements.Length, await set.Object.ExportAsync(At(file)));
-            var again = await Node.CreateGrowSetAsync();
+            var again = await Node.Objects.CreateAsync<GrowSetHandle>();
             Assert.Equal(0, (await again.Object.ImportAsync(At(file))).NotTaken);
             Assert.Equal(await set.ElementsAsync(), await again.ElementsAsync());
         }
@@ -46,11 +46,11 @@ public sealed class RoundTripTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_text_is_written_as_it_is_and_a_list_in_its_order()
     {
-        var text = await Node.CreateTextAsync();
+        var text = await Node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "=1+1, \"Käse\"\n007\n");
         Assert.Equal(2, await text.Object.ExportAsync(At("diary.txt")));
         Assert.Equal("=1+1, \"Käse\"\n007\n"u8.ToArray(), await File.ReadAllBytesAsync(At("diary.txt")));
-        var list = await Node.CreateSequenceAsync();
+        var list = await Node.Objects.CreateAsync<SequenceHandle>();
         await list.InsertAsync(0, "mix", "bake, slowly");
         Assert.Equal(2, await list.Object.ExportAsync(At("steps.csv")));
         Assert.Equal(["item", "mix", "\"bake, slowly\""], File.ReadLines(At("steps.csv")));
@@ -60,11 +60,11 @@ public sealed class RoundTripTests : Scratch
     [MemberData(nameof(Files))]
     public async Task Records_with_names_come_back_in_their_order(string file)
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         foreach (var (i, odd) in Odd.Index()) await log.AppendAsync(Literal.Map.Of(("n", i), ("odd", odd), ("=x", 1.5), ("2024", i % 2 == 0 ? odd : i)));
         await log.AppendAsync(Literal.Map.Of(("n", 1), ("nothing", Literal.Map.Of(("null", true)))));
         await log.Object.ExportAsync(At(file));
-        var again = await Node.CreateLogAsync();
+        var again = await Node.Objects.CreateAsync<LogHandle>();
         Assert.Equal(0, (await again.Object.ImportAsync(At(file))).NotTaken);
         Assert.Equal((await log.RecordsAsync()).Select(r => r.Value), (await again.RecordsAsync()).Select(r => r.Value));
     }
@@ -99,7 +99,7 @@ public sealed class RoundTripTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task For_a_spreadsheet_with_decimal_commas_it_is_written_with_them()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         await log.AppendAsync(Literal.Map.Of(("a", 1.5), ("b", "x")));
         await log.Object.ExportAsync(At("x.csv"), new() { Decimal = DecimalMark.Comma });
         Assert.Equal("\ufeffa;b\r\n\"1,5\";x\r\n", await File.ReadAllTextAsync(At("x.csv"), new System.Text.UTF8Encoding(false)) is var text && text[0] == '\ufeff' ? text : "\ufeff" + text);
@@ -109,7 +109,7 @@ public sealed class RoundTripTests : Scratch
     public async Task One_that_fails_leaves_the_file_that_was_there()
     {
         Write("x.csv", "precious");
-        var counter = await Node.CreateCounterAsync();
+        var counter = await Node.Objects.CreateAsync<CounterHandle>();
         await Assert.ThrowsAsync<HhsException>(() => counter.Object.ExportAsync(At("x.csv")));
         Assert.Equal("precious", await File.ReadAllTextAsync(At("x.csv")));
         Assert.Single(Directory.GetFiles(Path.GetDirectoryName(At("x.csv"))!));

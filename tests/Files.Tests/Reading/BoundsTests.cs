@@ -41,7 +41,8 @@ public sealed class BoundsTests
         {
             try
             {
-                Assert.All(File(text).Scan(new() { Text = ["nothing"] }, null, CancellationToken.None).Notes, note => Assert.InRange(note.Length, 0, 500));
+                var source = File(text).Scan(new() { Text = ["nothing"] }, valueName: null, CancellationToken.None);
+                Assert.All(source.Notes, note => Assert.InRange(note.Length, 0, 500));
             }
             catch (ImportException refused)
             {

@@ -25,7 +25,7 @@ public sealed class QuoteTests
     [Fact]
     public void A_missing_quote_that_joins_two_lines_is_told()
     {
-        var source = File("id,title\n1,Nail\n2,\"Vinyl\n3,\"Glue\"\n").Scan(new(), null, CancellationToken.None);
+        var source = File("id,title\n1,Nail\n2,\"Vinyl\n3,\"Glue\"\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.StartsWith("line 3 has text behind a closing quote", Assert.Single(source.Notes), StringComparison.Ordinal);
     }
 

@@ -156,7 +156,7 @@ public sealed class TableTests
     [Fact]
     public void Units_below_the_names_and_totals_below_the_rows_are_left_out_and_told()
     {
-        var source = File("id,name,price,kg\n-,-,$,kg\n1,Ann,1.5,2\n2,Bob,2.5,3\nTotal,,4,5\n").Scan(new(), null, CancellationToken.None);
+        var source = File("id,name,price,kg\n-,-,$,kg\n1,Ann,1.5,2\n2,Bob,2.5,3\nTotal,,4,5\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(2, source.Rows().Count());
         Assert.Equal(["line 2 is left out: it has units", "line 5 is left out: it has totals"], source.Notes);
         Assert.Equal(2, Rows("id,name\n1,Ann\n2,Total\n").Length);
@@ -173,7 +173,7 @@ public sealed class TableTests
     [Fact]
     public void Times_and_versions_do_not_decide_in_silence_what_a_point_means()
     {
-        var source = File("id;start;sum\n1;8.30;1.234\n").Scan(new(), null, CancellationToken.None);
+        var source = File("id;start;sum\n1;8.30;1.234\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["'sum' is read with a decimal point: 1.234 in line 2 is taken for 1.234"], source.Notes);
         Assert.Equal(nameof(ImportOptions.Decimal), Refused(File("id;version;sum\n1;1.9;1.234\n2;1.10;5\n")).Option);
     }
@@ -192,7 +192,7 @@ public sealed class TableTests
     public void What_a_bank_says_of_the_account_is_no_row_however_few_there_are(string rows)
     {
         const string Account = "Account;DE0212\nPeriod:;01.11.2026 - 30.11.2026\nBalance:;1.234,56 €\n\"\"\n";
-        var source = File($"{Account}Date;Text;Kind;IBAN;Amount (€);Reference\n{rows}").Scan(new(), null, CancellationToken.None);
+        var source = File($"{Account}Date;Text;Kind;IBAN;Amount (€);Reference\n{rows}").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(rows.Count(c => c == '\n'), source.Rows().Count(row => row.Problem is null));
         Assert.Equal("lines 1 to 3 are left out: they stand above the columns' names", source.Notes[0]);
         Assert.Equal(2, Rows("a;b\n1;2\n\n3;4\n").Length);
@@ -202,7 +202,7 @@ public sealed class TableTests
     public void Short_dates_alone_are_told_with_what_decides()
     {
         const string Payments = "id;date\n1;30.11.26\n2;28.11.26\n";
-        Assert.EndsWith("can be a code, unless you specify the order of day and month", File(Payments).Scan(new(), null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
+        Assert.EndsWith("can be a code, unless you specify the order of day and month", File(Payments).Scan(new(), valueName: null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
         Assert.Contains("2026-11-30", Rows(Payments, new() { Dates = DateOrder.DayFirst })[0], StringComparison.Ordinal);
     }
 
@@ -211,7 +211,7 @@ public sealed class TableTests
     {
         const string Prices = "id,price\n1,$4.50\n2,\"$1,299.00\"\n3,-$3\n4,($2)\n5,free\n6,\n7,8\n";
         Assert.Contains("\"price\":\"$4.50\"", Rows(Prices)[0], StringComparison.Ordinal);
-        var source = File(Prices).Scan(new() { Number = ["Price"] }, null, CancellationToken.None);
+        var source = File(Prices).Scan(new() { Number = ["Price"] }, valueName: null, CancellationToken.None);
         Literal?[] amounts = [4.5, 1299, -3, -2, "free", null, 8];
         Assert.Equal(amounts, source.Rows().Select(row => row.Fields!.Single(field => field.Key == "price").Value));
         Assert.Equal(["'price' has 'free' in line 6, which is not a number"], source.Notes);
@@ -234,12 +234,12 @@ public sealed class TableTests
     public void A_unit_is_what_stands_around_a_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
 
     [Fact]
-    public void Names_without_rows_are_told() => Assert.Equal(["no row is below the columns' names in line 1"], File("id,name\n").Scan(new(), null, CancellationToken.None).Notes);
+    public void Names_without_rows_are_told() => Assert.Equal(["no row is below the columns' names in line 1"], File("id,name\n").Scan(new(), valueName: null, CancellationToken.None).Notes);
 
     [Fact]
     public void Columns_without_a_name_and_with_one_name_get_their_own()
     {
-        var source = File(",name,name\n0,Ann,Lee\n").Scan(new(), null, CancellationToken.None);
+        var source = File(",name,name\n0,Ann,Lee\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["A", "name", "name 2"], source.Columns.Select(c => c.Name));
         Assert.Contains("column C is called 'name 2': there is another 'name'", source.Notes);
     }

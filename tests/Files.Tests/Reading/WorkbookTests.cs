@@ -24,13 +24,13 @@ public sealed class WorkbookTests
 
     private static readonly Dictionary<string, Workbook> Books = new()
     {
-        ["alone"] = new(("People", false, People)),
-        ["old Mac"] = new(("People", false, People)) { From1904 = true },
-        ["strict"] = new(("People", false, People)) { IsStrict = true },
-        ["notes before it"] = new(("Read me", false, Notes), ("People", false, People)),
-        ["another table, hidden"] = new(("People", false, People), ("Old", true, People)),
-        ["a title and groups above"] = new(("People", false, [["People of 2024"], [], ["Who", null, null, "Money"], .. People])),
-        ["away from the corner"] = new(("People", false, [[], .. People.Select(row => (object?[])[null, .. row])])),
+        ["alone"] = new(("People", IsHidden: false, People)),
+        ["old Mac"] = new(("People", IsHidden: false, People)) { From1904 = true },
+        ["strict"] = new(("People", IsHidden: false, People)) { IsStrict = true },
+        ["notes before it"] = new(("Read me", IsHidden: false, Notes), ("People", IsHidden: false, People)),
+        ["another table, hidden"] = new(("People", IsHidden: false, People), ("Old", IsHidden: true, People)),
+        ["a title and groups above"] = new(("People", IsHidden: false, [["People of 2024"], [], ["Who", null, null, "Money"], .. People])),
+        ["away from the corner"] = new(("People", IsHidden: false, [[], .. People.Select(row => (object?[])[null, .. row])])),
     };
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class WorkbookTests
     [Fact]
     public void Of_several_tables_one_has_to_be_named()
     {
-        var file = File(new Workbook(("May", false, People), ("June", false, People[..2])).ToBytes(), "people.xlsx");
+        var file = File(new Workbook(("May", IsHidden: false, People), ("June", IsHidden: false, People[..2])).ToBytes(), "people.xlsx");
         Assert.Equal(nameof(ImportOptions.Sheet), Refused(file).Option);
         Assert.Equal(Expected[..1], Rows(file, new() { Sheet = "june" }));
         Assert.Equal(nameof(ImportOptions.Sheet), Refused(file, new() { Sheet = "July" }).Option);
@@ -67,7 +67,7 @@ public sealed class WorkbookTests
     [InlineData(5551234567, "[<=9999999]###\\-####;\\(###\\)\\ ###\\-####", "(555) 123-4567")]
     [InlineData(42, "\"INV-\"0000", "INV-0042")]
     public void A_cell_is_what_people_see_in_it(double value, string format, string seen) =>
-        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
+        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData(45657, 56, "2024-12-31")]
@@ -75,7 +75,7 @@ public sealed class WorkbookTests
     [InlineData(0.354166666666667, 32, "8:30")]
     [InlineData(45657, 71, "2024-12-31")]
     public void Dates_and_times_of_East_Asia_and_Thailand_are_known_by_the_id_of_their_format(double value, int id, string seen) =>
-        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.BuiltIn(value, id)]])).ToBytes(), "a.xlsx")));
+        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.BuiltIn(value, id)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData("10:59:59.9999999999984025", "h:mm", "11:00")]
@@ -83,7 +83,7 @@ public sealed class WorkbookTests
     [InlineData("2024-12-31", "d/m/yyyy", "2024-12-31")]
     [InlineData("2024-12-31T08:29:59.9999999999", "d/m/yyyy h:mm", "2024-12-31T08:30:00")]
     public void A_strict_workbook_has_dates_and_times_as_text(string value, string format, string seen) =>
-        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.Iso(value, format)]])) { IsStrict = true }.ToBytes(), "a.xlsx")));
+        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Iso(value, format)]])) { IsStrict = true }.ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData(1234.5, "#,##0.00 \"USD\"")]
@@ -93,23 +93,23 @@ public sealed class WorkbookTests
     [InlineData(-5, "000")]
     [InlineData(1.5e20, "0.00E+00")]
     public void A_number_stays_one_whatever_stands_beside_it(double value, string format) =>
-        Assert.Equal([Json(("id", 1), ("x", value))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
+        Assert.Equal([Json(("id", 1), ("x", value))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData("1-2")]
     [InlineData("May 2024")]
     [InlineData("12E1")]
     public void A_text_stays_one_in_a_cell_for_dates(string text) =>
-        Assert.Equal([Json(("id", 1), ("x", text))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.Shown(text, "d/m/yyyy")]])).ToBytes(), "a.xlsx")));
+        Assert.Equal([Json(("id", 1), ("x", text))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(text, "d/m/yyyy")]])).ToBytes(), "a.xlsx")));
 
     [Fact]
     public void A_formula_that_was_never_calculated_is_named()
     {
         object?[][] Bill(string? result) => [["id", "price", "sum"], [1, 3, new Workbook.Formula("6")], [2, 4, new Workbook.Formula(result)]];
-        Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", false, Bill(null))).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
-        Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", false, Bill("0"))) { IsCalculatedLater = true }.ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
-        Assert.Equal("""{"id":2,"price":4,"sum":0}""", Rows(File(new Workbook(("A", false, Bill("0"))).ToBytes(), "a.xlsx"))[1]);
-        Assert.Single(Rows(File(new Workbook(("A", false, [["id"], [1]]), ("B", true, Bill(null))).ToBytes(), "a.xlsx")));
+        Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", IsHidden: false, Bill(null))).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
+        Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", IsHidden: false, Bill("0"))) { IsCalculatedLater = true }.ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
+        Assert.Equal("""{"id":2,"price":4,"sum":0}""", Rows(File(new Workbook(("A", IsHidden: false, Bill("0"))).ToBytes(), "a.xlsx"))[1]);
+        Assert.Single(Rows(File(new Workbook(("A", IsHidden: false, [["id"], [1]]), ("B", IsHidden: true, Bill(null))).ToBytes(), "a.xlsx")));
     }
 
     [Fact]
@@ -117,15 +117,15 @@ public sealed class WorkbookTests
     {
         object?[][] rows = [["team", "name", "address", null], [null, null, "street", "city"], ["red", "Ann", "Main St", "Rome"], [null, "Bob", "High St", "Oslo"], ["blue", "Cid", "Low St", "Bonn"]];
         Assert.Equal(["""{"city":"Rome","name":"Ann","street":"Main St","team":"red"}""", """{"city":"Oslo","name":"Bob","street":"High St","team":"red"}""", """{"city":"Bonn","name":"Cid","street":"Low St","team":"blue"}"""],
-            Rows(File(new Workbook(("A", false, rows)) { Merged = ["A1:A2", "B1:B2", "C1:D1", "A3:A4"] }.ToBytes(), "a.xlsx")));
+            Rows(File(new Workbook(("A", IsHidden: false, rows)) { Merged = ["A1:A2", "B1:B2", "C1:D1", "A3:A4"] }.ToBytes(), "a.xlsx")));
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public void A_cell_that_unpacks_to_more_than_any_has_is_refused()
     {
-        Assert.Contains("characters", Refused(File(new Workbook(("A", false, [["id", "x"], [1, new string('0', Cell.UnitsMax + 1)]])).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
-        byte[] bomb = new Workbook(("A", false, [["id", "x"], [1, new Workbook.Formula(new string('0', 100 * Cell.UnitsMax))]])).ToBytes();
+        Assert.Contains("characters", Refused(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new string('0', Cell.UnitsMax + 1)]])).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
+        byte[] bomb = new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Formula(new string('0', 100 * Cell.UnitsMax))]])).ToBytes();
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Contains("characters", Refused(File(bomb, "a.xlsx")).Cause, StringComparison.Ordinal);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100 * Cell.UnitsMax);
@@ -133,7 +133,7 @@ public sealed class WorkbookTests
 
     [Fact]
     public void A_formula_without_a_result_is_no_value() =>
-        Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}"""], Rows(File(new Workbook(("A", false, [["id", "x"], [1, 5], [2, new Workbook.Error()]])).ToBytes(), "a.xlsx")));
+        Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}"""], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, 5], [2, new Workbook.Error()]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData(100)]

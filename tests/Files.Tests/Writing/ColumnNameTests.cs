@@ -73,7 +73,7 @@ public sealed class ColumnNameTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Columns_that_would_be_one_property_are_refused()
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         var refused = await Assert.ThrowsAsync<ImportException>(() => map.Object.ImportAsync(Write("a.csv", "key,in/out,in-out\na,1,2\n")));
         Assert.StartsWith("'in/out' and 'in-out' would be one property", refused.Cause, StringComparison.Ordinal);
     }

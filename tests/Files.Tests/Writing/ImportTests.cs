@@ -17,7 +17,7 @@ public sealed class ImportTests : Scratch
         var report = await people.ImportAsync(file);
         Assert.Equal((1, 1, 0, 0), (report.Added, report.Changed, report.Unchanged, report.NotTaken));
         Assert.Equal(new Person("Ann", 36, new(1989, 2, 1), 2.50m), await people.GetAsync("ann"));
-        Assert.Equal(new Person("Bob", 40, new(1984, 12, 31), null), await people.GetAsync("bob"));
+        Assert.Equal(new Person("Bob", 40, new(1984, 12, 31), Fee: null), await people.GetAsync("bob"));
         var handle = (await people.RecordAsync()).Object;
         int before = await EntriesAsync(handle);
         report = await people.ImportAsync(file);
@@ -32,7 +32,7 @@ public sealed class ImportTests : Scratch
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
         await people.RemoveAsync("ann");
         Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "id,name\nann,Anna\n"))).Added);
-        Assert.Equal(new Person("Anna", 0, default, null), await people.GetAsync("ann"));
+        Assert.Equal(new Person("Anna", Age: 0, Born: default, Fee: null), await people.GetAsync("ann"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -66,8 +66,8 @@ public sealed class ImportTests : Scratch
         var report = await customers.ImportAsync(Write("a.csv", "id;phone;balance;is member;since\nann;123456;1.234,5;1;31.12.2020\nbob;030 12;0,10;0;\ncid;;much;0;\ndan;1;;WAHR;soon\neve;;-3;;\n"));
         Assert.Equal([4, 5], report.Problems.Select(p => p.Line));
         Assert.Equal("a value cannot be read as Customer: Balance: 'much' is not a valid Decimal", report.Problems[0].Why);
-        Assert.Equal(new Customer("123456", 1234.5m, true, new(2020, 12, 31)), await customers.GetAsync("ann"));
-        Assert.Equal(new Customer("030 12", 0.1m, false, null), await customers.GetAsync("bob"));
+        Assert.Equal(new Customer("123456", 1234.5m, IsMember: true, new(2020, 12, 31)), await customers.GetAsync("ann"));
+        Assert.Equal(new Customer("030 12", 0.1m, IsMember: false, Since: null), await customers.GetAsync("bob"));
         Assert.Equal(3, (await customers.ToDictionaryAsync()).Count);
 
         var texts = await Node.MapAsync<Dictionary<string, string>>("texts");
@@ -89,7 +89,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task What_cannot_be_an_item_is_told_with_its_line()
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         string rows = $"id,x\n1,a\n,b\n1,c\n{new string('k', 200)},d\n5,{new string('v', 70_000)}\n6,f\n";
         var report = await map.Object.ImportAsync(Write("a.csv", rows));
         Assert.Equal((2, 4), (report.Added, report.NotTaken));
@@ -100,7 +100,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task An_item_has_as_many_properties_as_the_sheet_has_columns()
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("wide.csv", $"key,{string.Join(',', Enumerable.Range(0, 200).Select(i => $"q{i}"))}\na,{string.Join(',', Enumerable.Range(0, 200))}\nb,{string.Join(',', Enumerable.Range(0, 200))}\n");
         Assert.Equal(2, (await map.Object.ImportAsync(file)).Added);
         Assert.Equal(2, (await map.Object.ImportAsync(file)).Unchanged);
@@ -115,7 +115,7 @@ public sealed class ImportTests : Scratch
         await people.UpdateAsync("ann", ann => ann with { Fee = 3 });
         await people.RemoveAsync("ann");
         Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "key,name\nann,Ann\n"))).Added);
-        Assert.Equal(new Person("Ann", 0, default, null), await people.GetAsync("ann"));
+        Assert.Equal(new Person("Ann", Age: 0, Born: default, Fee: null), await people.GetAsync("ann"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,7 +131,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Large_values_take_as_many_operations_as_they_need()
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("a.csv", $"key,x\n{string.Join('\n', Enumerable.Range(0, 60).Select(i => $"{i},{new string('v', 60_000)}"))}\n");
         Assert.Equal((60, 0), await map.Object.ImportAsync(file) is var report ? (report.Added, report.NotTaken) : default);
     }
@@ -139,7 +139,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Without_a_column_that_tells_items_apart_nothing_is_made()
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("a.csv", "name,town\nAnn,Rome\n");
         Assert.Equal(nameof(ImportOptions.Key), (await Assert.ThrowsAsync<ImportException>(() => map.Object.ImportAsync(file))).Option);
         // Only what can be a key is offered as one.
@@ -154,7 +154,7 @@ public sealed class ImportTests : Scratch
     public async Task Statements_that_overlap_are_told_and_taken_once_under_one_name()
     {
         string november = Write("nov.csv", "date,amount\n2026-11-01,5\n2026-11-30,7\n"), december = Write("dec.csv", "date,amount\n2026-11-30,7\n2026-12-01,9\n");
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         Assert.Empty((await log.Object.ImportAsync(november)).Notes);
         var doubted = await log.Object.ImportAsync(december, new() { DryRun = true });
         Assert.Equal((2, "an import with another name already added 1 of these rows: import overlapping files under one name"), (doubted.Added, doubted.Notes.Single()));
@@ -164,8 +164,8 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Rows_become_elements_of_sets_once()
     {
-        var set = await Node.CreateSetAsync();
-        var grown = await Node.CreateGrowSetAsync();
+        var set = await Node.Objects.CreateAsync<SetHandle>();
+        var grown = await Node.Objects.CreateAsync<GrowSetHandle>();
         await set.AddAsync("milk");
         string file = Write("list.csv", "element\nmilk\nbread\nbread\n");
         foreach (var (handle, expected) in new[] { (set.Object, 1), (grown.Object, 2) })
@@ -180,7 +180,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Rows_become_records_of_a_log_as_often_as_they_are_in_the_file()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         string file = Write("cash.csv", "what,amount\ncoffee,3.5\ncoffee,3.5\ntea,3\n");
         Assert.Equal(3, (await log.Object.ImportAsync(file)).Added);
         Assert.Equal((0, 3), await log.Object.ImportAsync(file) is var again ? (again.Added, again.Unchanged) : default);
@@ -197,7 +197,7 @@ public sealed class ImportTests : Scratch
     [InlineData("set")]
     public async Task One_that_is_stopped_says_how_far_it_is_and_goes_on_without_making_anything_twice(string kind)
     {
-        var handle = kind switch { "log" => (await Node.CreateLogAsync()).Object, "set" => (await Node.CreateSetAsync()).Object, _ => (await Node.CreateRecordAsync()).Object };
+        var handle = kind switch { "log" => (await Node.Objects.CreateAsync<LogHandle>()).Object, "set" => (await Node.Objects.CreateAsync<SetHandle>()).Object, _ => (await Node.Objects.CreateAsync<RecordHandle>()).Object };
         string file = Write("many.csv", $"id,x\n{string.Join('\n', Enumerable.Range(0, 5_000).Select(i => $"{i},{i % 7}"))}\n");
         using var stop = new CancellationTokenSource();
         var stopped = await Assert.ThrowsAsync<ImportStoppedException>(() => handle.ImportAsync(file, progress: new Reached(2_000, stop.Cancel), cancel: stop.Token));
@@ -213,7 +213,7 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_dry_run_says_what_would_be_and_writes_nothing()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         var report = await log.Object.ImportAsync(Write("a.csv", "a,b\n1,x\n2,y\n"), new() { DryRun = true });
         Assert.Equal((2, 0), (report.Added, await log.CountAsync()));
         Assert.Equal([new("a", "number"), new("b", "text")], report.Columns);
@@ -223,9 +223,9 @@ public sealed class ImportTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task Other_objects_are_refused()
     {
-        var counter = await Node.CreateCounterAsync();
+        var counter = await Node.Objects.CreateAsync<CounterHandle>();
         Assert.Contains("a map, a set or a log", (await Assert.ThrowsAsync<HhsException>(() => counter.Object.ImportAsync(Write("a.csv", "a,b\n1,2\n")))).Message, StringComparison.Ordinal);
-        var page = await Node.CreateRecordAsync(Literal.Map.Of(("title", "Home")));
+        var page = await Node.RecordAsync("page", Literal.Map.Of(("title", "Home")));
         Assert.Contains("not a map", (await Assert.ThrowsAsync<ImportException>(() => page.Object.ImportAsync(Write("a.csv", "id,b\n1,2\n")))).Message, StringComparison.Ordinal);
     }
 

@@ -26,12 +26,12 @@ public sealed class SameRowTests : Scratch
     {
         var target = kind switch
         {
-            "log" => (await Node.CreateLogAsync()).Object,
-            "private log" => (await (await Node.PrivateLogAsync<Dictionary<string, object>>("cash")).LogAsync()).Object,
-            "nested log" => await (await Node.CreateRecordAsync()).AddNestedAsync("cash", LogPayloads.Create("cash")),
-            "set" => (await Node.CreateSetAsync()).Object,
-            "private set" => (await Node.CreatePrivateSetAsync()).Object,
-            _ => (await Node.CreateGrowSetAsync()).Object,
+            "log" => (await Node.Objects.CreateAsync<LogHandle>()).Object,
+            "private log" => (await (await Node.LogAsync<Dictionary<string, object>>("cash", isPrivate: true)).LogAsync()).Object,
+            "nested log" => await (await Node.Objects.CreateAsync<RecordHandle>()).AddNestedAsync("cash", LogPayloads.Create("cash")),
+            "set" => (await Node.Objects.CreateAsync<SetHandle>()).Object,
+            "private set" => (await Node.Objects.CreateAsync<SetHandle>(isPrivate: true)).Object,
+            _ => (await Node.Objects.CreateAsync<GrowSetHandle>()).Object,
         };
         Assert.Equal(2, (await ImportAsync(target, first)).Added);
         var report = await ImportAsync(target, second);
@@ -43,7 +43,7 @@ public sealed class SameRowTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_log_gets_the_rows_that_a_file_has_more_of()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         await ImportAsync(log.Object, January);
         Assert.Equal(2, (await ImportAsync(log.Object, February + Rent)).Added);
         Assert.Equal(0, (await ImportAsync(log.Object, January + Rent)).Added);
@@ -54,7 +54,7 @@ public sealed class SameRowTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task An_import_with_another_name_is_told_of_such_a_row()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         await log.Object.ImportAsync(Write("january.csv", January));
         Assert.StartsWith("an import with another name already added 1 of these rows", (await ImportAsync(log.Object, February)).Notes[^1], StringComparison.Ordinal);
     }
@@ -69,7 +69,7 @@ public sealed class SameRowTests : Scratch
     [InlineData("2025-01-02", "2025-02-01")]
     public async Task Rows_that_a_person_tells_apart_are_both_taken(string first, string second)
     {
-        foreach (var target in (ObjectHandle[])[(await Node.CreateLogAsync()).Object, (await Node.CreateSetAsync()).Object])
+        foreach (var target in (ObjectHandle[])[(await Node.Objects.CreateAsync<LogHandle>()).Object, (await Node.Objects.CreateAsync<SetHandle>()).Object])
         {
             await ImportAsync(target, $"a,b\nx,{first}\n");
             Assert.Equal(1, (await ImportAsync(target, $"a,b\nx,{second}\n")).Added);
@@ -87,7 +87,7 @@ public sealed class SameRowTests : Scratch
     [InlineData("\"The \\\"blue\\\" house\"", "\"The \\\\blue\\\\\\\" house\\\"\"", false)]
     public async Task A_row_that_an_earlier_release_misread_is_not_added_again(string cell, string stored, bool isAmount)
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         await log.Object.ImportAsync(Write("old.json", $$"""[{"a":"x","b":{{stored}}}]"""), new() { Name = "bank" });
         var report = await log.Object.ImportAsync(Write("new.csv", $"a,b\nx,{cell}\n"), new() { Name = "bank", Number = isAmount ? ["b"] : [] });
         Assert.Equal((0, 1), (report.Added, report.Unchanged));
@@ -99,7 +99,7 @@ public sealed class SameRowTests : Scratch
     [InlineData("-£5", 1)]
     public async Task A_row_whose_minus_an_earlier_release_overlooked_is_named_and_not_added_again(string cell, int added)
     {
-        foreach (var target in (ObjectHandle[])[(await Node.CreateLogAsync()).Object, (await Node.CreateSetAsync()).Object])
+        foreach (var target in (ObjectHandle[])[(await Node.Objects.CreateAsync<LogHandle>()).Object, (await Node.Objects.CreateAsync<SetHandle>()).Object])
         {
             await ImportAsync(target, "a,b\nx,5\n");
             var report = await target.ImportAsync(Write("bank", $"a,b\nx,{cell}\n"), new() { Number = ["b"] });
@@ -110,9 +110,9 @@ public sealed class SameRowTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_date_that_an_earlier_release_took_for_its_number_is_not_added_again()
     {
-        var log = await Node.CreateLogAsync();
+        var log = await Node.Objects.CreateAsync<LogHandle>();
         await ImportAsync(log.Object, "a,b\nx,45657\n");
-        await File.WriteAllBytesAsync(At("a.xlsx"), new Workbook(("A", false, [["a", "b"], ["x", new Workbook.BuiltIn(45657, 56)]])).ToBytes());
+        await File.WriteAllBytesAsync(At("a.xlsx"), new Workbook(("A", IsHidden: false, [["a", "b"], ["x", new Workbook.BuiltIn(45657, 56)]])).ToBytes());
         Assert.Equal(0, (await log.Object.ImportAsync(At("a.xlsx"), new() { Name = "bank" })).Added);
     }
 
@@ -123,7 +123,7 @@ public sealed class SameRowTests : Scratch
     [InlineData("2567-12-31", "31/12/2567")]
     public async Task An_item_keeps_its_key(string stored, string cell)
     {
-        var map = await Node.CreateRecordAsync();
+        var map = await Node.Objects.CreateAsync<RecordHandle>();
         await map.Object.ImportAsync(Write("old.csv", $"key,n\n{stored},1\n"), new() { Text = ["key"] });
         var report = await ImportAsync(map.Object, $"key,n\n{cell},2\n");
         Assert.Equal((0, 1), (report.Added, report.Changed));
@@ -132,7 +132,7 @@ public sealed class SameRowTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_barcode_keeps_the_digits_that_a_spreadsheet_has_cut_off()
     {
-        var stock = await Node.CreateRecordAsync();
+        var stock = await Node.Objects.CreateAsync<RecordHandle>();
         await ImportAsync(stock.Object, "id,ean,qty\na,4006381333931,5\nb,4012345678901,7\n");
         var report = await ImportAsync(stock.Object, "id,ean,qty\na,4.00638E+12,4\nb,4.01235E+12,7\nc,5.00011E+12,1\n");
         Assert.Equal((1, 1, 1), (report.Added, report.Changed, report.Unchanged));
@@ -161,7 +161,7 @@ public sealed class SameRowTests : Scratch
     {
         Booking[] bookings = [new("Rent", 800.50m), new("Baker", 4.25m), new("=1+1", -12.00m), new("Fuel", 1.250m)];
         var (ledger, again) = (await Node.LogAsync<Booking>("ledger"), await Node.LogAsync<Booking>("again"));
-        var set = await Node.CreateSetAsync();
+        var set = await Node.Objects.CreateAsync<SetHandle>();
         foreach (var booking in bookings) await ledger.AppendAsync(booking);
         await ledger.ExportAsync(At("ledger.csv"), new() { Decimal = mark });
         Assert.Equal(lines.Split('|'), File.ReadLines(At("ledger.csv")).Skip(1));

@@ -60,7 +60,7 @@ public sealed class HeldStoreTests
     {
         using var data = new DataFolder();
         await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path });
-        await (await app.PrivateMapAsync<Dictionary<string, string>>("notes")).PutAsync("1", new() { ["text"] = "zebras" });
+        await (await app.MapAsync<Dictionary<string, string>>("notes", isPrivate: true)).PutAsync("1", new() { ["text"] = "zebras" });
         var read = await InProcess.RunAsync([command, argument, "--data", data.Path], TimeSpan.Zero, TestContext.Current.CancellationToken);
         Assert.True(read.Code == 0, read.Errors);
         Assert.Contains("zebras", read.Output);
@@ -86,7 +86,7 @@ public sealed class HeldStoreTests
         await using (var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path }))
         {
             var create = RecordPayloads.Create("guarded").With("capabilityRef", missing).With("capRequirements", Model.Json.Literal.Map.Of(("set", "write")));
-            id = (await node.CreateAsync(create)).Id.ToString();
+            id = (await node.Objects.CreateAsync(create)).Id.ToString();
         }
         var shown = await data.HhsAsync("show", id);
         Assert.Equal(1, shown.Code);

@@ -9,17 +9,17 @@ public sealed class PassphraseTests
     public async Task Commands_take_the_passphrase_from_the_environment_or_an_open_file_and_say_so_without_one()
     {
         using var data = Locked();
-        var missing = await RunAsync(data, null, "", "create", "set", "s");
+        var missing = await RunAsync(data, passphrase: null, "", "create", "set", "s");
         Assert.Equal(2, missing.Code);
         Assert.Contains("HHS_PASSPHRASE", missing.Errors, StringComparison.Ordinal);
         Assert.Contains("--passphrase-fd", missing.Errors, StringComparison.Ordinal);
         var wrong = await RunAsync(data, "tea", "", "create", "set", "s");
         Assert.Equal(2, wrong.Code);
         Assert.Contains("not the passphrase", wrong.Errors, StringComparison.Ordinal);
-        Assert.Equal(2, (await RunAsync(data, null, "", "serve", "--listen", "ws://127.0.0.1:0")).Code);
+        Assert.Equal(2, (await RunAsync(data, passphrase: null, "", "serve", "--listen", "ws://127.0.0.1:0")).Code);
         Assert.Equal(0, (await RunAsync(data, Passphrase, "", "create", "set", "s")).Code);
 
-        var shown = await RunAsync(data, null, "", "id", "--json");
+        var shown = await RunAsync(data, passphrase: null, "", "id", "--json");
         Assert.Equal(0, shown.Code);
         Assert.False(shown.Json[0].GetProperty("created").GetBoolean());
 
@@ -38,10 +38,10 @@ public sealed class PassphraseTests
     {
         using var data = Locked();
         await using var app = await Actors.Node.HhsNode.StartAsync(new() { DataDirectory = data.Path, IdentityPassphrase = () => Passphrase });
-        await (await app.PrivateMapAsync<string>("notes")).PutAsync("1", "zebras");
+        await (await app.MapAsync<string>("notes", isPrivate: true)).PutAsync("1", "zebras");
         await (await app.MapAsync<string>("todos")).PutAsync("1", "bread");
         Assert.Contains("zebras", (await RunAsync(data, Passphrase, "", "show", "notes")).Output, StringComparison.Ordinal);
-        var without = await RunAsync(data, null, "", "show", "todos");
+        var without = await RunAsync(data, passphrase: null, "", "show", "todos");
         Assert.Contains("bread", without.Output, StringComparison.Ordinal);
         Assert.Contains("private objects are not read", without.Errors, StringComparison.Ordinal);
     }
@@ -67,21 +67,21 @@ public sealed class PassphraseTests
         string file = Path.Combine(data.Path, "identity.json"), before = File.ReadAllText(file);
         foreach (string input in (string[])["", $"{Passphrase}\n", $"{Passphrase}\none\ntwo\n", "tea\none\none\n"])
         {
-            Assert.Equal(2, (await RunAsync(data, null, input, "id", "--new-passphrase")).Code);
+            Assert.Equal(2, (await RunAsync(data, passphrase: null, input, "id", "--new-passphrase")).Code);
             Assert.Equal(before, File.ReadAllText(file));
         }
-        Assert.Equal(2, (await RunAsync(data, null, "", "id", "--new-passphrase", "--card")).Code);
+        Assert.Equal(2, (await RunAsync(data, passphrase: null, "", "id", "--new-passphrase", "--card")).Code);
 
-        var removed = await RunAsync(data, null, $"{Passphrase}\n\n\n", "id", "--new-passphrase");
+        var removed = await RunAsync(data, passphrase: null, $"{Passphrase}\n\n\n", "id", "--new-passphrase");
         Assert.True(removed.Code == 0, removed.Errors);
         Assert.Contains("Earlier copies and backups", removed.Output, StringComparison.Ordinal);
-        Assert.Equal(0, (await RunAsync(data, null, "", "create", "set", "s")).Code);
+        Assert.Equal(0, (await RunAsync(data, passphrase: null, "", "create", "set", "s")).Code);
 
-        var set = await RunAsync(data, null, "one two\none two\n", "id", "--new-passphrase", "--json");   // at its full cost
+        var set = await RunAsync(data, passphrase: null, "one two\none two\n", "id", "--new-passphrase", "--json");   // at its full cost
         Assert.True(set.Json[0].GetProperty("passphrase").GetBoolean(), set.Errors);
         var written = JsonDocument.Parse(File.ReadAllText(file)).RootElement;
         Assert.Equal((262_144, 3), (written.GetProperty("memoryKiB").GetInt32(), written.GetProperty("passes").GetInt32()));
-        Assert.Equal(2, (await RunAsync(data, null, "", "add", "s", "a")).Code);
+        Assert.Equal(2, (await RunAsync(data, passphrase: null, "", "add", "s", "a")).Code);
     }
 
     private static DataFolder Locked()

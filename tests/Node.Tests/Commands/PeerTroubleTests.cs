@@ -27,9 +27,9 @@ public sealed class PeerTroubleTests
     {
         await using var node = await HhsNode.StartAsync(new());
         var trouble = PeerErrors.Watch(node, json: false);
-        await node.CreateCounterAsync();
-        node.Block(new(Stranger(1).KeyId));
-        node.AddPeer(Stranger(1));
+        await node.Objects.CreateAsync<CounterHandle>();
+        node.Peers.Block(new(Stranger(1).KeyId));
+        node.Peers.Add(Stranger(1));
         while (trouble.AnyError is null && !trouble.Declined) await Task.Yield();
         Assert.False(trouble.Declined);
         Assert.EndsWith("the peer is blocked here", trouble.AnyError, StringComparison.Ordinal);

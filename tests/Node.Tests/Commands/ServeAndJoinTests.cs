@@ -69,7 +69,7 @@ public sealed class ServeAndJoinTests
         // The peer never gets the permissions, so it cannot take the write.
         await using var peer = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await peer.FollowAsync(ContentHash.Parse(team));
-        peer.SetMode(ContentHash.Parse(team), TopicMode.Dormant);
+        peer.Peers.SetMode(ContentHash.Parse(team), TopicMode.Dormant);
         await peer.FollowAsync(ContentHash.Parse(id));
 
         // On a busy machine the time can be over before the peer has answered: that is another failure.

@@ -65,7 +65,7 @@ public sealed class StoredObjectsTests
         string id;
         await using (var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path }))
         {
-            var text = await node.CreateTextAsync();
+            var text = await node.Objects.CreateAsync<TextHandle>();
             id = text.Id.ToString();
             await Task.WhenAll(Enumerable.Range(0, 10_000).Select(_ => text.InsertAsync(0, "x")));
         }

@@ -31,7 +31,8 @@ public sealed class BoxOfficeTests
     [Fact]
     public void The_ledger_of_a_good_account_finds_nothing()
     {
-        var ledger = Ledger("0", [("1", "ann"), ("2", "bob")], Sale("ann", "1", true), Sale("bob", "2", false), Sale("cyd", "2", false, fate: "void"));
+        var ledger = Ledger("0", [("1", "ann"), ("2", "bob")],
+            Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: false), Sale("cyd", "2", withProgramme: false, fate: "void"));
         Assert.Empty(ledger.Problems);
         Assert.Equal([false, false, true], ledger.Sales.Select(s => s.IsLost));
         Assert.Equal([true, false, false], ledger.Sales.Select(s => s.TakesProgramme));
@@ -39,24 +40,27 @@ public sealed class BoxOfficeTests
 
     [Fact]
     public void The_ledger_finds_a_seat_that_is_sold_twice() =>
-        Assert.Contains("seat 1 was sold to ann and to bob", Ledger("1", [("1", "ann")], Sale("ann", "1", false), Sale("bob", "1", false)).Problems);
+        Assert.Contains("seat 1 was sold to ann and to bob",
+            Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: false), Sale("bob", "1", withProgramme: false)).Problems);
 
     [Fact]
     public void The_ledger_finds_programmes_that_there_are_not() =>
-        Assert.Contains(Ledger("-1", [("1", "ann"), ("2", "bob")], Sale("ann", "1", true), Sale("bob", "2", true)).Problems, p => p.Contains("-1 programmes", StringComparison.Ordinal));
+        Assert.Contains(Ledger("-1", [("1", "ann"), ("2", "bob")], Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: true)).Problems,
+            p => p.Contains("-1 programmes", StringComparison.Ordinal));
 
     [Fact]
     public void The_ledger_finds_members_that_hold_something_else_than_was_sold()
     {
-        Assert.Contains("the stock is 1, and by the sales 0", Ledger("1", [("1", "ann")], Sale("ann", "1", true)).Problems);
-        Assert.Contains("seat 1 is held by bob, and was sold to ann", Ledger("1", [("1", "bob")], Sale("ann", "1", false)).Problems);
-        Assert.Contains("0 seats are held, and 1 were sold", Ledger("1", [], Sale("ann", "1", false)).Problems);
+        Assert.Contains("the stock is 1, and by the sales 0", Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: true)).Problems);
+        Assert.Contains("seat 1 is held by bob, and was sold to ann", Ledger("1", [("1", "bob")], Sale("ann", "1", withProgramme: false)).Problems);
+        Assert.Contains("0 seats are held, and 1 were sold", Ledger("1", [], Sale("ann", "1", withProgramme: false)).Problems);
     }
 
     private static SpaceEntry Sale(string owner, string seat, bool withProgramme, string fate = "live")
     {
         string[] programme = withProgramme ? ["stock add -1"] : [];
-        return new($"entry of {owner}", "transact", owner, fate, false, null, null, null, [$"seats set {seat}={owner}", .. programme], [], 0, []);
+        return new($"entry of {owner}", "transact", owner, fate, Final: false, Why: null, Failed: null, Transaction: null,
+            Operations: [$"seats set {seat}={owner}", .. programme], Winners: [], WinnerCount: 0, Lost: []);
     }
 
     private static BoxOfficeLedger Ledger(string stock, (string Seat, string Owner)[] held, params SpaceEntry[] entries)

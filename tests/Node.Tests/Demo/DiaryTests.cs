@@ -28,7 +28,8 @@ public sealed class DiaryTests
     [InlineData(true, false, "laptop,phone")]          // the lost one still does
     public void The_verdict_is_that_of_the_table(bool isAfterLoss, bool isGood, string readers)
     {
-        var verdict = new DiaryVerdict(["laptop", "phone", "relay"], [new("a page", false, isAfterLoss, readers.Split(','))], "phone", "relay", "refused");
+        var page = new DiaryPage("a page", IsOpen: false, isAfterLoss, readers.Split(','));
+        var verdict = new DiaryVerdict(["laptop", "phone", "relay"], [page], Lost: "phone", Relay: "relay", Refusal: "refused");
         Assert.Equal(isGood, verdict.Good);
         Assert.False((verdict with { Refusal = null }).Good);
     }

@@ -34,7 +34,7 @@ public abstract class CollectionContract : Apps
         await list.InsertAsync(1, new("d"));
         Assert.True(await list.RemoveAsync(keys[0]));
         await log.AppendRangeAsync([new("opened"), new("closed")]);
-        string version = (await map.ChangesSinceAsync(null, Cancel).FirstAsync(Cancel)).Version;
+        string version = (await map.ChangesSinceAsync(version: null, Cancel).FirstAsync(Cancel)).Version;
         await device.DisposeAsync();
 
         (map, list, log, _) = await OpenAsync("ann", isPrivate);
@@ -43,7 +43,7 @@ public abstract class CollectionContract : Apps
         Assert.Equal(["c", "d", "b"], (await list.ToListAsync()).Select(one => one.Item.Name));
         Assert.Equal(["opened", "closed"], (await log.ReadAsync()).Select(one => one.Item!.Name));
         await map.RemoveAsync("pen");
-        Assert.Equal(new("pen", null, IsRemoved: true), Assert.Single((await map.ChangesSinceAsync(version, Cancel).FirstAsync(Cancel)).Changes));
+        Assert.Equal(new("pen", Item: null, IsRemoved: true), Assert.Single((await map.ChangesSinceAsync(version, Cancel).FirstAsync(Cancel)).Changes));
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -11,7 +11,7 @@ public sealed class SyncStateJsonTests
     public void Rejected_writes_are_written_with_their_versions_and_read_back()
     {
         var write = (Position.Of(ContentHash.Of([1])), Position.Of(ContentHash.Of([2])));
-        string json = JsonSerializer.Serialize(new SyncState(default, SyncStatus.Expired, null, 0, [write]), JsonSerializerOptions.Web);
+        string json = JsonSerializer.Serialize(new SyncState(default, SyncStatus.Expired, Trouble: null, Unsaved: 0, [write]), JsonSerializerOptions.Web);
         Assert.Contains("\"rejected\":[{\"before\":[", json, StringComparison.Ordinal);
         Assert.Equal([write], JsonSerializer.Deserialize<SyncState>(json, JsonSerializerOptions.Web)!.Rejected);
     }

@@ -45,7 +45,7 @@ public sealed class AttachmentCallsTests
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var photo = (await node.Attachments.AddAsync(new MemoryStream(Photo), "fern.jpg")).ToLiteral();
-        var album = await node.CreateLogAsync();
+        var album = await node.Objects.CreateAsync<LogHandle>();
         await album.AppendAsync(photo);
         await using var tab = NewTab();
         tab.AddPeer(node.Address());

@@ -28,7 +28,7 @@ public sealed class CallOrderTests
     public async Task Calls_that_wait_for_peers_keep_their_order_and_hold_no_other_object_up()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var record = await node.CreateRecordAsync();
+        var record = await node.Objects.CreateAsync<RecordHandle>();
         Assert.True(PartSelection.TryParse("items a..z", out var items, out _));
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         await tab.FollowPartialCopyAsync(record.Id, new([items], [node.KeyId]));

@@ -143,9 +143,9 @@ public sealed class EditCallsTests : IAsyncLifetime
     public async Task An_editor_that_was_opened_before_a_grant_writes_after_it()
     {
         await using var owner = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var team = await owner.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [] });
+        var team = await owner.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
         await team.AddIdentityAsync(_tab.Identity.PublicKey);
-        var notes = await owner.CreateTextAsync(team.Require(("insert", "write")));
+        var notes = await owner.Objects.CreateAsync<TextHandle>(authority: team.Require(("insert", "write")));
         await notes.Object.AdvanceReferenceAsync();
         _tab.AddPeer(owner.Address());
         _id = CallResults.Of(notes.Id);
@@ -193,14 +193,15 @@ public sealed class EditCallsTests : IAsyncLifetime
     {
         var before = await MakeAsync("one", isPrivate, isNested);
         var shown = (await EditAsync(before, [new(3, 0, " two")])).Version;
-        Literal[] cursors = [await CursorAsync(0, false), await CursorAsync(7, true), await CursorAsync(4, false), await CursorAsync(4, true)];
+        Literal[] cursors =
+            [await CursorAsync(0, next: false), await CursorAsync(7, next: true), await CursorAsync(4, next: false), await CursorAsync(4, next: true)];
         Assert.Equal([CallResults.List(["R"]), CallResults.List(["L"])], cursors[..2]);
 
         var typed = await EditAsync(shown, [new(0, 0, "> "), new(4, 0, "and ")]);
-        Assert.Equal(CallResults.List([0, 13, 6, 10]), await IndicesAsync(null, cursors));
+        Assert.Equal(CallResults.List([0, 13, 6, 10]), await IndicesAsync(at: null, cursors));
         Assert.Equal(CallResults.List([0, 3, CallResults.Null, CallResults.Null]), await IndicesAsync(before, cursors));
         await EditAsync(typed.Version, [new(2, 11, "")]);
-        Assert.Equal(CallResults.List([0, 2, 2, 2]), await IndicesAsync(null, cursors));
+        Assert.Equal(CallResults.List([0, 2, 2, 2]), await IndicesAsync(at: null, cursors));
 
         Task<Literal> CursorAsync(int index, bool next) => DoAsync("text.cursor", ("at", CallResults.Version(shown)), ("index", index), ("stickToNext", next));
     }
@@ -215,8 +216,8 @@ public sealed class EditCallsTests : IAsyncLifetime
             CallResults.List([entry, int.MaxValue - 1, "R"]), CallResults.List([entry, 0.5, "L"]), CallResults.List([_id, 0, "L"]), CallResults.List([entry, 0, 0, "L"]),
         ];
         var later = CallResults.Of((await EditAsync([ContentHash.Parse(((Literal.String)entry).Value)], [new(2, 0, "!")])).Written[0]);
-        Assert.All(Items(await IndicesAsync(null, [.. wrong, CallResults.List([later, int.MaxValue - 1, "R"])])), index => Assert.Equal(CallResults.Null, index));
-        Assert.Equal(CallResults.List([0]), await IndicesAsync(null, [CallResults.List([entry, 0, "R"])]));
+        Assert.All(Items(await IndicesAsync(at: null, [.. wrong, CallResults.List([later, int.MaxValue - 1, "R"])])), index => Assert.Equal(CallResults.Null, index));
+        Assert.Equal(CallResults.List([0]), await IndicesAsync(at: null, [CallResults.List([entry, 0, "R"])]));
     }
 
     // Three editors, each at its own version. Some put others' changes off, as one does while an input method composes.

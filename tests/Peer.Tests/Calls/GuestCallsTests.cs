@@ -37,8 +37,8 @@ public sealed class GuestCallsTests
     public async Task A_page_lists_a_late_guest_and_brings_back_the_text_and_names_and_adds_and_removes_the_guest_by_the_device()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), bob = await OfflineDevice.StartAsync();
-        var diary = (await ann.Node.CreatePrivateTextAsync(Cancel)).Object;
-        var link = await ann.OpenLinkAsync(diary.Id, new(MemberRight.Write, 1, null, null));
+        var diary = (await ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
+        var link = await ann.OpenLinkAsync(diary.Id, new(MemberRight.Write, Uses: 1, Expires: null, For: null));
         await bob.ComeInAsync(diary.Id, link, ann);
         await bob.WriteAsync(diary.Id, "late");
         string closing = (await diary.CloseLinkAsync(link.KeyId, Cancel)).ToString(), person = bob.Person.ToString(), device = bob.KeyId.ToString();

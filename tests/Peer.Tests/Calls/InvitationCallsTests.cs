@@ -64,7 +64,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_items_of_a_pages_list_come_behind_those_of_the_inviter()
     {
-        var list = await _ann.CreateSequenceAsync();
+        var list = await _ann.Objects.CreateAsync<SequenceHandle>();
         await list.Object.ApplyAsync(new Actors.Objects.ObjectMessages.Do("insert", 0, "bread"));
         await DoAsync("object.do", await NamedAsync("list", ""), ("what", "insert"), ("with", new Literal.Array(0, "eggs", "milk", "eggs")));
         var joined = await NamedAsync("list", await list.Object.InviteAsync(Cancel), ("withItems", true));
@@ -129,7 +129,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
 
     private async Task<ObjectHandle> DiaryAsync()
     {
-        var diary = await _ann.CreatePrivateTextAsync(Cancel);
+        var diary = await _ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await diary.InsertAsync(0, "zebras");
         return diary.Object;
     }

@@ -26,10 +26,10 @@ public sealed class MemberCallsTests
         await CallTable.InvokeAsync(tab, "map.put", Literal.Map.Of([("key", "a"), ("item", "zebra"), .. about]));
         Assert.Equal(notes["id"], (await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "record"), ("private", true)))["id"]);
 
-        var copy = await node.FollowRecordAsync(Model.Hashing.ContentHash.Parse(notes.Text("id")!));
+        var copy = await node.FollowAsync<RecordHandle>(Model.Hashing.ContentHash.Parse(notes.Text("id")!));
         await copy.WhenHereAsync();
         await Assert.ThrowsAsync<HhsException>(() => copy.FieldsAsync());
-        await CallTable.InvokeAsync(tab, "members.add", Literal.Map.Of([("card", await node.CardAsync()), .. about]));
+        await CallTable.InvokeAsync(tab, "members.add", Literal.Map.Of([("card", await node.Devices.CardAsync()), .. about]));
         await foreach (var _ in copy.ChangesAsync()) break;
         await copy.SetAsync("b", "lion");
         await Eventually.Holds(async () => ((Literal.Array)await CallTable.InvokeAsync(tab, "record.all", Literal.Map.Of(about))).Items.Length == 2, "the page has what the node wrote");
@@ -48,7 +48,7 @@ public sealed class MemberCallsTests
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
-        var hers = (await node.CreatePrivateSetAsync(cancel)).Object;
+        var hers = (await node.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: cancel)).Object;
         (string, Literal) about = ("id", hers.Id.ToString());
         await using var told = PageChanges.WatchAsync(tab, Literal.Map.Of(about, ("as", "access")), cancel).GetAsyncEnumerator(cancel);
         Assert.Equal("none", (await NextAsync()).Text("access"));

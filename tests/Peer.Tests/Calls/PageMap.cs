@@ -52,7 +52,7 @@ internal sealed class PageMap : IAsyncDisposable
     {
         var (here, there) = MemoryFrames.Pair();
         Tab.Accept(here, other.Tab.Identity.KeyId);
-        other.Tab.Accept(there, null);
+        other.Tab.Accept(there, expectedKey: null);
         await Task.WhenAll(DoAsync("object.whenHere"), other.DoAsync("object.whenHere"));
         await Eventually.Holds(async () => (await FrontierAsync()).Equals(await other.FrontierAsync()), "both have the same entries");
         here.Close("they part");

@@ -62,7 +62,7 @@ public sealed class PeerCallsTests
     public async Task A_deleted_object_is_gone_with_its_name_and_a_connected_peer_does_not_bring_it_back()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var shared = await node.CreateSetAsync();
+        var shared = await node.Objects.CreateAsync<SetHandle>();
         await shared.AddAsync("bread");
         var journal = new MemoryJournal();
         await using var tab = new LoopPeer(journal, WebSocketFrames.ConnectAsync);
@@ -76,7 +76,7 @@ public sealed class PeerCallsTests
         await DropAsync();
         Assert.Empty(journal.Settings("name/"));
         await shared.AddAsync("milk");
-        var other = new SetHandle(await tab.FollowAsync((await node.CreateSetAsync()).Id));   // one more round on the same connection
+        var other = new SetHandle(await tab.FollowAsync((await node.Objects.CreateAsync<SetHandle>()).Id));   // one more round on the same connection
         await other.Object.WhenSyncedAsync();
         Assert.Equal([other.Id], tab.Journal.Objects.Select(o => o.ObjectId));
 

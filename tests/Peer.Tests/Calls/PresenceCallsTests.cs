@@ -15,7 +15,7 @@ public sealed class PresenceCallsTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Name = "Ann" });
-        var anns = (await node.CreateTextAsync()).Object;
+        var anns = (await node.Objects.CreateAsync<TextHandle>()).Object;
         await anns.Presence.SetAsync(Literal.Map.Empty, cancel);
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());

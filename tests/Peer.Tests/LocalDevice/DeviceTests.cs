@@ -20,9 +20,9 @@ public sealed class NodeDeviceTests : DeviceContract
     private protected override async Task<Running> StartAsync(KeyId? cutOffFrom)
     {
         var node = await HhsNode.StartAsync(new() { DataDirectory = _folder });
-        foreach (var key in await node.BlockedAsync()) node.Unblock(key);
-        if (cutOffFrom is { } peer) node.Block(peer);
-        return new(node.Device, node.Journal, node, (id, to) => node.OfferToAsync(id, new Audience.Keys([to])));
+        foreach (var key in await node.Peers.BlockedAsync()) node.Peers.Unblock(key);
+        if (cutOffFrom is { } peer) node.Peers.Block(peer);
+        return new(node.Device, node.Journal, node, (id, to) => node.Peers.OfferToAsync(id, new Audience.Keys([to])));
     }
 }
 

@@ -20,12 +20,12 @@ public sealed class PermissionsTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        _caps = await _node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        _set = await _node.CreateSetAsync(new SetOptions
+        _caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        _set = new SetHandle(await _node.Objects.CreateAsync(SetPayloads.Create(new SetOptions
         {
             Seed = "notes",
             Authority = new AuthorityRules(_caps.Id.ToString(), new Dictionary<string, string> { ["add"] = "write", ["delete"] = "write" }, [], RefAdvanceCreators: true),
-        });
+        }, forOriginals: true)));
         await _set.AddAsync("by the node");
     }
 
@@ -69,7 +69,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Entries_wait_for_the_object_that_says_who_may_write_them()
     {
-        _node.SetMode(_caps.Id, TopicMode.Dormant);
+        _node.Peers.SetMode(_caps.Id, TopicMode.Dormant);
         _tab.AddPeer(_node.Address());
         var copy = new SetHandle(await _tab.FollowAsync(_set.Id));
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);
@@ -77,7 +77,7 @@ public sealed class PermissionsTests : IAsyncLifetime
         Assert.Equal(1, (await copy.Object.StatusAsync()).Entries);
         var asked = copy.ContainsAsync("by the node");
 
-        _node.SetMode(_caps.Id, TopicMode.Active);
+        _node.Peers.SetMode(_caps.Id, TopicMode.Active);
         await Eventually.Holds(async () => (await copy.Object.StatusAsync()).Entries == 2, "the entry is admitted");
         await asked;
         Assert.True(await copy.ContainsAsync("by the node"));

@@ -14,12 +14,12 @@ public sealed class SpaceTests
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.Objects.CreateAsync<SpaceHandle>();
         var stock = await shop.AddCounterAsync("stock", 1);
         tab.AddPeer(node.Address());
         var handle = await tab.FollowAsync(shop.Id);
         await handle.WhenHereAsync().WaitAsync(Hang.Wait);
-        var copy = new SpaceHandle(handle, null);
+        var copy = new SpaceHandle(handle, create: null);
         await ConvergeAsync();
 
         tab.SetOnline(false);

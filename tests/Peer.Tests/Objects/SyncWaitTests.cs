@@ -57,7 +57,8 @@ public sealed class SyncWaitTests
     public void Patience_runs_on_the_hosts_clock_and_is_shorter_without_peers(bool hasPeer, int seconds)
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
-        (((UnreliableHost)host).Real, ((UnreliableHost)host).Shown) = (_anns, new SyncProgress(hasPeer ? 1 : 0, 0, 0, 1, false));
+        var shown = new SyncProgress(Peers: hasPeer ? 1 : 0, Unheard: 0, Behind: 0, Waiting: 1, IsUnderWay: false);
+        (((UnreliableHost)host).Real, ((UnreliableHost)host).Shown) = (_anns, shown);
         long began = _clock.GetTimestamp();
         var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = TimeSpan.FromSeconds(20), TimeoutWithoutPeers = TimeSpan.FromSeconds(2) };
         Assert.False(Run(wait.WaitAsync(new(host, _anns.Id))));
@@ -94,7 +95,7 @@ public sealed class SyncWaitTests
     public async Task Both_drivers_reach_each_goal_and_count_only_the_peers_that_are_named(bool isPage)
     {
         await using var hub = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        var theirs = await hub.CreateSetAsync();
+        var theirs = await hub.Objects.CreateAsync<SetHandle>();
         await theirs.AddAsync("theirs");
         await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
         await using var node = isPage ? null : await HhsNode.StartAsync(new HhsSettings { Peers = [hub.Address()] });
@@ -124,7 +125,7 @@ public sealed class SyncWaitTests
     private void Connect()
     {
         Channel<byte[]> there = Pipe.New(), back = Pipe.New();
-        _ann.Accept(new Pipe(there, back), null);
+        _ann.Accept(new Pipe(there, back), expectedKey: null);
         _bob.Accept(new Pipe(back, there), _ann.Identity.KeyId);
     }
 

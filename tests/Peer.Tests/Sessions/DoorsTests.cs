@@ -21,15 +21,15 @@ public sealed class DoorsTests
     {
         var key = SecretKey.Generate(SystemRandom.Instance);
         var relay = await StartRelayAsync(key, new("ws://127.0.0.1:0"));
-        var at = relay.Listening[0];
+        var at = relay.Peers.Listening[0];
         await using var ann = NewTab();
         ann.AddBlindRelay(relay.Address());
         await using var bob = NewTab();
         var (list, copy) = await ShareAsync(ann, bob);
         await copy.AddAsync("milk");
         await Eventually.Holds(() => list.ContainsAsync("milk"), "Ann has what Bob has written");
-        Assert.Empty(await relay.ObjectsAsync());
-        Assert.Empty(await relay.PeersAsync());
+        Assert.Empty(await relay.Objects.ListAsync());
+        Assert.Empty(await relay.Peers.ListAsync());
 
         var door = Assert.Single(await ann.GetBlindRelaysAsync());
         await relay.DisposeAsync();

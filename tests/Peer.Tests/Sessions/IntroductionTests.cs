@@ -62,7 +62,7 @@ public sealed class IntroductionTests : IAsyncLifetime
     private LoopPeer NewTab(IJournal file)
     {
         // The addresses of this machine are told to nobody, so the relay has a name.
-        var tab = new LoopPeer(file, address => WebSocketFrames.ConnectAsync(new(_relay.Listening[0], address.AbsolutePath)));
+        var tab = new LoopPeer(file, address => WebSocketFrames.ConnectAsync(new(_relay.Peers.Listening[0], address.AbsolutePath)));
         tab.AddBlindRelay(_door);
         return tab;
     }

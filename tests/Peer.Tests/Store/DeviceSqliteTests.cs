@@ -140,7 +140,7 @@ public sealed class DeviceSqliteTests : JournalContract
     [Fact]
     public void An_imported_loss_ends_when_its_entry_arrives()
     {
-        var (lost, unknown) = (Entry("lost"), new QuarantinedRecord(default, null, "damaged"));
+        var (lost, unknown) = (Entry("lost"), new QuarantinedRecord(ObjectId: default, Entry: null, "damaged"));
         ((SqliteJournal)Journal).Import([new("key", new byte[1])], [new(ObjectId(1), lost.Entry, "damaged"), unknown]);
         Journal.Append(ObjectId(1), lost);
         Assert.Equal([unknown], Journal.Quarantine);

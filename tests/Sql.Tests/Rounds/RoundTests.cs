@@ -65,7 +65,7 @@ public sealed class RoundTests : IAsyncLifetime
         Assert.Equal(3, (await ItemsAsync(people)).Count);
         Assert.Equal(["Ann", "Cem"], Read("select name from people order by 1"));
 
-        await _node.DropAsync(sales.Id);
+        await _node.Objects.DropAsync(sales.Id);
         var waits = await Assert.ThrowsAsync<HhsException>(() => _tables.TransactAsync(db => db.Execute("delete from sales")));
         Assert.Equal((RejectCode.TimedOut, 2), (waits.Why.Code, (await _tables.StatusAsync())[1].Waiting));
     }
@@ -113,7 +113,7 @@ public sealed class RoundTests : IAsyncLifetime
     public async Task A_cascade_from_our_own_write_is_an_edit_of_the_other_table_and_counts_once()
     {
         var sales = await MapAsync("sales", ("0", [("what", "tea")]));
-        var sold = await _node.CreateCounterAsync();
+        var sold = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", sold.Id);
         Read("create trigger counted after insert on sales begin update hhs_values set value = value + 1; end");
         await sales.ApplyAsync(Put("1", ("what", "jam")));
@@ -138,7 +138,7 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Edits_of_a_copy_that_were_taken_with_later_ones_are_refused()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", counter.Id);
         using var copy = new SqliteConnection("Data Source=:memory:");
         await copy.OpenAsync();
@@ -165,14 +165,14 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Rows_of_lists_sets_and_logs_get_their_keys_in_place_and_in_spaces_too()
     {
-        var space = await _node.CreateSpaceAsync();
+        var space = await _node.Objects.CreateAsync<SpaceHandle>();
         await space.AddListAsync("list");
         await space.AddSetAsync("set");
         await space.AddLogAsync("log");
         await AddAsync("in", space.Id);
-        await AddAsync("a_list", (await _node.CreateSequenceAsync()).Id);
-        await AddAsync("a_set", (await _node.CreateSetAsync()).Id);
-        await AddAsync("a_log", (await _node.CreateLogAsync()).Id);
+        await AddAsync("a_list", (await _node.Objects.CreateAsync<SequenceHandle>()).Id);
+        await AddAsync("a_set", (await _node.Objects.CreateAsync<SetHandle>()).Id);
+        await AddAsync("a_log", (await _node.Objects.CreateAsync<LogHandle>()).Id);
         string[] tables = ["in_list", "in_set", "in_log", "a_list", "a_set", "a_log"];
         foreach (string table in tables) Read($"alter table {table} add column note; insert into {table} (value, note) values ('a', 'mine'), (null, 'none')");
         await _tables.WhenCurrentAsync();
@@ -182,7 +182,7 @@ public sealed class RoundTests : IAsyncLifetime
         string key = Read("select key from in_list")[0];
         Read("insert into in_list (place, value) values (1, 'first')");
         await space.AddCounterAsync("late", initial: 7);
-        await _tables.AddAsync("in_late", null, isWritable: true, default);
+        await _tables.AddAsync("in_late", objectId: null, isWritable: true, default);
         await _tables.WhenCurrentAsync();
         Assert.Equal(["2 a 7"], Read($"select place, in_list.value, hhs_values.value from in_list, hhs_values where key = '{key}'"));
     }
@@ -190,7 +190,7 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_edit_that_takes_several_operations_is_refused_as_a_whole()
     {
-        var wide = await _node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["a/c99"] = new("number", Max: 1) }, isOpen: true);
+        var wide = await _node.RecordAsync("wide", schema: new Dictionary<string, FieldRule> { ["a/c99"] = new("number", Max: 1) }, isOpen: true);
         string[] columns = [.. Enumerable.Range(10, 90).Select(i => $"c{i}")];
         await wide.SetAsync("a/", Literal.Map.Of([.. columns.Select(name => (name, (Literal)0))]));
         await AddAsync("wide", wide.Id);
@@ -202,7 +202,7 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_write_whose_wait_was_cancelled_is_not_made_again()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", counter.Id);
         for (int i = 1; i <= 20; i++)
         {
@@ -219,20 +219,20 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_table_waits_while_the_store_is_older()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await counter.IncrementAsync(5);
         await AddAsync("sold", counter.Id);
         var entries = await counter.Object.LogAsync().ToListAsync();
-        await _node.DropAsync(counter.Id);
-        await _node.TakeAsync(counter.Id, entries[..1], null, default);
+        await _node.Objects.DropAsync(counter.Id);
+        await _node.TakeAsync(counter.Id, entries[..1], rules: null, default);
         Read("update hhs_values set value = value + 1");
         Assert.Contains("store is older", (await Assert.ThrowsAsync<HhsException>(() => _tables.RebuildAsync(default))).Message, StringComparison.Ordinal);
-        await _node.TakeAsync(counter.Id, entries, null, default);
+        await _node.TakeAsync(counter.Id, entries, rules: null, default);
         await _tables.WhenCurrentAsync();
-        Assert.Equal(6, await (await _node.OpenCounterAsync(counter.Id)).ValueAsync());
+        Assert.Equal(6, await (await _node.OpenAsync<CounterHandle>(counter.Id)).ValueAsync());
 
-        await _node.DropAsync(counter.Id);
-        await _node.TakeAsync(counter.Id, entries, null, default);
+        await _node.Objects.DropAsync(counter.Id);
+        await _node.TakeAsync(counter.Id, entries, rules: null, default);
         await _tables.RebuildAsync(default);
         Assert.Equal(["5"], Read("select value from hhs_values"));
     }
@@ -277,7 +277,7 @@ public sealed class RoundTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Neighbouring_rows_share_operations()
     {
-        var steps = await _node.CreateSequenceAsync();
+        var steps = await _node.Objects.CreateAsync<SequenceHandle>();
         await AddAsync("steps", steps.Id);
         var map = await MapAsync("map", ("0", [("n", 0)]));
         Read($"insert into steps (value) select 'step ' || value from {Numbers(1_500)}; insert into map select value, 0 from {Numbers(319)}");
@@ -288,14 +288,14 @@ public sealed class RoundTests : IAsyncLifetime
         Assert.Equal(["1500 320"], Read("select (select count(*) from steps where value = 'step ' || place || '.'), (select sum(n) from map)"));
     }
 
-    private static MapMessages.Put Put(string key, params (string, Literal)[] properties) => new([new(key, true, Literal.Map.Of(properties))]);
+    private static MapMessages.Put Put(string key, params (string, Literal)[] properties) => new([new(key, itself: true, Literal.Map.Of(properties))]);
 
     private static async Task<List<string>> ItemsAsync(ObjectHandle map) =>
         [.. (await map.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get())).Select(item => item.Properties.ToString()!).Order(StringComparer.Ordinal)];
 
     private async Task<ObjectHandle> MapAsync(string name, params (string Key, (string, Literal)[] Properties)[] items)
     {
-        var map = (await _node.CreateRecordAsync()).Object;
+        var map = (await _node.Objects.CreateAsync<RecordHandle>()).Object;
         foreach (var (key, properties) in items) await map.ApplyAsync(Put(key, properties));
         await AddAsync(name, map.Id);
         return map;

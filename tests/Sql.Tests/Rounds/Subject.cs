@@ -7,6 +7,7 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Set;
 
 namespace Hhs.Sql.Tests.Rounds;
 
@@ -91,7 +92,8 @@ internal abstract class Subject
 
         public override async Task<ContentHash> CreateAsync(HhsNode node)
         {
-            var record = await node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["hot/most"] = new("number", Max: 8) }, isOpen: true);
+            var schema = new Dictionary<string, FieldRule> { ["hot/most"] = new("number", Max: 8) };
+            var record = new RecordHandle(await node.Objects.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed(), schema: schema, isOpen: true)));
             await record.SetAsync("hot/", Literal.Map.Of(("city", "Genk"), ("email", "hot"), ("most", 1), ("stock", 0)));
             return record.Id;
         }
@@ -127,14 +129,14 @@ internal abstract class Subject
         }
 
         public override Task ChangeAsync(ObjectHandle other, Random random) => other.ApplyAsync(new MapMessages.Put(
-            [new(((string[])["hot", "other0", "other1"])[random.Next(3)], true, Literal.Map.Of(("city", $"o{random.Next(9)}")))]));
+            [new(((string[])["hot", "other0", "other1"])[random.Next(3)], itself: true, Literal.Map.Of(("city", $"o{random.Next(9)}")))]));
 
         public override bool FollowsRefusal(int number) => _sales.Contains(number);
 
         public override void Check(DbConnection file, HashSet<int> taken, bool wasPutBack)
         {
             base.Check(file, taken, wasPutBack);
-            if (!wasPutBack) CheckSum(file.ExecuteScalar<long>($"select stock from {Table} where key = 'hot'"), taken.Intersect(_sales), false);
+            if (!wasPutBack) CheckSum(file.ExecuteScalar<long>($"select stock from {Table} where key = 'hot'"), taken.Intersect(_sales), wasPutBack: false);
         }
     }
 
@@ -148,7 +150,7 @@ internal abstract class Subject
 
         protected override string Modelled => "";
 
-        public override async Task<ContentHash> CreateAsync(HhsNode node) => _id = (await node.CreateCounterAsync()).Id;
+        public override async Task<ContentHash> CreateAsync(HhsNode node) => _id = (await node.Objects.CreateAsync<CounterHandle>()).Id;
 
         public override string Begin(Random random) => "select 1";
 
@@ -160,7 +162,7 @@ internal abstract class Subject
         public override Task ChangeAsync(ObjectHandle other, Random random) =>
             MayAddOne() ? other.ApplyAsync(new CounterMessages.Increment(1)) : Task.CompletedTask;
 
-        public override async Task<List<string>> HeldAsync(HhsNode node) => [$"{await (await node.OpenCounterAsync(_id)).ValueAsync()}"];
+        public override async Task<List<string>> HeldAsync(HhsNode node) => [$"{await (await node.OpenAsync<CounterHandle>(_id)).ValueAsync()}"];
 
         public override List<string> Shown(DbConnection file) => file.Lines("select value from hhs_values");
 
@@ -188,7 +190,7 @@ internal abstract class Subject
         {
             if (!hasKeys)
             {
-                var sequence = await node.CreateSequenceAsync();
+                var sequence = await node.Objects.CreateAsync<SequenceHandle>();
                 await sequence.InsertAsync(0, "a:", "b:", "c:");
                 return sequence.Id;
             }
@@ -236,7 +238,9 @@ internal abstract class Subject
 
         public override async Task<ContentHash> CreateAsync(HhsNode node)
         {
-            var set = isOriginal ? await node.CreateSetAsync(new Model.Types.Set.SetOptions { Seed = Name }) : await node.CreateSetAsync();
+            var set = isOriginal
+                ? new SetHandle(await node.Objects.CreateAsync(SetPayloads.Create(new SetOptions { Seed = Name }, forOriginals: true)))
+                : await node.Objects.CreateAsync<SetHandle>();
             await set.AddAsync("e0");
             return set.Id;
         }
@@ -257,7 +261,7 @@ internal abstract class Subject
 
         protected override string Modelled => "select value from TABLE where value not like 'other%' order by 1";
 
-        public override async Task<ContentHash> CreateAsync(HhsNode node) => (await node.CreateLogAsync()).Id;
+        public override async Task<ContentHash> CreateAsync(HhsNode node) => (await node.Objects.CreateAsync<LogHandle>()).Id;
 
         public override (string, bool) Statement(DbConnection writer, Random random, int number) => random.Next(7) > 0
             ? ($"insert into TABLE (value) values ('n{number}')", false) : ("insert into TABLE (value) values (hex(zeroblob(40000)))", true);
@@ -277,7 +281,8 @@ internal abstract class Subject
 
         protected override string Modelled => "select key, value from TABLE where key not like 'other%' order by 1";
 
-        public override async Task<ContentHash> CreateAsync(HhsNode node) => (await node.CreateRecordAsync(Literal.Map.Of(("other", "first")))).Id;
+        public override async Task<ContentHash> CreateAsync(HhsNode node) =>
+            (await node.Objects.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed(), Literal.Map.Of(("other", "first"))))).Id;
 
         public override string Begin(Random random) => $"create table model (key text primary key, value); alter table {Table} add column note";
 
@@ -303,7 +308,7 @@ internal abstract class Subject
 
         public override async Task<ContentHash> CreateAsync(HhsNode node)
         {
-            var space = await node.CreateSpaceAsync();
+            var space = await node.Objects.CreateAsync<SpaceHandle>();
             _stock = await space.AddCounterAsync("stock");
             await space.AddLogAsync("sales");
             return _id = space.Id;
@@ -316,12 +321,12 @@ internal abstract class Subject
         }
 
         public override Task ChangeAsync(ObjectHandle other, Random random) =>
-            MayAddOne() ? new SpaceHandle(other, null).TransactAsync(tx => tx.Increment(_stock, 1)) : Task.CompletedTask;
+            MayAddOne() ? new SpaceHandle(other, create: null).TransactAsync(tx => tx.Increment(_stock, 1)) : Task.CompletedTask;
 
         public override async Task<List<string>> HeldAsync(HhsNode node)
         {
             await using var rows = await node.QueryRawAsync($"select key, value from {Table} order by 1");
-            return [$"{(await (await node.OpenSpaceAsync(_id)).ReadAsync()).ValueOf(_stock)}", .. TextRows.Of(rows)];
+            return [$"{(await (await node.OpenAsync<SpaceHandle>(_id)).ReadAsync()).ValueOf(_stock)}", .. TextRows.Of(rows)];
         }
 
         public override List<string> Shown(DbConnection file) => [.. base.Shown(file), .. file.Lines($"select key, value from {Table} order by 1")];

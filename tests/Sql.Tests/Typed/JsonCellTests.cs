@@ -66,7 +66,7 @@ public sealed class JsonCellTests(Databases databases) : IClassFixture<Databases
         Assert.Empty(database.Ask("select reason from hhs_refused"));
         Assert.Equal(Described(found), Described((await orders.GetAsync("1"))!));
         Assert.Equal(Described(Make(2)), Described((await orders.GetAsync("2"))!));
-        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+        Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
     }
 
     [Theory(Timeout = Hang.Test)]

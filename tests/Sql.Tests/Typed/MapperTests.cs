@@ -76,7 +76,7 @@ public sealed class MapperTests(Databases databases) : IClassFixture<Databases>
                 (await things.ToDictionaryAsync()).OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => Described(each.Value)));
             await ReadByEfCoreAsync(database, all);
             ReadByDapper(database, all);
-            Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+            Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
         }
 
         await using var next = await node.TablesAsync(database.Target, [TableChoice.Typed<NextThing>("things")], takeEdits: true);

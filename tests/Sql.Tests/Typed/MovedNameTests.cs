@@ -46,7 +46,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
         Assert.Equal(["pen update"], database.Ask("select key, what from hhs_refused"));
         Assert.Equal([1, 10], (await _old.ToDictionaryAsync()).Values.Select(product => product.Stock).Order());
 
-        await _node.DropAsync((await _next.RecordAsync()).Id);
+        await _node.Objects.DropAsync((await _next.RecordAsync()).Id);
         await (await _node.MapAsync<Product>("products")).PutAsync("pad", new(7));
         await tables.TransactAsync(sql => sql.Execute("update products set stock = stock + 1"));
         Assert.Equal(["pad 8"], database.Ask(All));
@@ -117,5 +117,5 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
         node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
 
     // As 'hhs name' does, or the move of a private object.
-    private async Task MoveAsync(string name, string to) => new LocalNames(_node.Journal).Assign(name, (await _node.IdOfAsync(to))!.Value);
+    private async Task MoveAsync(string name, string to) => new LocalNames(_node.Journal).Assign(name, (await _node.Objects.IdOfAsync(to))!.Value);
 }

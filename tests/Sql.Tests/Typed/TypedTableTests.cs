@@ -52,7 +52,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     public async Task A_column_holds_values_of_its_type_only_and_takes_no_others(string kind)
     {
         var (database, orders) = (databases.New(kind), await _node.MapAsync<Order>("orders"));
-        await orders.PutAsync([new("a", new("pen", 2, Kind.Urgent, 1.10m)), new("b", new("ink", 1, Kind.Normal, 10m, null))]);
+        await orders.PutAsync([new("a", new("pen", 2, Kind.Urgent, 1.10m)), new("b", new("ink", 1, Kind.Normal, 10m, Most: null))]);
         var record = await orders.RecordAsync();
         await record.SetAsync("odd/", Literal.Map.Of(("Text", 7), ("Count", 1.5), ("Kind", "Later"), ("Price", "free"), ("colour", "red")));
         await record.SetAsync("page/", Literal.Map.Of(("text", "pad"), ("count", "3"), ("kind", "urgent"), ("price", 2.5)));
@@ -74,9 +74,9 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
         database.Ask("update orders set kind = 0, most = null, price = price + 2.2 where key = 'a'; insert into orders (key, text, kind) values ('c', '5', 1)");
         await tables.WhenCurrentAsync();
-        Assert.Equal(new("pen", 2, Kind.Normal, 3.3m, null), (await orders.GetAsync("a"))! with { Version = null });
-        Assert.Equal(new("5", 0, Kind.Urgent, 0, null), (await orders.GetAsync("c"))! with { Version = null });
-        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+        Assert.Equal(new("pen", 2, Kind.Normal, 3.3m, Most: null), (await orders.GetAsync("a"))! with { Version = null });
+        Assert.Equal(new("5", 0, Kind.Urgent, 0, Most: null), (await orders.GetAsync("c"))! with { Version = null });
+        Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
     }
 
     [Theory(Timeout = Hang.Test)]
@@ -95,7 +95,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         using var rows = command.ExecuteReader();
         Assert.True(rows.Read());
         Assert.InRange(rows.GetDecimal(0), 5.5e-17m, 5.6e-17m);
-        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+        Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
     }
 
     [Theory(Timeout = Hang.Test)]
@@ -173,8 +173,8 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     [Fact(Timeout = Hang.Test)]
     public async Task A_map_in_a_space_is_a_typed_table_too()
     {
-        var (database, shop) = (databases.New("sqlite"), await _node.CreateSpaceAsync());
-        await _node.NameAsync(shop.Id, "shop");
+        var (database, shop) = (databases.New("sqlite"), await _node.Objects.CreateAsync<SpaceHandle>());
+        await _node.Objects.NameAsync(shop.Id, "shop");
         var visits = await shop.AddMapAsync<Visit>("visits");
         await shop.TransactAsync(tx => tx.Put(visits, "a", new(new(2026, 12, 24), DateTimeOffset.UnixEpoch, Guid.Empty)));
         await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Visit>("shop_visits")], takeEdits: true);
@@ -246,7 +246,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
         await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")])).DisposeAsync();
         await using (var files = RegisteredDatabases.Of(_node))
-            await files.AddAsync(database.Target, [("todos", (await todos.RecordAsync()).Id)], true, [], false, default);
+            await files.AddAsync(database.Target, [("todos", (await todos.RecordAsync()).Id)], isWritable: true, references: [], force: false, default);
         File.Delete(database.Target);
         await using (var files = RegisteredDatabases.Of(_node)) await files.SyncAsync(database.Target, default);
         Assert.Equal(["1"], database.Ask("select kind from todos"));
@@ -272,7 +272,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         Assert.Equal(new("milk", 0, Kind.Urgent), (await list.ToListAsync())[0].Item);
 
         Assert.Throws<ArgumentException>(() => TableChoice.Typed<int>("numbers"));
-        await _node.NameAsync((await _node.CreateCounterAsync()).Id, "visits");
+        await _node.Objects.NameAsync((await _node.Objects.CreateAsync<CounterHandle>()).Id, "visits");
         await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(databases.New("sqlite").Target, [TableChoice.Typed<Todo>("visits")]));
     }
 

@@ -25,7 +25,7 @@ public abstract class DeviceContract : IAsyncLifetime
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => (_ann, _bob) = (await ListeningAsync(), await StartAsync(null));
+    public async ValueTask InitializeAsync() => (_ann, _bob) = (await ListeningAsync(), await StartAsync(cutOffFrom: null));
 
     public virtual async ValueTask DisposeAsync()
     {

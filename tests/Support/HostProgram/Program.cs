@@ -9,7 +9,7 @@ var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
 (culture.NumberFormat.NumberDecimalSeparator, culture.NumberFormat.NegativeSign) = (",", "\u2212");
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = culture;
 var node = await HhsNode.StartAsync(new HhsSettings { Listen = [new("ws://127.0.0.1:0")] });
-var set = await node.CreateSetAsync(new SetOptions { Seed = "shopping" });
+var set = new SetHandle(await node.Objects.CreateAsync(SetPayloads.Create(new SetOptions { Seed = "shopping" }, forOriginals: true)));
 await set.AddAsync("bread");
 await set.AddAsync(-1.5);
 Console.WriteLine($"{node.Address()} {set.Id}");

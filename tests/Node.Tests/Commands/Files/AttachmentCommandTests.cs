@@ -122,7 +122,7 @@ public sealed class AttachmentCommandTests : IDisposable
         var id = Model.Hashing.ContentHash.Parse(await _ann.CreateSetAsync("album"));
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = _ann.Path });
         Assert.Single((await node.ExportArchiveAsync([id], Path.Combine(_pictures.Path, "album.hhs"))).Objects);
-        await node.ObjectsAsync();   // their actor has started
+        await node.Objects.ListAsync();   // their actor has started
         Assert.Equal(["sleepers"], node.Actors("objects")!.Children.Select(child => child.Name));
     }
 

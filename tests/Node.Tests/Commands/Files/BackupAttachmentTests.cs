@@ -23,7 +23,7 @@ public sealed class BackupAttachmentTests : IDisposable
     public async Task A_backup_warns_of_the_files_that_current_values_name_and_it_lacks_also_while_an_app_has_the_store(bool isPrivate)
     {
         await using var app = await HhsNode.StartAsync(new() { DataDirectory = _laptop.Path });
-        var album = isPrivate ? await app.CreatePrivateRecordAsync() : await app.CreateRecordAsync();
+        var album = isPrivate ? await app.Objects.CreateAsync<RecordHandle>(isPrivate: true) : await app.Objects.CreateAsync<RecordHandle>();
         await album.SetAsync("photo", (await app.Attachments.AddAsync(new MemoryStream(new byte[70_000]), "fern.jpg")).ToLiteral());
         await album.SetAsync("film", await ElsewhereAsync());
         Assert.Contains("the backup lacks 1 attachment, wholly or in part", await WarningsAsync(), StringComparison.Ordinal);

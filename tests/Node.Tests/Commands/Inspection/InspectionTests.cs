@@ -52,7 +52,8 @@ public sealed class InspectionTests
     [Fact]
     public void What_others_named_reaches_no_terminal_as_a_command()
     {
-        var session = new ActorInfo("session-1", "one connection to one peer", "Open", "\u001b[2J\u009b31m from afar", 0, 0, TimeSpan.Zero, 0, []);
+        var session = new ActorInfo("session-1", "one connection to one peer", "Open", "\u001b[2J\u009b31m from afar",
+            Waiting: 0, Restarts: 0, Age: TimeSpan.Zero, ChildCount: 0, Children: []);
         string shown = string.Concat(ActorTreeDisplay.Rows(session).SelectMany(row => row)) + JsonLine.Of(ActorTreeDisplay.Json(session));
         Assert.Contains("from afar", shown, StringComparison.Ordinal);
         Assert.DoesNotContain(shown, char.IsControl);

@@ -27,12 +27,12 @@ public sealed class DamageTests
     public DamageTests()
     {
         (_phone, _tab) = (NewPeer(new MemoryJournal()), NewPeer(new FileJournal(new MemoryFile(), _pieces)));
-        _photo = Run(_phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", null, null, null, default));
+        _photo = Run(_phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", type: null, preview: null, progress: null, default));
         var album = Run(_phone.CreateAsync(LogPayloads.Create("album")));
         Run(new LogHandle(album).AppendAsync(_photo.ToLiteral()));
         Run(_tab.FollowAsync(album.Id));
         Channel<byte[]> there = Pipe.New(), back = Pipe.New();
-        _phone.Accept(new Pipe(there, back), null);
+        _phone.Accept(new Pipe(there, back), expectedKey: null);
         _tab.Accept(new Pipe(back, there), _phone.Identity.KeyId);
     }
 

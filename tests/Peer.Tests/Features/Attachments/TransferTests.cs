@@ -30,9 +30,9 @@ public sealed class TransferTests : IAsyncDisposable
     {
         var ann = await NodeAsync(new());
         var heard = new ConcurrentQueue<DiscoveryProtocol.Carried>();
-        ann.AddDiscovery(ann.System.ActorOf(Props.Create(() => new Source(heard))), priority: 1);
+        ann.Peers.AddDiscovery(ann.System.ActorOf(Props.Create(() => new Source(heard))), priority: 1);
         var (photo, other) = (await AddAsync(Unkept.FilesOf(ann), 3), await AddAsync(Unkept.FilesOf(ann), 2));
-        var (list, unasked) = (await ann.CreateLogAsync("list"), await ann.CreateLogAsync("unasked"));
+        var (list, unasked) = (await ann.Objects.CreateAsync<LogHandle>("list"), await ann.Objects.CreateAsync<LogHandle>("unasked"));
         var bob = await DeviceAsync(isPage, ann);
         var joins = new ConcurrentQueue<KeyId>();
         bob.Peers.PeerJoined += joins.Enqueue;
@@ -74,7 +74,7 @@ public sealed class TransferTests : IAsyncDisposable
 
         _clock.Pass(days: 70);
         Assert.True(await bob.Peers.RemindAsync(needed.Id, relay.KeyId, Cancel));
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Any(one => one.LastUsed == _clock.GetUtcNow()), "the relay has counted the use");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Any(one => one.LastUsed == _clock.GetUtcNow()), "the relay has counted the use");
         Assert.Equal(0, bob.Journal.BytesOf(needed.Id));
         _clock.Pass(days: 70);   // attachments stay for 121
         await HostsAsync(needed);
@@ -82,7 +82,7 @@ public sealed class TransferTests : IAsyncDisposable
 
         Task HostsAsync(params Attachment[] all) => Eventually.Holds(async () =>
         {
-            var left = (await relay.HostedAsync()).Select(one => one.Users == 0 ? one.Id : default).ToHashSet();
+            var left = (await relay.Peers.HostedAsync()).Select(one => one.Users == 0 ? one.Id : default).ToHashSet();
             return left.SetEquals(all.Select(one => one.Id)) && left.SetEquals(AttachmentIndex.All(relay.Journal).Keys);
         }, $"the relay has {all.Length} attachments, and everybody has left them");
     }
@@ -112,9 +112,9 @@ public sealed class TransferTests : IAsyncDisposable
             await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName })) photo = await AddAsync(Unkept.FilesOf(before), 1);
             await using var ann = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName, Peers = [relay.Address()] });
             await Eventually.Holds(async () => await ann.AttachmentPeers.PersistentPeersAsync(Cancel) is [_], "Ann is connected");
-            var list = await ann.CreateLogAsync("list");   // asked for after all that was stored
+            var list = await ann.Objects.CreateAsync<LogHandle>("list");   // asked for after all that was stored
             await Eventually.Holds(() => relay.Journal.BytesOf(list.Id) > 0, "the relay has the list");
-            Assert.Equal(list.Id, Assert.Single(await relay.HostedAsync()).Id);
+            Assert.Equal(list.Id, Assert.Single(await relay.Peers.HostedAsync()).Id);
             Assert.DoesNotContain(ObjectsActor.ActorName(photo.Id), ann.Actors("objects")!.Children.Select(child => child.Name));
             Assert.Equal(Whole, await ann.AttachmentPeers.OfferAsync(photo.Id, relay.KeyId, Cancel));
         }
@@ -156,7 +156,7 @@ public sealed class TransferTests : IAsyncDisposable
             device = new(node.KeyId, node.AttachmentPeers, Unkept.FilesOf(node), node.Journal, id => node.FollowAsync(id));
         }
         await Eventually.Holds(async () => (await device.Peers.PersistentPeersAsync(Cancel)).Contains(peer.KeyId), "it is connected");
-        await Eventually.Holds(async () => (await peer.PeersAsync()).Any(one => one.KeyId == device.Key), "the peer knows so");
+        await Eventually.Holds(async () => (await peer.Peers.ListAsync()).Any(one => one.KeyId == device.Key), "the peer knows so");
         return device;
     }
 

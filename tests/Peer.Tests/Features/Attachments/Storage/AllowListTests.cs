@@ -27,7 +27,7 @@ public sealed class AllowListTests
         await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
         page?.AddPeer(eve.Address());
         var (files, key, journal) = isPage ? (new(page!), page!.Identity.KeyId, page.Journal) : (node!.Attachments, node.KeyId, node.Journal);
-        var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board"))) : await node!.CreateRecordAsync();
+        var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board"))) : await node!.Objects.CreateAsync<RecordHandle>();
         await OfferAsync(eve.KeyId);
         await eve.FollowAsync(board.Id, Cancel);
         await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, Cancel) is [_], "Eve has the board");
@@ -42,7 +42,7 @@ public sealed class AllowListTests
         await OfferAsync(eve.KeyId);
         await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");
 
-        Task OfferAsync(KeyId to) => isPage ? page!.SetAllowListAsync(board.Id, [to]) : node!.OfferToAsync(board.Id, new Audience.Keys([to]));
+        Task OfferAsync(KeyId to) => isPage ? page!.SetAllowListAsync(board.Id, [to]) : node!.Peers.OfferToAsync(board.Id, new Audience.Keys([to]));
 
         async Task<TransferOutcome> FetchAsync() => (await eve.AttachmentPeers.FetchAsync(plan.Id, 1, key, Cancel)).Outcome;
     }
@@ -52,16 +52,16 @@ public sealed class AllowListTests
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         await using var ann = await HhsNode.StartAsync(new());
-        var (album, papers) = (await ann.CreateRecordAsync(), await ann.CreateRecordAsync());
-        await ann.OfferToAsync(papers.Id, new Audience.Keys([ann.KeyId]));
-        ann.AddPeer(relay.Address());
+        var (album, papers) = (await ann.Objects.CreateAsync<RecordHandle>(), await ann.Objects.CreateAsync<RecordHandle>());
+        await ann.Peers.OfferToAsync(papers.Id, new Audience.Keys([ann.KeyId]));
+        ann.Peers.Add(relay.Address());
         await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(album.Id, Cancel) is [_], "the relay has the album");
         ContentHash scan = await AddAsync(papers), photo = await AddAsync(album);
         await Eventually.Holds(() => relay.Journal.ReadIndex(photo).Count() == 2, "the relay has the photo");
         await Eventually.Holds(async () => (await ann.Kept.PendingAsync(null)).IsDone, "nothing more is offered");
         Assert.False(relay.Journal.Contains(scan, scan));
 
-        await ann.OfferToAsync(papers.Id, new Audience.Keys([relay.KeyId]));
+        await ann.Peers.OfferToAsync(papers.Id, new Audience.Keys([relay.KeyId]));
         await Eventually.Holds(() => relay.Journal.ReadIndex(scan).Count() == 2, "the relay has the scan, too");
 
         async Task<ContentHash> AddAsync(RecordHandle to)

@@ -107,7 +107,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     /// <summary>An attachment that was added on another device.</summary>
     public Attachment AddElsewhere(int size = 100)
     {
-        var attachment = Add(_other ??= NewPeer(new MemoryJournal(), null), size);
+        var attachment = Add(_other ??= NewPeer(new MemoryJournal(), identity: null), size);
         _logs[attachment.Id] = Run(_other.AskAsync<ObjectProtocol.Log>(attachment.Id, new ObjectProtocol.GetLog(0, int.MaxValue))).Entries;
         return attachment;
     }
@@ -118,12 +118,12 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     public IReadOnlyList<Entry> LogOf(Attachment attachment) => _logs[attachment.Id];
 
     public static Attachment OfNothing(int number, long size = 100) =>
-        Attachment.Create(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);
+        Attachment.Create(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, type: null, preview: null);
 
     public ObjectHandle NewMap(bool isPrivate = false) => Run(Peer.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed()), isPrivate: isPrivate));
 
     /// <summary>Writes an item as a typed map does.</summary>
-    public ContentHash Put(ObjectHandle map, string key, Literal.Map item) => Write(map, new MapMessages.Put([new StoredItem(key, true, item)]));
+    public ContentHash Put(ObjectHandle map, string key, Literal.Map item) => Write(map, new MapMessages.Put([new StoredItem(key, itself: true, item)]));
 
     public ContentHash Put(ObjectHandle map, string key, Attachment photo) => Put(map, key, Literal.Map.Of(("Name", key), ("Photo", photo.ToLiteral())));
 
@@ -184,7 +184,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     }
 
     private Attachment Add(IAttachmentHost host, int size) =>
-        Run(new AttachmentWriter(host, SystemRandom.Instance).AddAsync(new MemoryStream(new byte[size]), "fern.jpg", null, null, null, default));
+        Run(new AttachmentWriter(host, SystemRandom.Instance)
+            .AddAsync(new MemoryStream(new byte[size]), "fern.jpg", type: null, preview: null, progress: null, default));
 
     private LoopPeer NewPeer(IJournal journal, SecretKey? identity) => new(journal, _ => throw new NotSupportedException(), environment:
         new(Clock, SystemRandom.Instance, IsStepped: true) { IsOffline = true, IsSerial = true, Identity = identity });

@@ -72,7 +72,7 @@ public sealed class KeeperDeletingTests : IDisposable
         var (map, one, other) = (_bench.NewMap(), _bench.Add(), _bench.Add());
         var seen = Position.Of(_bench.Put(map, "changed", Literal.Map.Of(("Name", "Fern"))));
         foreach (var photo in (Attachment[])[one, other])
-            _bench.Write(map, new ObjectMessages.At(seen, new MapMessages.Put([new(key, true, Literal.Map.Of(("Photo", photo.ToLiteral())))])));
+            _bench.Write(map, new ObjectMessages.At(seen, new MapMessages.Put([new(key, itself: true, Literal.Map.Of(("Photo", photo.ToLiteral())))])));
         _bench.Pass(days: 35);
         Assert.True(_bench.Has(one) && _bench.Has(other));
     }
@@ -100,7 +100,7 @@ public sealed class KeeperDeletingTests : IDisposable
     {
         var photo = _bench.Add();
         var create = SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] });
-        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(create)), null);
+        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(create)), create: null);
         var stock = _bench.Run(space.AddCounterAsync("stock", 1));
         var picture = _bench.Run(space.AddRegisterAsync("picture"));
         var twin = new KeeperBench();
@@ -108,7 +108,7 @@ public sealed class KeeperDeletingTests : IDisposable
         twin.TakeFrom(_bench, space.Id);
         foreach (var (bench, sale) in ((KeeperBench, int)[])[(_bench, 1), (twin, 2)])
         {
-            var (at, value) = (new SpaceHandle(new(bench.Peer, space.Id), null), photo.ToLiteral().With("sale", sale));
+            var (at, value) = (new SpaceHandle(new(bench.Peer, space.Id), create: null), photo.ToLiteral().With("sale", sale));
             bench.Run(at.TransactAsync(tx => tx.Require(stock.AtLeast(1)).Decrement(stock).Set(picture, value), OnConflict.Review));
         }
         _bench.TakeFrom(twin, space.Id);
@@ -131,7 +131,7 @@ public sealed class KeeperDeletingTests : IDisposable
         _bench.Put(map, "ivy", unseen);
         _bench.Start(SecretKey.Generate(SystemRandom.Instance));
         _bench.Pass(days: 35);
-        Assert.Equal(new(0, 0, InDoubt: 2), _bench.Run(_bench.Keeper.FreeAsync()));
+        Assert.Equal(new(Count: 0, Bytes: 0, InDoubt: 2), _bench.Run(_bench.Keeper.FreeAsync()));
         Assert.True(_bench.Has(photo) && _bench.Has(unseen));
     }
 
@@ -188,7 +188,7 @@ public sealed class KeeperDeletingTests : IDisposable
     {
         var (map, list) = (_bench.NewMap(), _bench.NewMap());
         _bench.Connect(isRelay: true);
-        _bench.Put(map, "trap", Attachment.Create(list.Id, new byte[32], "x", 100, null, null));
+        _bench.Put(map, "trap", Attachment.Create(list.Id, new byte[32], "x", 100, type: null, preview: null));
         _bench.Pass(seconds: 1);
         _bench.Write(map, new MapMessages.Remove("trap"));
         _bench.Pass(days: 35);

@@ -93,7 +93,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Put(map, "fern", KeeperBench.OfNothing(1));
         _bench.Pass(seconds: 3600);
         Assert.InRange(_bench.Calls.Count, 9, 12);
-        Assert.Equal(new(1, 100, Missing: 1, 0, 0, 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
+        Assert.Equal(new(ToFetch: 1, BytesToFetch: 100, Missing: 1, ToOffer: 0, Declined: 0, WithoutSpace: 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
         _bench.Write(map, new MapMessages.Remove("fern"));
         _bench.Pass(days: 1);
         _bench.Calls.Clear();
@@ -157,7 +157,8 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.FreeBytes = () => _bench.Settings.FreeMin + 99_999;
         foreach (var photo in photos) _bench.Put(map, photo.Id.Short, photo);
         _bench.Pass(seconds: 100);
-        Assert.Equal(new(3, 300_000, 0, 0, 0, WithoutSpace: 3), _bench.Run(_bench.Keeper.PendingAsync(null)));
+        Assert.Equal(new(ToFetch: 3, BytesToFetch: 300_000, Missing: 0, ToOffer: 0, Declined: 0, WithoutSpace: 3),
+            _bench.Run(_bench.Keeper.PendingAsync(null)));
         _bench.FreeBytes = () => _bench.Settings.FreeMin + 100_000;
         _bench.Pass(seconds: 100);
         Assert.Equal(2, photos.Count(_bench.Has));
@@ -234,7 +235,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Connect(isRelay: true).IsFull = true;
         _bench.Put(map, "fern", _bench.Add());
         _bench.Pass(days: 0.5);
-        Assert.Equal(new(0, 0, 0, 0, Declined: 1, 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
+        Assert.Equal(new(ToFetch: 0, BytesToFetch: 0, Missing: 0, ToOffer: 0, Declined: 1, WithoutSpace: 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
         for (int day = 0; day < 100; day++, _bench.Calls.Clear(), _bench.Pass(days: 1)) days.AddRange(_bench.Calls.Select(_ => day));
         Assert.Equal([0, 1, 3, 7, 15, 31, 61, 91], days);
     }

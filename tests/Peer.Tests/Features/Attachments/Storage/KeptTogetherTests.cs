@@ -26,7 +26,7 @@ public sealed class KeptTogetherTests
         {
             Peers = [ann.Address()], Attachments = new() { FetchMax = 1000 }, Objects = new() { FetchTimeout = Hang.Wait },
         });
-        var hers = await ann.CreateRecordAsync();
+        var hers = await ann.Objects.CreateAsync<RecordHandle>();
         var preview = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..1000]), "small.jpg");
         var fern = await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg", preview: preview);
         await hers.SetAsync("fern", fern.ToLiteral());
@@ -34,7 +34,7 @@ public sealed class KeptTogetherTests
         var ivy = await bob.Attachments.AddAsync(new MemoryStream(Bytes), "ivy.jpg");
         await his.SetAsync("ivy", ivy.ToLiteral());
 
-        await Eventually.Holds(async () => await bob.Attachments.StatusAsync(preview) == new AttachmentStatus(1000, true), "the preview has come");
+        await Eventually.Holds(async () => await bob.Attachments.StatusAsync(preview) == new AttachmentStatus(1000, IsElsewhere: true), "the preview has come");
         await Eventually.Holds(async () => (await bob.Attachments.StatusAsync(ivy)).IsElsewhere, "Ann has Bob's photo");
         Assert.Equal(0, (await bob.Attachments.StatusAsync(fern)).Here);
         Assert.Equal(Bytes, await ReadAsync(bob.Attachments, fern));
@@ -51,7 +51,7 @@ public sealed class KeptTogetherTests
         await using var hub = await HhsNode.StartAsync(settings with { Listen = Listening.Listen });
         settings = settings with { Peers = [hub.Address()] };
         await using HhsNode ann = await HhsNode.StartAsync(settings), bob = await HhsNode.StartAsync(settings);
-        var (album, film) = (await hub.CreateRecordAsync(), await ann.Attachments.AddAsync(new MemoryStream(Bytes), "party.mp4"));
+        var (album, film) = (await hub.Objects.CreateAsync<RecordHandle>(), await ann.Attachments.AddAsync(new MemoryStream(Bytes), "party.mp4"));
         await new RecordHandle(await ann.OpenAsync(album.Id)).SetAsync("party", film.ToLiteral());
         await bob.OpenAsync(album.Id);
         await Eventually.Holds(async () => await bob.Kept.ListAsync(album.Id) is [_], "Bob has the reference");
@@ -67,7 +67,7 @@ public sealed class KeptTogetherTests
         await using (var phone = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync))
         {
             log = await phone.CreateAsync(LogPayloads.Create("photos"));
-            photo = await phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", null, null, null, Cancel);
+            photo = await phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", type: null, preview: null, progress: null, Cancel);
             await new LogHandle(log).AppendAsync(photo.ToLiteral());
             phone.AddPeer(relay.Address());
             await Eventually.Holds(async () => (await phone.AttachmentReader.StatusAsync(photo, Cancel)).IsElsewhere, "the relay has the photo");
@@ -93,7 +93,7 @@ public sealed class KeptTogetherTests
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true }, Identity = keys[0] });
         var patient = Listening with { Objects = new() { FetchTimeout = Hang.Wait } };
         await using var ann = await HhsNode.StartAsync(patient with { Peers = [relay.Address()], Identity = keys[1] });
-        var (plants, photo) = (await ann.CreateRecordAsync(), await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg"));
+        var (plants, photo) = (await ann.Objects.CreateAsync<RecordHandle>(), await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg"));
         await plants.SetAsync("fern", photo.ToLiteral());
         await Eventually.Holds(async () => await ann.Kept.ListAsync(plants.Id) is [{ IsElsewhere: true }], "the relay has the photo");
         await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(plants.Id, Cancel) is [_], "the relay takes part");
@@ -111,7 +111,7 @@ public sealed class KeptTogetherTests
         await using var node = isPage ? null : await HhsNode.StartAsync(new() { Peers = [laptop.Address()] });
         await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
         page?.AddPeer(laptop.Address());
-        var album = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("album"))) : await node!.CreateRecordAsync();
+        var album = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("album"))) : await node!.Objects.CreateAsync<RecordHandle>();
         var video = await (isPage ? new(page!) : node!.Attachments).AddAsync(new MemoryStream(Bytes), "wedding.mp4");
         await album.SetAsync("video", video.ToLiteral());
         await laptop.OpenAsync(album.Id);
@@ -122,7 +122,7 @@ public sealed class KeptTogetherTests
         await Eventually.Holds(async () => await Record.ExceptionAsync(DropAsync) is null, "the laptop has shown the video");
         Assert.False((page?.Journal ?? node!.Journal).Contains(album.Id, album.Id));
 
-        Task DropAsync() => isPage ? page!.Device.DropIfSyncedAsync(album.Id) : node!.DropIfSyncedAsync(album.Id);
+        Task DropAsync() => isPage ? page!.Device.DropIfSyncedAsync(album.Id) : node!.Objects.DropIfSyncedAsync(album.Id);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,11 +131,11 @@ public sealed class KeptTogetherTests
         var hosting = Listening with { Relay = new() { Enabled = true }, Identity = SecretKey.Generate(SystemRandom.Instance) };
         await using var ann = await HhsNode.StartAsync(new());
         var photo = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
-        await (await ann.CreateRecordAsync()).SetAsync("fern", photo.ToLiteral());
+        await (await ann.Objects.CreateAsync<RecordHandle>()).SetAsync("fern", photo.ToLiteral());
         for (int disk = 0; disk < 2; disk++)
         {
             await using var relay = await HhsNode.StartAsync(hosting);
-            ann.AddPeer(relay.Address());
+            ann.Peers.Add(relay.Address());
             await Eventually.Holds(() => relay.Journal.ReadIndex(photo.Id).Count() == 2, "the relay has the photo");
             await Eventually.Holds(() => new AttachmentRecords(ann.Journal).Find(photo.Id)!.Peers is [{ HasAll: true }], "Ann has noted that");
         }
@@ -153,10 +153,10 @@ public sealed class KeptTogetherTests
             for (int i = 0; i < photos.Length; i++) photos[i] = await phone.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
             foreach (var photo in photos) await Eventually.Holds(async () => (await phone.Attachments.StatusAsync(photo)).IsElsewhere, "the relay has it");
         }
-        await (await relay.CreateRecordAsync()).SetAsync("fern", photos[0].ToLiteral());
+        await (await relay.Objects.CreateAsync<RecordHandle>()).SetAsync("fern", photos[0].ToLiteral());
         await Eventually.Holds(() => relay.Journal.Settings(StoreKeys.Attachment).Count == 1, "it is noted as the operator's");
         await Eventually.Holds(() => clock.Leap() && !relay.Journal.Contains(photos[1].Id, photos[1].Id), "the other one is dropped");
-        Assert.Contains(await relay.HostedAsync(), hosted => hosted.Id == photos[0].Id);
+        Assert.Contains(await relay.Peers.HostedAsync(), hosted => hosted.Id == photos[0].Id);
         Assert.Equal(Bytes[..100], await ReadAsync(relay.Attachments, photos[0]));
     }
 

@@ -157,5 +157,5 @@ public sealed class OnlyCopyTests : IDisposable
         }
     }
 
-    private static readonly PendingAttachments Nothing = new(0, 0, 0, 0, 0, 0);
+    private static readonly PendingAttachments Nothing = new(ToFetch: 0, BytesToFetch: 0, Missing: 0, ToOffer: 0, Declined: 0, WithoutSpace: 0);
 }

@@ -142,7 +142,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     private SpaceHandle NewSpace(LoopPeer peer) =>
-        new(_bench.Run(peer.CreateAsync(SpacePayloads.Create(new() { Seed = "shop", Creators = [peer.Identity.PublicKey] }))), null);
+        new(_bench.Run(peer.CreateAsync(SpacePayloads.Create(new() { Seed = "shop", Creators = [peer.Identity.PublicKey] }))), create: null);
 
     private sealed record Article(Attachment Photo);
 
