@@ -34,9 +34,9 @@ internal static partial class Parsers
     private static readonly Lazy<byte[][]> Archives = new(() => Task.Run(async () =>
     {
         await using var node = await HhsNode.StartAsync(new());
-        var team = await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var notes = await node.CreateLogAsync(team.Require(("append", "write")));
-        var map = await node.CreateRecordAsync();
+        var team = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var notes = await node.Objects.CreateAsync<LogHandle>(authority: team.Require(("append", "write")));
+        var map = await node.Objects.CreateAsync<RecordHandle>();
         await map.SetAsync("name", "Ann");
         await map.SetAsync("name", "Bob");
         return new[] { await ExportAsync(node, map.Id), await ExportAsync(node, notes.Id) };
@@ -45,7 +45,7 @@ internal static partial class Parsers
     private static async Task<byte[]> ExportAsync(HhsNode node, ContentHash id)
     {
         using var packed = new MemoryStream();
-        await new ArchiveExport(node.Journal, packed, null, default).WriteAsync([id]);
+        await new ArchiveExport(node.Journal, packed, progress: null, cancel: default).WriteAsync([id]);
         using var text = new MemoryStream();
         await new GZipStream(new MemoryStream(packed.ToArray()), CompressionMode.Decompress).CopyToAsync(text);
         return text.ToArray();
@@ -75,7 +75,7 @@ internal static partial class Parsers
         packed.Position = 0;
         return Task.Run(async () =>
         {
-            var report = await new ArchiveImport(Importing.Value, Importing.Value.Journal, packed, null, default).ReadAsync();
+            var report = await new ArchiveImport(Importing.Value, Importing.Value.Journal, packed, progress: null, cancel: default).ReadAsync();
             // The next input finds none of it.
             foreach (var one in report.Objects.Where(one => one.New > 0).Reverse()) await Importing.Value.DropAsync(one.Id);
             return report.Stopped switch

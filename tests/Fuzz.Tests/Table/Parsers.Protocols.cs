@@ -97,7 +97,8 @@ internal static partial class Parsers
 
     private static byte[] SealedPresence() => PresenceKeys.Seal(default, PresenceFrame.NameOf(default, 1), "{}"u8, new FixedNonce())!;
 
-    private static byte[] Presence(byte[] value) => new PresenceFrame(default, [new(default, 1, 0, value), new(new(1, 2), 3, 35, "{}"u8.ToArray())]).Write();
+    private static byte[] Presence(byte[] value) =>
+        new PresenceFrame(default, [new(Session: default, When: 1, Age: 0, value), new(new(1, 2), When: 3, Age: 35, "{}"u8.ToArray())]).Write();
 
     // As far as a page that watches reads it, in an open object and in a private one.
     private static Reading ReadPresence(byte[] bytes)

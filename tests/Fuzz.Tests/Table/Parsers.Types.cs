@@ -146,8 +146,10 @@ internal static partial class Parsers
         Literal.Map[] all =
         [
             SpacePayloads.Member("more", CounterPayloads.Create("c", 1)), SpacePayloads.Op(stock, CounterPayloads.Add(1)), SpacePayloads.Op(seat, RegisterPayloads.Set("ann")), SpacePayloads.Seal,
-            SpacePayloads.Transact([SpacePayloads.Condition(stock, "atLeast", "1")], [(stock, CounterPayloads.Add(-1)), (seat, RegisterPayloads.Set("bob"))], true),
-            SpacePayloads.Transact([SpacePayloads.Condition(seat, "is", "ann")], [(seat, RegisterPayloads.Clear)], false), SpacePayloads.Resolve(log.HashOf(1), true),
+            SpacePayloads.Transact([SpacePayloads.Condition(stock, "atLeast", "1")], [(stock, CounterPayloads.Add(-1)), (seat, RegisterPayloads.Set("bob"))],
+                isReviewed: true),
+            SpacePayloads.Transact([SpacePayloads.Condition(seat, "is", "ann")], [(seat, RegisterPayloads.Clear)], isReviewed: false),
+            SpacePayloads.Resolve(log.HashOf(1), isRetried: true),
         ];
         return all.Select(operation => operation.With("nonce", "m"));
     }

@@ -67,7 +67,7 @@ public class HistoryClockTests
         var max = HistoryClock.Max(clock, next);
         var differences = HistoryClock.Differences(clock, max);
         long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.Equal([new ClockDifference(12345, 12346, 999_999)], differences);
+        Assert.Equal([new ClockDifference(Chain: 12345, Left: 12346, Right: 999_999)], differences);
         Assert.InRange(allocated, 0, 4096);
     }
 

@@ -200,18 +200,18 @@ public sealed class GuardedObjectTests
     public void The_settings_of_an_authority_have_their_limits()
     {
         var create = BoxType.Create(Rules);
-        AssertValid(true, create);
-        AssertValid(false, create.With("capabilityRef", "x"));
-        AssertValid(false, create.Without("capabilityRef"));
-        AssertValid(false, create.Without("capRequirements"));
-        AssertValid(false, create.With("capRequirements", Literal.Map.Of(("shout", "write"))));
-        AssertValid(true, create.With("capRequirements", Literal.Map.Of(("put", new string('x', 256)))));
-        AssertValid(false, create.With("capRequirements", Literal.Map.Of(("put", new string('x', 257)))));
-        AssertValid(true, create.With("refAdvance", Names(64, 256)));
-        AssertValid(false, create.With("refAdvance", Names(65, 256)));
-        AssertValid(false, create.With("refAdvance", Names(1, 257)));
-        AssertValid(false, create.With("refAdvanceCreators", "no"));
-        AssertValid(false, BoxType.Create().With("refAdvanceCreators", false));
+        AssertValid(valid: true, create);
+        AssertValid(valid: false, create.With("capabilityRef", "x"));
+        AssertValid(valid: false, create.Without("capabilityRef"));
+        AssertValid(valid: false, create.Without("capRequirements"));
+        AssertValid(valid: false, create.With("capRequirements", Literal.Map.Of(("shout", "write"))));
+        AssertValid(valid: true, create.With("capRequirements", Literal.Map.Of(("put", new string('x', 256)))));
+        AssertValid(valid: false, create.With("capRequirements", Literal.Map.Of(("put", new string('x', 257)))));
+        AssertValid(valid: true, create.With("refAdvance", Names(64, 256)));
+        AssertValid(valid: false, create.With("refAdvance", Names(65, 256)));
+        AssertValid(valid: false, create.With("refAdvance", Names(1, 257)));
+        AssertValid(valid: false, create.With("refAdvanceCreators", "no"));
+        AssertValid(valid: false, BoxType.Create().With("refAdvanceCreators", false));
 
         static void AssertValid(bool valid, Literal.Map payload) => Assert.Equal(valid, new BoxType().CheckCreate(payload, BoxType.Registry, null) is null);
         static Literal.Array Names(int count, int units) => new([.. Enumerable.Repeat((Literal)new string('x', units), count)]);

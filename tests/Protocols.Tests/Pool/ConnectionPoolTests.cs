@@ -30,7 +30,7 @@ public class ConnectionPoolTests
     private static string Survivor(ConnectionPool pool, KeyId remote, NodeInstance instance, string dialled, string came, bool dialledFirst, int late)
     {
         PooledConnection mine = new(new(dialled), remote, instance, "ws://there", At(dialledFirst ? 0 : late));
-        PooledConnection theirs = new(new(came), remote, instance, null, At(dialledFirst ? late : 0));
+        PooledConnection theirs = new(new(came), remote, instance, Dialled: null, At(dialledFirst ? late : 0));
         foreach (var connection in dialledFirst ? new[] { mine, theirs } : [theirs, mine]) pool.Admit(connection);
         return Assert.Single(pool.Connections).Peer.Text;
     }
@@ -55,7 +55,7 @@ public class ConnectionPoolTests
     {
         var pool = Pool();
         pool.Admit(new(new("old"), Key(1), Node(1), "ws://there", At(0)));
-        Assert.Equal(new PoolVerdict.Kept(new PeerId("old")), pool.Admit(new(new("new"), Key(1), Node(1), null, At(11))));
+        Assert.Equal(new PoolVerdict.Kept(new PeerId("old")), pool.Admit(new(new("new"), Key(1), Node(1), Dialled: null, At(11))));
         Assert.Equal("new", Assert.Single(pool.Of(Key(1))).Peer.Text);
     }
 
@@ -66,8 +66,8 @@ public class ConnectionPoolTests
         pool.Admit(new(new("a"), Key(1), Node(1), "ws://one", At(0)));
         Assert.Equal(new PoolVerdict.Duplicate(new("a")), pool.Admit(new(new("b"), Key(1), Node(1), "ws://two", At(60))));
         pool = Pool();
-        pool.Admit(new(new("a"), Key(1), Node(1), null, At(0)));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("b"), Key(1), Node(1), null, At(1))));
+        pool.Admit(new(new("a"), Key(1), Node(1), Dialled: null, At(0)));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("b"), Key(1), Node(1), Dialled: null, At(1))));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public class ConnectionPoolTests
         foreach (var (own, remote) in new[] { (Key(0), Key(1)), (Key(1), Key(0)) })
         {
             var pool = new ConnectionPool(own, Node(0), 8);
-            foreach (string came in new[] { "from IPv4", "from IPv6" }) pool.Admit(new(new(came), remote, Node(1), null, At(0)));
+            foreach (string came in new[] { "from IPv4", "from IPv6" }) pool.Admit(new(new(came), remote, Node(1), Dialled: null, At(0)));
             foreach (string dialled in new[] { "ws://one", "ws://two" }) pool.Admit(new(new(dialled), remote, Node(1), dialled, At(0)));
             // The other side closes what it has dialled too much, and nothing else.
             Assert.InRange(pool.Connections.Count(connection => connection.Dialled is not null), 0, 1);
@@ -87,34 +87,34 @@ public class ConnectionPoolTests
     public void Two_devices_under_one_key_both_stay_up_to_the_bound()
     {
         var pool = new ConnectionPool(Key(0), Node(0), 3);
-        for (int i = 0; i < 3; i++) Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new($"p{i}"), Key(1), Node((ulong)i + 1), null, At(0))));
-        Assert.Equal(RejectCode.OverLimit, Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("p3"), Key(1), Node(9), null, At(0)))).Why.Code);
+        for (int i = 0; i < 3; i++) Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new($"p{i}"), Key(1), Node((ulong)i + 1), Dialled: null, At(0))));
+        Assert.Equal(RejectCode.OverLimit, Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("p3"), Key(1), Node(9), Dialled: null, At(0)))).Why.Code);
         pool.Remove(new("p0"));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("p3"), Key(1), Node(9), null, At(0))));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("p3"), Key(1), Node(9), Dialled: null, At(0))));
     }
 
     [Fact]
     public void Originals_are_told_apart_by_the_address_dialled()
     {
         var pool = Pool();
-        pool.Admit(new(new("in"), Key(1), null, null, At(0)));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("a"), Key(1), null, "ws://a", At(0))));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("b"), Key(1), null, "ws://b", At(0))));
-        Assert.Equal(new PoolVerdict.Duplicate(new("a")), pool.Admit(new(new("a2"), Key(1), null, "ws://a", At(99))));
+        pool.Admit(new(new("in"), Key(1), Instance: null, Dialled: null, At(0)));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("a"), Key(1), Instance: null, "ws://a", At(0))));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("b"), Key(1), Instance: null, "ws://b", At(0))));
+        Assert.Equal(new PoolVerdict.Duplicate(new("a")), pool.Admit(new(new("a2"), Key(1), Instance: null, "ws://a", At(99))));
     }
 
     [Fact]
     public void The_node_itself_and_the_blocked_are_refused_and_another_device_of_ours_is_not()
     {
         var pool = Pool();
-        Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("self"), Key(0), Node(0), null, At(0))));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("device"), Key(0), Node(7), null, At(0))));
-        pool.Admit(new(new("bad"), Key(2), Node(1), null, At(0)));
+        Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("self"), Key(0), Node(0), Dialled: null, At(0))));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("device"), Key(0), Node(7), Dialled: null, At(0))));
+        pool.Admit(new(new("bad"), Key(2), Node(1), Dialled: null, At(0)));
         Assert.Equal("bad", Assert.Single(pool.Block(Key(2))).Peer.Text);
-        Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("again"), Key(2), Node(1), null, At(0))));
+        Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("again"), Key(2), Node(1), Dialled: null, At(0))));
         pool.Remove(new("bad"));
         pool.Unblock(Key(2));
-        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("again"), Key(2), Node(1), null, At(0))));
+        Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new("again"), Key(2), Node(1), Dialled: null, At(0))));
     }
 
     private static ConnectionPool Pool() => new(Key(0), Node(0), 8);

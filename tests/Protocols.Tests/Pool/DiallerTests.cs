@@ -65,7 +65,7 @@ public class DiallerTests
         Assert.Empty(bench.Take().OfType<DialEffect.Dial>());
 
         if (phase == "dial") bench.Dialler.Failed(Ann, "the old network is gone", bench.Now);
-        else bench.Dialler.Ended(session, new(null, null), bench.Now);
+        else bench.Dialler.Ended(session, new(Why: null, OpenFor: null), bench.Now);
         Assert.Equal(0, bench.UntilDial());
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
         Assert.InRange(bench.UntilDial(), 0.75, 1);
@@ -132,7 +132,7 @@ public class DiallerTests
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
-        Assert.Equal([new DialEffect.ReportFailure(Ann, null, "nobody is there", false)], bench.Take());
+        Assert.Equal([new DialEffect.ReportFailure(Ann, Why: null, "nobody is there", IsRefusedLocally: false)], bench.Take());
         bench.Dialler.TopicsOpened(areFirst: false, bench.Now);
         Assert.Empty(bench.Take());
         bench.Dialler.TopicsOpened(areFirst: true, bench.Now);

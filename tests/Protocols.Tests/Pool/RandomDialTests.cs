@@ -153,7 +153,7 @@ public class RandomDialTests
             _sessions.Remove(session);
             _greeting.Remove(session);
             var open = new SessionEnd(Chance() ? new(RejectCode.TimedOut, "silent") : null, TimeSpan.FromSeconds(_random.Next(20)), Chance(), Chance());
-            Dialler.Ended(session, Any([open, open, new(null, null), Declined($"topic {_random.Next(3)}"), Declined(null)]), Now);
+            Dialler.Ended(session, Any([open, open, new(Why: null, OpenFor: null), Declined($"topic {_random.Next(3)}"), Declined(null)]), Now);
         }
 
         private bool Chance() => _random.Next(2) == 0;

@@ -17,7 +17,7 @@ public sealed class PeerSessionTests
         Assert.Equal((SessionPhase.Open, SessionPhase.Open), (pair.Dialler.Session.Phase, pair.Listener.Session.Phase));
         Assert.Equal([B], pair.Dialler.Joined);
         Assert.Equal([B], pair.Listener.Joined);
-        Assert.Equal([new SessionEffect.Declined(A, false)], pair.Dialler.All<SessionEffect.Declined>());
+        Assert.Equal([new SessionEffect.Declined(A, IsAll: false)], pair.Dialler.All<SessionEffect.Declined>());
 
         Assert.True(pair.Dialler.Session.TrySend(B, "hello"u8, "token"));
         Assert.False(pair.Dialler.Session.TrySend(A, "hello"u8, null));
@@ -223,7 +223,8 @@ public sealed class PeerSessionTests
         silent.Session.Start();
         silent.Session.Topics.StopSyncing(A);   // nobody takes part in anything yet
         silent.Session.TimerFired(SessionTimer.Deadline, TimeSpan.FromSeconds(10));
-        Assert.Equal([new SessionEffect.ArmTimer(SessionTimer.Deadline, TimeSpan.FromSeconds(10)), new SessionEffect.Close(new(RejectCode.TimedOut, "no message 1"), true)], Take(silent.Session));
+        Assert.Equal([new SessionEffect.ArmTimer(SessionTimer.Deadline, TimeSpan.FromSeconds(10)),
+            new SessionEffect.Close(new(RejectCode.TimedOut, "no message 1"), IsFault: true)], Take(silent.Session));
     }
 
     [Fact]

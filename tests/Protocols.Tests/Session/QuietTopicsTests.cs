@@ -108,7 +108,7 @@ public sealed class QuietTopicsTests
         var (roundTrip, each) = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(millisecondsEach));
         sender.OnRoundTrip(roundTrip);
         byte[] frame = new byte[Piece];
-        for (int i = 0; i < 400; i++) sender.Send(Film, frame, Piece, null, default);
+        for (int i = 0; i < 400; i++) sender.Send(Film, frame, Piece, from: null, now: default);
         var (pongs, now, lineFreeAt, ping, most) = (new Queue<TimeSpan>(), TimeSpan.Zero, TimeSpan.Zero, 1UL << 63, 0);
         while (true)
         {

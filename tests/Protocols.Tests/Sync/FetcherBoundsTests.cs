@@ -28,7 +28,7 @@ public class FetcherBoundsTests
         {
             Assert.InRange(host.Sync.PendingEntries, 0, 600);
             var request = host.Sent(peer).OfType<SyncMessage.HeaderRequest>().Single();
-            host.Hear(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, 100, false, 0));
+            host.Hear(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, HeaderCount: 100, Complete: false, PayloadCount: 0));
             host.Hear(peer, new SyncMessage.HeaderBatch(request.RequestId, 0, chain[at..(at + 100)]));
         }
         Assert.Equal(50, host.ChargeOf(peer));
@@ -48,7 +48,7 @@ public class FetcherBoundsTests
         foreach (var (peer, copy) in strangers)
         {
             string id = host.Sent(peer).OfType<SyncMessage.HeaderRequest>().First().RequestId;
-            host.Hear(peer, new SyncMessage.HeaderResponseMeta(id, 200, false, 0));
+            host.Hear(peer, new SyncMessage.HeaderResponseMeta(id, HeaderCount: 200, Complete: false, PayloadCount: 0));
             host.Hear(peer, new SyncMessage.HeaderBatch(id, 0, copy.Headers()[..200]));
         }
         var honest = host.Join("honest");
@@ -187,7 +187,7 @@ public class FetcherBoundsTests
         host.Pass(SyncSettings.Default.RequestTimeout);
         for (int i = 1; i <= 3; i++)
         {
-            host.Hear(peer, new SyncMessage.HeaderResponseMeta("nobody asked", 1, false, 0));
+            host.Hear(peer, new SyncMessage.HeaderResponseMeta("nobody asked", HeaderCount: 1, Complete: false, PayloadCount: 0));
             Assert.Equal(10 * i, host.ChargeOf(peer));
         }
     }
@@ -200,7 +200,7 @@ public class FetcherBoundsTests
         host.Hear(peer, "rubbish"u8.ToArray());
         host.Sent(peer);
         host.Hear(peer, copy.Frontier());
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 10, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 10, AutoPayload: true));
         host.Pass(TimeSpan.FromMinutes(2));
         host.Write("more");
         Assert.Empty(host.Sent(peer));
@@ -256,7 +256,7 @@ public class FetcherBoundsTests
 
     private static IEnumerable<SyncMessage> Answer(MemoryReplica copy, string id)
     {
-        yield return new SyncMessage.HeaderResponseMeta(id, copy.Count - 1, true, copy.Count - 1);
+        yield return new SyncMessage.HeaderResponseMeta(id, copy.Count - 1, Complete: true, copy.Count - 1);
         yield return new SyncMessage.HeaderBatch(id, 0, copy.Headers());
         yield return new SyncMessage.PayloadResponseMeta(id, copy.Count - 1);
         int sequence = 0;

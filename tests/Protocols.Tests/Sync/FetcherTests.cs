@@ -73,7 +73,7 @@ public class FetcherTests
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
-        host.Hear(peer, new SyncMessage.HeaderResponseMeta(id, 4, false, 0));
+        host.Hear(peer, new SyncMessage.HeaderResponseMeta(id, HeaderCount: 4, Complete: false, PayloadCount: 0));
         host.Hear(peer, new SyncMessage.HeaderBatch(id, 0, copy.Headers()[..4]));
         Assert.Equal([copy.Headers()[4].Hash], host.Sent(peer).OfType<SyncMessage.HeaderRequest>().Single().Start);
     }
@@ -144,7 +144,7 @@ public class FetcherTests
             case "batch before meta": Batch(0, headers); break;
             case "second meta": Meta(); Meta(); break;
             case "more headers than asked": Meta(int.MaxValue); break;
-            case "payloads without completeness": Meta(6, false); break;
+            case "payloads without completeness": Meta(count: 6, complete: false); break;
             case "wrong payload": Good(); host.Hear(liar, new SyncMessage.PayloadMsg(id, 0, last, "lie")); break;
             case "unasked payload": Good(); host.Hear(liar, new SyncMessage.PayloadMsg(id, 0, Strange, "lie")); break;
             case "payload out of sequence": Good(); host.Hear(liar, copy.Payload(id, 1, last)); break;
@@ -159,7 +159,7 @@ public class FetcherTests
             case "more payloads than headers": Meta(); Batch(0, headers); PayloadMeta(7); break;
             case "payloads before headers": Meta(); PayloadMeta(); break;
             case "answer to nothing": for (int i = 0; i < 9; i++) host.Hear(liar, new SyncMessage.PayloadResponseMeta($"never {i}", 1)); break;   // a few are forgiven
-            case "no headers for its own tip": Meta(0, true, 0); break;
+            case "no headers for its own tip": Meta(count: 0, complete: true, payloads: 0); break;
             case "garbage": host.Hear(liar, "{]"u8.ToArray()); break;
             default: throw new ArgumentException(lie);
         }
@@ -219,7 +219,7 @@ public class FetcherTests
         host.Hear(peer, copy.Frontier());
         var request = host.Sent(peer).OfType<SyncMessage.HeaderRequest>().Single();
         Assert.Equal(copy.Frontier, request.Start);   // new to us, until its header shows what it stands on
-        host.Hear(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, 1, false, 0));
+        host.Hear(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, HeaderCount: 1, Complete: false, PayloadCount: 0));
         host.Hear(peer, new SyncMessage.HeaderBatch(request.RequestId, 0, copy.Headers()[..1]));
         Assert.Equal(0, host.Sync.PendingEntries);
     }

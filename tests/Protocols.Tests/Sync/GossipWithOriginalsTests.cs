@@ -101,7 +101,7 @@ public class GossipWithOriginalsTests
         Assert.Equal(Position.Of(invented, host.Replica.Entries.ElementAt(3), host.Replica.Frontier[0]), told[1].Frontier);
 
         // That takes up its other peers for as long as it stands: until it asks us.
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, told[1].Frontier, has.Frontier, 1_024, false));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, told[1].Frontier, has.Frontier, MaxHeaders: 1_024, AutoPayload: false));
         Assert.Equal(host.Replica.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
     }
 
@@ -142,7 +142,7 @@ public class GossipWithOriginalsTests
         var peer = host.Join("original", PeerKind.Original);
         var has = PeerCopy.Linear(2).Frontier();
         host.Hear(peer, has);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, has.Frontier, 1_024, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, has.Frontier, MaxHeaders: 1_024, AutoPayload: true));
         host.Pass(TimeSpan.FromSeconds(0.4));
         var payloads = host.Sent(peer).OfType<SyncMessage.PayloadMsg>().ToArray();
         Assert.Equal([0, 1, 2], payloads.Select(m => m.Sequence));
@@ -175,7 +175,7 @@ public class GossipWithOriginalsTests
         var told = host.Sent(peer).OfType<SyncMessage.NewFrontier>().Last().Frontier;
         var elsewhere = PeerCopy.Linear(2_000);
         var header = elsewhere.Write("elsewhere");
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, [header.Hash], [], 1_024, false));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, [header.Hash], [], MaxHeaders: 1_024, AutoPayload: false));
         Assert.Equal(0, host.Sent<SyncMessage.HeaderResponseMeta>(peer).HeaderCount);
         host.Write("something else");
         host.Pass(TimeSpan.FromMilliseconds(100));
@@ -229,8 +229,8 @@ public class GossipWithOriginalsTests
         var ours = host.Write("ours");
         host.Hear(peer, new SyncMessage.NewFrontier(host.Replica.Id, [theirs.Hash]));
         host.Sent(peer);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, [ours.Hash], [theirs.Hash], 1_024, false));
-        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", 1, true, 0), host.Sent<SyncMessage.HeaderResponseMeta>(peer));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, [ours.Hash], [theirs.Hash], MaxHeaders: 1_024, AutoPayload: false));
+        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", HeaderCount: 1, Complete: true, PayloadCount: 0), host.Sent<SyncMessage.HeaderResponseMeta>(peer));
     }
 
     [Fact]
@@ -240,8 +240,8 @@ public class GossipWithOriginalsTests
         var peer = host.Join("other", PeerKind.Original);
         host.Hear(peer, host.Replica.Frontier());
         host.Sent(peer);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 1_024, false));
-        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", 4, true, 0), host.Sent<SyncMessage.HeaderResponseMeta>(peer));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 1_024, AutoPayload: false));
+        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", HeaderCount: 4, Complete: true, PayloadCount: 0), host.Sent<SyncMessage.HeaderResponseMeta>(peer));
     }
 
     [Fact]

@@ -247,7 +247,7 @@ internal static class PeerCopy
 
     public static void ServeHeaders(this Host host, PeerId peer, MemoryReplica copy, string requestId, bool auto)
     {
-        host.Hear(peer, new SyncMessage.HeaderResponseMeta(requestId, copy.Count - 1, true, auto ? copy.Count - 1 : 0));
+        host.Hear(peer, new SyncMessage.HeaderResponseMeta(requestId, copy.Count - 1, Complete: true, auto ? copy.Count - 1 : 0));
         host.Hear(peer, new SyncMessage.HeaderBatch(requestId, 0, copy.Headers()));
     }
 

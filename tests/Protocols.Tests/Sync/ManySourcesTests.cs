@@ -32,7 +32,7 @@ public class ManySourcesTests
         var (host, peer, copy) = PeerCopy.Told(10);
         host.Join("keeps the clock going");
         string walk = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
-        host.Hear(peer, new SyncMessage.HeaderResponseMeta(walk, 10, true, 10));
+        host.Hear(peer, new SyncMessage.HeaderResponseMeta(walk, HeaderCount: 10, Complete: true, PayloadCount: 10));
         host.Hear(peer, new SyncMessage.HeaderBatch(walk, 0, copy.Headers()[..6]));
         host.Leave(peer);
         host.Pass(TimeSpan.FromSeconds(seconds));
@@ -43,7 +43,7 @@ public class ManySourcesTests
         host.Hear(again, copy.Frontier());
         var asked = host.Sent(again).OfType<SyncMessage.HeaderRequest>().Single();
         Assert.Equal(kept ? copy.Headers()[6].Hash : copy.Frontier[0], Assert.Single(asked.Start));
-        host.Hear(again, new SyncMessage.HeaderResponseMeta(asked.RequestId, kept ? 4 : 10, true, 0));
+        host.Hear(again, new SyncMessage.HeaderResponseMeta(asked.RequestId, kept ? 4 : 10, Complete: true, PayloadCount: 0));
         host.Hear(again, new SyncMessage.HeaderBatch(asked.RequestId, 0, copy.Headers()[(kept ? 6 : 0)..]));
         host.Answer(again, copy);
         Assert.Equal(copy.Count, host.Replica.Count);
@@ -191,11 +191,11 @@ public class ManySourcesTests
     {
         var headers = copy.Headers();
         var first = host.Sent(peer).OfType<SyncMessage.HeaderRequest>().Single();
-        host.Hear(peer, new SyncMessage.HeaderResponseMeta(first.RequestId, first.MaxHeaders, false, 0));
+        host.Hear(peer, new SyncMessage.HeaderResponseMeta(first.RequestId, first.MaxHeaders, Complete: false, PayloadCount: 0));
         host.Hear(peer, new SyncMessage.HeaderBatch(first.RequestId, 0, headers[..first.MaxHeaders]));
         foreach (var rest in host.Sent(peer).OfType<SyncMessage.HeaderRequest>())
         {
-            host.Hear(peer, new SyncMessage.HeaderResponseMeta(rest.RequestId, headers.Length - first.MaxHeaders, true, 0));
+            host.Hear(peer, new SyncMessage.HeaderResponseMeta(rest.RequestId, headers.Length - first.MaxHeaders, Complete: true, PayloadCount: 0));
             host.Hear(peer, new SyncMessage.HeaderBatch(rest.RequestId, 0, headers[first.MaxHeaders..]));
         }
     }

@@ -26,7 +26,7 @@ public class MisfitPeerTests
         copy.Write("more");
         host.Write("ours");
         host.Hear(peer, copy.Frontier());
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 1_024, false));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 1_024, AutoPayload: false));
         host.Pass(TimeSpan.FromMinutes(10));
         Assert.Empty(host.Sent(peer));
         Assert.Single(host.Notes);

@@ -53,7 +53,8 @@ public class PackedEntriesTests
         var (entries, frontier) = Read(Assert.Single(host.SentEntries(peer)));
         Assert.Empty(entries);
         Assert.Equal(host.Replica.Frontier, frontier);
-        host.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, frontier, [host.Replica.Id], 10_000, true) { Packed = true });
+        host.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, frontier, [host.Replica.Id],
+            MaxHeaders: 10_000, AutoPayload: true) { Packed = true });
         var answer = host.SentEntries(peer);
         Assert.Equal(host.Replica.Entries.Skip(1), answer.SelectMany(NamesIn));
         Assert.Equal(0, answer[^1].Number);
@@ -81,7 +82,8 @@ public class PackedEntriesTests
 
         IEnumerable<int> Ask(Position start)
         {
-            host.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, start, stored, 10_000, true) { Packed = true });
+            host.Hear(peer,
+                new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, start, stored, MaxHeaders: 10_000, AutoPayload: true) { Packed = true });
             return host.SentEntries(peer).SelectMany(NamesIn).Select(name => host.Replica.TryIndex(name, out int index) ? index : -1);
         }
 
@@ -198,7 +200,8 @@ public class PackedEntriesTests
         Assert.Single(NamesIn(Assert.Single(host.SentEntries(peers[1]))));
         host.Pass(SyncSettings.Default.LazyAfter * 4);
         Assert.Empty(NamesIn(Assert.Single(host.SentEntries(peers[0]))));
-        host.Hear(peers[0], new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, host.Replica.Frontier, [host.Replica.Id], 100, true) { Packed = true });
+        host.Hear(peers[0], new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, host.Replica.Frontier, [host.Replica.Id],
+            MaxHeaders: 100, AutoPayload: true) { Packed = true });
         host.SentEntries(peers[0]);
         host.Write("2");
         Assert.Single(NamesIn(Assert.Single(host.SentEntries(peers[0]))));
@@ -254,7 +257,8 @@ public class PackedEntriesTests
         var host = new Host(PeerCopy.Linear(100), SyncSettings.Default with { HeadersPerResponseMax = 50 });
         var peer = host.Join("a", takesEntries: true);
         host.SentEntries(peer);
-        host.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, host.Replica.Frontier, [host.Replica.Id], 1_000, true) { Packed = true });
+        host.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", host.Replica.Id, host.Replica.Frontier, [host.Replica.Id],
+            MaxHeaders: 1_000, AutoPayload: true) { Packed = true });
         var answer = Assert.Single(host.SentEntries(peer));
         Assert.Equal((50, 0), (answer.Number, NamesIn(answer).Length));
 

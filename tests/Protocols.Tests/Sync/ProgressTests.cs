@@ -19,7 +19,7 @@ public class ProgressTests
         Assert.False(At(host).IsSynced);
         int sequence = 12;
         foreach (var hash in copy.Entries.Skip(13)) host.Hear(peer, copy.Payload(id, sequence++, hash));
-        Assert.Equal(new SyncProgress(1, 0, 0, 0, false), At(host));
+        Assert.Equal(new SyncProgress(Peers: 1, Unheard: 0, Behind: 0, Waiting: 0, IsUnderWay: false), At(host));
         Assert.True(At(host).IsSynced);
     }
 

@@ -47,7 +47,8 @@ public sealed class RespelledEntriesTests
     {
         var from = new Host(Copy("one\ntwo", Long, "plain"));
         var peer = Join(from, "to");
-        from.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", from.Replica.Id, from.Replica.Frontier, [from.Replica.Id], 100, true) { Packed = true });
+        from.Hear(peer, new SyncMessage.HeaderRequest("0123456789abcdef", from.Replica.Id, from.Replica.Frontier, [from.Replica.Id],
+            MaxHeaders: 100, AutoPayload: true) { Packed = true });
         var entries = new List<Entry>();
         foreach (var message in from.SentEntries(peer).Where(message => message.RequestId is not null))
         {

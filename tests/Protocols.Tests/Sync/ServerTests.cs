@@ -16,7 +16,7 @@ public class ServerTests
         var c = replica.Write("c", [a.Hash, b.Hash]);
         var (host, peer) = HostWith(replica, kind: PeerKind.Original);
         var hashes = Walk(host, peer, [c.Hash, Unknown], [replica.Id, Unknown], 100, out var meta);
-        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", 3, true, 0), meta);
+        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", HeaderCount: 3, Complete: true, PayloadCount: 0), meta);
         Assert.Equal([c.Hash, c.PrevEntryHashes[0], c.PrevEntryHashes[1]], hashes);
     }
 
@@ -42,7 +42,7 @@ public class ServerTests
     {
         var (host, peer) = HostWith(PeerCopy.Linear(5));
         Walk(host, peer, host.Replica.Frontier, [], maxHeaders, out var meta);
-        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", count, complete, 0), meta);
+        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", count, complete, PayloadCount: 0), meta);
     }
 
     [Fact]
@@ -53,14 +53,14 @@ public class ServerTests
         int sent = 0;
         for (int i = 0; i < 100; i++)
         {
-            host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+            host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
             sent += host.Sent(peer).OfType<SyncMessage.HeaderBatch>().Count();
             host.Leave(peer);
             host.Join(peer.ToString());
         }
         Assert.Equal(1, sent);
         host.Drain(peer);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         Assert.NotEmpty(host.Sent(peer));
     }
 
@@ -76,9 +76,9 @@ public class ServerTests
     public void Sends_payloads_after_a_complete_walk_the_deepest_first()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(400));
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 1_000, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 1_000, AutoPayload: true));
         var sent = host.Sent(peer);
-        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", 401, true, 401), sent[0]);
+        Assert.Equal(new SyncMessage.HeaderResponseMeta("r", HeaderCount: 401, Complete: true, PayloadCount: 401), sent[0]);
         Assert.Equal([0, 1], sent.OfType<SyncMessage.HeaderBatch>().Select(b => b.Sequence));
         Assert.Equal(new SyncMessage.PayloadResponseMeta("r", 401), sent[3]);
         var payloads = sent.OfType<SyncMessage.PayloadMsg>().ToArray();
@@ -90,7 +90,7 @@ public class ServerTests
     public void Gives_an_original_few_large_batches_and_a_pause_before_payloads_and_between_bursts()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(1_100), kind: PeerKind.Original);
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         var sent = host.Sent(peer);
         Assert.Equal([1_024, 77], sent.OfType<SyncMessage.HeaderBatch>().Select(b => b.Headers.Count));
         Assert.Equal(1_101, sent.OfType<SyncMessage.HeaderBatch>().Sum(b => b.Headers.Count));
@@ -108,7 +108,7 @@ public class ServerTests
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         int first = host.Sent(peer).Count;
         Assert.InRange(first, 2, 3);
         host.Do(new SyncInput.Drained(peer, 1, host.Now));
@@ -122,7 +122,8 @@ public class ServerTests
     {
         var host = new Host(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesMax = 100_000 }) { Drains = false };
         var peers = Enumerable.Range(0, 5).Select(i => host.Join($"p{i}")).ToArray();
-        foreach (var peer in peers) host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], 5_000, false));
+        foreach (var peer in peers)
+            host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: false));
         // The first have filled the bound; the last, who may read, is served all the same, but with no more than its share.
         Assert.InRange(host.Sent(peers[4]).OfType<SyncMessage.HeaderBatch>().Count(), 1, 2);
         host.Do(new SyncInput.Drained(peers[4], 130_000, host.Now));
@@ -134,7 +135,7 @@ public class ServerTests
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
-        var request = new SyncMessage.HeaderRequest("one", host.Replica.Id, host.Replica.Frontier, [], 5_000, true);
+        var request = new SyncMessage.HeaderRequest("one", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true);
         host.Hear(peer, request);
         host.Hear(peer, request with { RequestId = "two" });
         host.Hear(peer, new SyncMessage.PayloadRequest("three", host.Replica.Id, host.Replica.Frontier));
@@ -153,7 +154,8 @@ public class ServerTests
         host.Drains = false;
         ContentHash[] hashes = [.. Enumerable.Range(0, WireLimits.HashesMax).Select(i => ContentHash.Of(BitConverter.GetBytes(i)))];
         int taken = 0;
-        for (; host.ChargeOf(peer) == 0; taken++) host.Hear(peer, new SyncMessage.HeaderRequest($"{taken}", host.Replica.Id, host.Replica.Frontier, hashes, 5_000, true));
+        for (; host.ChargeOf(peer) == 0; taken++)
+            host.Hear(peer, new SyncMessage.HeaderRequest($"{taken}", host.Replica.Id, host.Replica.Frontier, hashes, MaxHeaders: 5_000, AutoPayload: true));
         Assert.InRange(taken, 4, 12);
     }
 
@@ -162,9 +164,10 @@ public class ServerTests
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000, RequestsQueuedMax = 3 });
         host.Drains = false;
-        for (int i = 0; i < 4; i++) host.Hear(peer, new SyncMessage.HeaderRequest($"{i}", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+        for (int i = 0; i < 4; i++)
+            host.Hear(peer, new SyncMessage.HeaderRequest($"{i}", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         Assert.Equal(0, host.ChargeOf(peer));
-        host.Hear(peer, new SyncMessage.HeaderRequest("x", host.Replica.Id, host.Replica.Frontier, [], 5_000, true));
+        host.Hear(peer, new SyncMessage.HeaderRequest("x", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
         Assert.Equal(25, host.ChargeOf(peer));
     }
 
@@ -201,7 +204,7 @@ public class ServerTests
     private static List<ContentHash> Walk(
         Host host, PeerId peer, IReadOnlyList<ContentHash> start, IReadOnlyList<ContentHash> limits, int maxHeaders, out SyncMessage.HeaderResponseMeta meta)
     {
-        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, start, limits, maxHeaders, false));
+        host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, start, limits, maxHeaders, AutoPayload: false));
         var sent = host.Sent(peer);
         meta = sent.OfType<SyncMessage.HeaderResponseMeta>().Single();
         return [.. sent.OfType<SyncMessage.HeaderBatch>().SelectMany(b => b.Headers).Select(h => h.Hash)];

@@ -31,7 +31,8 @@ public class VainWorkTests
             {
                 host.Drain(peer);
                 host.SentEntries(peer);
-                host.Hear(peer, new SyncMessage.HeaderRequest($"{i:x16}", host.Replica.Id, host.Replica.Frontier, [], 65_000, true) { Packed = true });
+                host.Hear(peer, new SyncMessage.HeaderRequest($"{i:x16}", host.Replica.Id, host.Replica.Frontier, [],
+                    MaxHeaders: 65_000, AutoPayload: true) { Packed = true });
                 if (host.SentEntries(peer).Count > 0) answered++;
                 host.Hear(peer, new SyncMessage.CancelRequest($"{i:x16}"));
             }

@@ -43,7 +43,8 @@ public sealed class WideEntriesTests
         Assert.Equal(Position.Of(above.Hash), Read(host.SentEntries(recent)).Frontier);
         Assert.Equal((0, true), (host.ChargeOf(old), host.Charges.ContainsKey(old)));   // people are told, and it is not to blame
 
-        host.Hear(old, new SyncMessage.HeaderRequest("0123456789abcdef", replica.Id, [.. narrow, above.Hash], [replica.Id], 10_000, true) { Packed = true });
+        host.Hear(old, new SyncMessage.HeaderRequest("0123456789abcdef", replica.Id, [.. narrow, above.Hash], [replica.Id],
+            MaxHeaders: 10_000, AutoPayload: true) { Packed = true });
         Assert.Equal(narrow, Position.Of([.. Read(host.SentEntries(old)).Entries.Select(entry => entry.Hash)]));
         host.Hear(old, new SyncMessage.PayloadRequest("0123456789abcdee", replica.Id, [wide.Hash, above.Hash]) { Packed = true });
         Assert.Empty(Read(host.SentEntries(old)).Entries);

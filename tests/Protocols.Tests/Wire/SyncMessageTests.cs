@@ -43,9 +43,9 @@ public class SyncMessageTests
     {
         Assert.Equal($$"""{"type":"new-frontier","dagId":"{{One}}","frontier":["{{One}}"]}""", Text(new SyncMessage.NewFrontier(One, [One])));
         Assert.Equal($$"""{"type":"header-request","requestId":"a1","dagId":"{{One}}","start":["{{One}}"],"limits":[],"maxHeaders":1024,"autoPayload":true}""",
-            Text(new SyncMessage.HeaderRequest("a1", One, [One], [], 1024, true)));
+            Text(new SyncMessage.HeaderRequest("a1", One, [One], [], MaxHeaders: 1024, AutoPayload: true)));
         Assert.Equal("""{"type":"header-response-meta","requestId":"a1","headerCount":2,"complete":false,"payloadCount":0}""",
-            Text(new SyncMessage.HeaderResponseMeta("a1", 2, false, 0)));
+            Text(new SyncMessage.HeaderResponseMeta("a1", HeaderCount: 2, Complete: false, PayloadCount: 0)));
         Assert.Equal($$"""{"type":"payload-request","requestId":"a1","dagId":"{{One}}","hashes":["{{One}}"]}""", Text(new SyncMessage.PayloadRequest("a1", One, [One])));
         Assert.Equal("""{"type":"payload-response-meta","requestId":"a1","payloadCount":1}""", Text(new SyncMessage.PayloadResponseMeta("a1", 1)));
         Assert.Equal($$$"""{"type":"payload-msg","requestId":"a1","sequence":3,"hash":"{{{One}}}","payload":{"a":1}}""",

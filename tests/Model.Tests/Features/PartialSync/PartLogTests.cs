@@ -139,7 +139,8 @@ public sealed class PartLogTests
     {
         var source = new Payloads();
         payloads = source.Held;
-        return Replica.OpenPartialCopy(Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty), head.Tips, held, source, (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, null, null);
+        return Replica.OpenPartialCopy(Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty), head.Tips, held, source,
+            (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, foreign: null, nonces: null);
     }
 
     private static void Both(MemoryReplica whole, Replica part, Dictionary<ContentHash, Literal.Map> payloads, Literal.Map operation)

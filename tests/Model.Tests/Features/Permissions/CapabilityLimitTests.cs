@@ -38,11 +38,11 @@ public sealed class CapabilityLimitTests
     public void A_text_field_of_an_operation_has_its_limit(bool isOurs, string action, string field, int units)
     {
         var operation = Operation(isOurs, action);
-        AssertFormat(true, isOurs, operation.With(field, new string('x', units)));
-        AssertFormat(false, isOurs, operation.With(field, new string('x', units + 1)));
-        AssertFormat(false, isOurs, operation.With(field, 1));
-        AssertFormat(false, isOurs, operation.Without(field));
-        AssertFormat(false, isOurs, operation.With("unknown", "x"));
+        AssertFormat(passes: true, isOurs, operation.With(field, new string('x', units)));
+        AssertFormat(passes: false, isOurs, operation.With(field, new string('x', units + 1)));
+        AssertFormat(passes: false, isOurs, operation.With(field, 1));
+        AssertFormat(passes: false, isOurs, operation.Without(field));
+        AssertFormat(passes: false, isOurs, operation.With("unknown", "x"));
     }
 
     [Theory]
@@ -55,16 +55,16 @@ public sealed class CapabilityLimitTests
     public void A_list_of_an_operation_has_its_limits(bool isOurs, string action, string field, int count, int units)
     {
         var operation = Operation(isOurs, action);
-        AssertFormat(true, isOurs, operation.With(field, List(count, units)));
-        AssertFormat(false, isOurs, operation.With(field, List(count + 1, units)));
-        AssertFormat(false, isOurs, operation.With(field, List(count, units + 1)));
+        AssertFormat(passes: true, isOurs, operation.With(field, List(count, units)));
+        AssertFormat(passes: false, isOurs, operation.With(field, List(count + 1, units)));
+        AssertFormat(passes: false, isOurs, operation.With(field, List(count, units + 1)));
     }
 
     [Fact]
     public void A_revoke_and_a_delete_cap_of_the_original_name_no_origins()
     {
-        AssertFormat(false, false, Operation(true, "revoke"));
-        AssertFormat(false, false, Operation(true, "delete-cap"));
+        AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "revoke"));
+        AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "delete-cap"));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -72,28 +72,28 @@ public sealed class CapabilityLimitTests
     {
         var type = isOurs ? CapabilityType.Ours : CapabilityType.Original;
         var keys = Enumerable.Range(1, 65).Select(i => Person(i).PublicKey).ToArray();
-        AssertCreate(true, Create(keys[..64]));
-        AssertCreate(false, Create(keys));
-        AssertCreate(false, Create([]));
+        AssertCreate(valid: true, Create(keys[..64]));
+        AssertCreate(valid: false, Create(keys));
+        AssertCreate(valid: false, Create([]));
         AssertCreate(!isOurs, Create([keys[0], keys[0]]));
         var create = Create(keys[..1]);
-        AssertCreate(true, create.With("seed", new string('x', 1024)));
-        AssertCreate(false, create.With("seed", new string('x', 1025)));
-        AssertCreate(true, create.With("initialCaps", Caps(256, 256)));
-        AssertCreate(false, create.With("initialCaps", Caps(257, 256)));
-        AssertCreate(false, create.With("initialCaps", Caps(1, 257)));
-        AssertCreate(true, create.With("initialCaps", Managed(64)));
-        AssertCreate(false, create.With("initialCaps", Managed(65)));
-        AssertCreate(false, create.With("initialCaps", Literal.Map.Of(("a", Literal.Map.Of(("managedBy", new Literal.Array(new string('x', 257))))))));
-        AssertCreate(true, create.With("initialCaps", Caps(1, 256)).With("enrollCapability", new string('0', 256)));
-        AssertCreate(false, create.With("enrollCapability", new string('x', 257)));
-        AssertCreate(false, create.With("enrollCapability", "absent"));
+        AssertCreate(valid: true, create.With("seed", new string('x', 1024)));
+        AssertCreate(valid: false, create.With("seed", new string('x', 1025)));
+        AssertCreate(valid: true, create.With("initialCaps", Caps(256, 256)));
+        AssertCreate(valid: false, create.With("initialCaps", Caps(257, 256)));
+        AssertCreate(valid: false, create.With("initialCaps", Caps(1, 257)));
+        AssertCreate(valid: true, create.With("initialCaps", Managed(64)));
+        AssertCreate(valid: false, create.With("initialCaps", Managed(65)));
+        AssertCreate(valid: false, create.With("initialCaps", Literal.Map.Of(("a", Literal.Map.Of(("managedBy", new Literal.Array(new string('x', 257))))))));
+        AssertCreate(valid: true, create.With("initialCaps", Caps(1, 256)).With("enrollCapability", new string('0', 256)));
+        AssertCreate(valid: false, create.With("enrollCapability", new string('x', 257)));
+        AssertCreate(valid: false, create.With("enrollCapability", "absent"));
         AssertCreate(!isOurs, create.With("hashAlgorithm", new string('x', 256)));
-        AssertCreate(false, create.With("hashAlgorithm", new string('x', 257)));
-        AssertCreate(false, create.With("creators", new Literal.Array(new string('x', 257))));
-        AssertCreate(false, create.With("creatorKeys", new Literal.Array(new string('A', 8193))));
-        AssertCreate(false, create.With("creatorKeys", new Literal.Array("")));
-        AssertCreate(false, create.With("unknown", true));
+        AssertCreate(valid: false, create.With("hashAlgorithm", new string('x', 257)));
+        AssertCreate(valid: false, create.With("creators", new Literal.Array(new string('x', 257))));
+        AssertCreate(valid: false, create.With("creatorKeys", new Literal.Array(new string('A', 8193))));
+        AssertCreate(valid: false, create.With("creatorKeys", new Literal.Array("")));
+        AssertCreate(valid: false, create.With("unknown", true));
 
         Literal.Map Create(PublicKey[] creators) => CapabilityPayloads.Create(type, "s", creators, new Dictionary<string, string[]>());
         void AssertCreate(bool valid, Literal.Map payload) => Assert.Equal(valid ? null : RejectCode.InvalidOperation, type.CheckCreate(payload, TypeRegistry.BuiltIn, null)?.Code);
@@ -122,15 +122,15 @@ public sealed class CapabilityLimitTests
     public void The_settings_of_a_permissioned_set_have_their_limits()
     {
         var requirements = Literal.Map.Of(("add", "w"));
-        AssertSet(true, SetCreate(requirements.With("refAdvance", List(64, 256))));
-        AssertSet(false, SetCreate(requirements.With("refAdvance", List(65, 256))));
-        AssertSet(false, SetCreate(requirements.With("refAdvance", List(64, 257))));
-        AssertSet(false, SetCreate(requirements.With("refAdvanceCreators", "yes")));
-        AssertSet(false, SetCreate(requirements.With("update", "w")));
-        AssertSet(true, SetCreate(requirements).With("capabilityRef", new string('x', 128)));
-        AssertSet(false, SetCreate(requirements).With("capabilityRef", new string('x', 129)));
-        AssertSet(false, SetCreate(requirements).Without("capabilityRef"));
-        AssertSet(false, SetCreate(requirements).Without("capRequirements"));
+        AssertSet(valid: true, SetCreate(requirements.With("refAdvance", List(64, 256))));
+        AssertSet(valid: false, SetCreate(requirements.With("refAdvance", List(65, 256))));
+        AssertSet(valid: false, SetCreate(requirements.With("refAdvance", List(64, 257))));
+        AssertSet(valid: false, SetCreate(requirements.With("refAdvanceCreators", "yes")));
+        AssertSet(valid: false, SetCreate(requirements.With("update", "w")));
+        AssertSet(valid: true, SetCreate(requirements).With("capabilityRef", new string('x', 128)));
+        AssertSet(valid: false, SetCreate(requirements).With("capabilityRef", new string('x', 129)));
+        AssertSet(valid: false, SetCreate(requirements).Without("capabilityRef"));
+        AssertSet(valid: false, SetCreate(requirements).Without("capRequirements"));
     }
 
     [Fact]

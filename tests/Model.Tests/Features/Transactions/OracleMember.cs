@@ -19,7 +19,7 @@ internal sealed class OracleMember
     public OracleMember(OracleGraph graph, OracleEntry entry)
     {
         (_graph, _create) = (graph, (Literal.Map)entry.Payload["create"]!);
-        _applied.Add(new(entry.Hash, entry.Hash, false, _create));
+        _applied.Add(new(entry.Hash, entry.Hash, SeesAll: false, _create));
     }
 
     public string TypeId => _create.Text("type")!;

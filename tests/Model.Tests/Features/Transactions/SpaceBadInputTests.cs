@@ -28,7 +28,7 @@ public class SpaceBadInputTests
     private static readonly ContentHash Nobody = ContentHash.Of("nobody"u8);
 
     private Literal.Map Sale(Literal condition, Literal.Map? op = null, ContentHash? on = null) =>
-        SpacePayloads.Transact([condition], [((on ?? _stock).ToString(), op ?? CounterPayloads.Add(-1))], false);
+        SpacePayloads.Transact([condition], [((on ?? _stock).ToString(), op ?? CounterPayloads.Add(-1))], isReviewed: false);
 
     private Literal OnStock(string kind, Literal argument) => SpacePayloads.Condition(_stock.ToString(), kind, argument);
 
@@ -114,11 +114,11 @@ public class SpaceBadInputTests
         Refuses(Literal.Map.Of(("action", "create")), RejectCode.InvalidOperation, "an entry of a space is");
         Refuses(SpacePayloads.Seal.With("more", 1), RejectCode.InvalidOperation, "an entry of a space is");
         Refuses(SpacePayloads.Seal, RejectCode.InvalidOperation, "only the seal authority");
-        Refuses(SpacePayloads.Resolve(Nobody, true), RejectCode.InvalidOperation, "no such transaction");
-        Refuses(SpacePayloads.Resolve(_stock, true), RejectCode.InvalidOperation, "no such transaction");
-        Refuses(SpacePayloads.Transact([], [], false), RejectCode.InvalidOperation, "out of bounds");
+        Refuses(SpacePayloads.Resolve(Nobody, isRetried: true), RejectCode.InvalidOperation, "no such transaction");
+        Refuses(SpacePayloads.Resolve(_stock, isRetried: true), RejectCode.InvalidOperation, "no such transaction");
+        Refuses(SpacePayloads.Transact([], [], isReviewed: false), RejectCode.InvalidOperation, "out of bounds");
         var sale = _home.Write(Bob, Sale(OnStock("atLeast", "1")));
-        Assert.Contains("is live", _home.Try(Bob, SpacePayloads.Resolve(sale, true)).ToString(), StringComparison.Ordinal);
+        Assert.Contains("is live", _home.Try(Bob, SpacePayloads.Resolve(sale, isRetried: true)).ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -150,7 +150,8 @@ public class SpaceBadInputTests
         Refuses(Sale(Deep(5)), RejectCode.OverLimit, "4 levels");
         Refuses(Sale(Wide(64)), RejectCode.OverLimit, "64 parts");
         // Each within its limits, together too much: 64 conditions of 63 parts.
-        Refuses(SpacePayloads.Transact(Enumerable.Repeat(Wide(63), 64), [(_stock.ToString(), CounterPayloads.Add(1))], false), RejectCode.OverLimit, "131072 bytes");
+        Refuses(SpacePayloads.Transact(Enumerable.Repeat(Wide(63), 64), [(_stock.ToString(), CounterPayloads.Add(1))], isReviewed: false), RejectCode.OverLimit,
+            "131072 bytes");
         _home.Write(Ann, Sale(Deep(4)));
     }
 }

@@ -14,7 +14,7 @@ internal sealed class SpaceForgeries(Random random, SpaceWriter writer, SpaceOra
     {
         0 => WithPredecessorsThatReachOneAnother(author, at),
         1 => SealByAnother(author, at),
-        2 => writer.Make(author, SpaceWriter.Transact([], [], false).With("ops", new Literal.Array(
+        2 => writer.Make(author, SpaceWriter.Transact([], [], review: false).With("ops", new Literal.Array(
             Literal.Map.Of(("member", "capabilities"), ("payload", CounterPayloads.Add(1))))), at),
         3 => InTheNameOfAnother(author, at),
         4 => AtAnotherPlace(at),

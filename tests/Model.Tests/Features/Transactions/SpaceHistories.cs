@@ -50,7 +50,7 @@ internal sealed class SpaceHistories
         _intentions = new(_random, Oracle, _replica, shape, _people);
         _forgeries = new(_random, Writer, Oracle, _replica, _people);
         _replica.Admit(Writer.CreateEntry);
-        _offers.Add(new(Writer.CreateEntry, true));
+        _offers.Add(new(Writer.CreateEntry, IsAdmissible: true));
         _known = [.. _people.Select(_ => new HashSet<ContentHash> { Writer.Id })];
         Begin();
         for (int steps = 0; AdmittedCount < shape.Length && steps < shape.Length * 20; steps++) Step();
@@ -138,7 +138,7 @@ internal sealed class SpaceHistories
                 Write(who, BackDated(who));
                 break;
             case 9 when _forgeries.Next(_people[who], BackDated(who)) is { } forged:
-                _offers.Add(new(forged, false));
+                _offers.Add(new(forged, IsAdmissible: false));
                 break;
             default:
                 Write(who, Frontier(who));

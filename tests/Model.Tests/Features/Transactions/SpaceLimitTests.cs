@@ -23,7 +23,8 @@ public class SpaceLimitTests
     }
 
     private static Literal.Map Transact(ContentHash member, int conditions, int ops) => SpacePayloads.Transact(
-        Enumerable.Repeat(SpacePayloads.Condition(member.ToString(), "atLeast", "0"), conditions), Enumerable.Repeat((member.ToString(), CounterPayloads.Add(1)), ops), false);
+        Enumerable.Repeat(SpacePayloads.Condition(member.ToString(), "atLeast", "0"), conditions),
+        Enumerable.Repeat((member.ToString(), CounterPayloads.Add(1)), ops), isReviewed: false);
 
     [Fact]
     public void At_most_1024_members()
@@ -78,7 +79,8 @@ public class SpaceLimitTests
         var note = _home.AddRegister(Ann, "note");
         string value = new('v', 60_000);
         _home.Write(Ann, SpacePayloads.Op(note.ToString(), RegisterPayloads.Set(value)));
-        Literal.Map Of(int count) => SpacePayloads.Transact(Enumerable.Repeat(SpacePayloads.Condition(note.ToString(), "equals", value), count), [(note.ToString(), RegisterPayloads.Set(value))], false);
+        Literal.Map Of(int count) => SpacePayloads.Transact(Enumerable.Repeat(SpacePayloads.Condition(note.ToString(), "equals", value), count),
+            [(note.ToString(), RegisterPayloads.Set(value))], isReviewed: false);
         _home.Write(Ann, Of(2));
         Over(_home.Try(Ann, Of(3)), "131072 bytes");
     }
@@ -90,7 +92,8 @@ public class SpaceLimitTests
         var other = _home.Copy();
         // Whoever is senior goes first.
         for (int i = 0; i < 18; i++) _home.Write(Ann, SpacePayloads.Op(stock.ToString(), CounterPayloads.Add(-1)));
-        var late = other.Write(SpaceReplica.Key(9), SpacePayloads.Transact([SpacePayloads.Condition(stock.ToString(), "atLeast", "20")], [(stock.ToString(), CounterPayloads.Add(-20))], true));
+        var late = other.Write(SpaceReplica.Key(9), SpacePayloads.Transact([SpacePayloads.Condition(stock.ToString(), "atLeast", "20")],
+            [(stock.ToString(), CounterPayloads.Add(-20))], isReviewed: true));
         _home.Receive(other);
         var item = Assert.Single(_home.Now.Review());
         Assert.Equal((late, Limits.WinnersMax, 18), (item.Entry, item.Winners.First.Count, item.Winners.Count));

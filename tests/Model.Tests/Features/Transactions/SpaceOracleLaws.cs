@@ -164,14 +164,14 @@ public sealed class SpaceOracleLaws
     {
         if (source.Action == "op")
         {
-            members[source.Payload.Text("member")!].Apply(entry.Hash, entry.Hash, false, (Literal.Map)source.Payload["payload"]!);
+            members[source.Payload.Text("member")!].Apply(entry.Hash, entry.Hash, seesAll: false, (Literal.Map)source.Payload["payload"]!);
             return;
         }
         var operations = ((Literal.Array)source.Payload["ops"]!).Items;
         for (int i = 0; i < operations.Length; i++)
         {
             var operation = (Literal.Map)operations[i];
-            members[operation.Text("member")!].Apply(OracleWalk.OperationId(entry.Hash, i), entry.Hash, true, (Literal.Map)operation["payload"]!);
+            members[operation.Text("member")!].Apply(OracleWalk.OperationId(entry.Hash, i), entry.Hash, seesAll: true, (Literal.Map)operation["payload"]!);
         }
     }
 }

@@ -23,12 +23,13 @@ public class SpaceRubbishTests
         string seats = $"{home.Write(ann, SpacePayloads.Member("r", RecordPayloads.Create("r")))}", sets = $"{home.Write(ann, SpacePayloads.Member("n", SetPayloads.Create(new() { Seed = "n", ContentType = SetType.Id })))}";
         var sale = SpacePayloads.Transact(
             [SpacePayloads.Condition(stock, "atLeast", "1"), Literal.Map.Of(("anyOf", new Literal.Array(SpacePayloads.Condition(seats, "absent", "1"), SpacePayloads.Condition(text, "length", Literal.Map.Of(("min", 0))))))],
-            [(stock, CounterPayloads.Add(-1)), (seats, RecordPayloads.Set(("2", "x")))], true);
+            [(stock, CounterPayloads.Add(-1)), (seats, RecordPayloads.Set(("2", "x")))], isReviewed: true);
         Literal.Map[] good =
         [
             sale, SpacePayloads.Op(stock, CounterPayloads.Add(1)), SpacePayloads.Op(text, Literal.Map.Of(("action", "insert"), ("side", "R"), ("text", "a"))),
             SpacePayloads.Op(sets, SetPayloads.Add(SetPayloads.Create(new() { Seed = "i" }))), SpacePayloads.Op("capabilities", Literal.Map.Of(("action", "grant"), ("grantee", $"{bob.KeyId}"), ("capName", "c"), ("capOrigins", new Literal.Array($"{home.Space.Id}")))),
-            SpacePayloads.Member("m", CounterPayloads.Create("m"), new Dictionary<string, string> { ["add"] = "c" }), SpacePayloads.Resolve(home.Write(ann, sale), true), SpacePayloads.Seal,
+            SpacePayloads.Member("m", CounterPayloads.Create("m"), new Dictionary<string, string> { ["add"] = "c" }),
+            SpacePayloads.Resolve(home.Write(ann, sale), isRetried: true), SpacePayloads.Seal,
         ];
         int admitted = 0, refused = 0;
         for (int i = 0; i < 1_500; i++)

@@ -16,7 +16,8 @@ public class SpaceTests
         [SpacePayloads.Condition(seat.ToString(), "absent", true)], [(seat.ToString(), RegisterPayloads.Set(who))], isReviewed);
 
     private static Literal.Map Take(ContentHash stock, long amount) => SpacePayloads.Transact(
-        [SpacePayloads.Condition(stock.ToString(), "atLeast", amount.ToString(System.Globalization.CultureInfo.InvariantCulture))], [(stock.ToString(), CounterPayloads.Add(-amount))], false);
+        [SpacePayloads.Condition(stock.ToString(), "atLeast", amount.ToString(System.Globalization.CultureInfo.InvariantCulture))],
+        [(stock.ToString(), CounterPayloads.Add(-amount))], isReviewed: false);
 
     [Fact]
     public void One_seat_goes_to_one_of_two_buyers_and_the_other_is_told_who_won()

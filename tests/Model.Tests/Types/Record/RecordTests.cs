@@ -181,7 +181,8 @@ public sealed class RecordTests : ReplicatedTypeContract
             (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { ["f"] = new("date") }), "an unknown field type"),
             (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { ["f"] = new("boolean", Max: 1) }), "a bound without a size"),
             (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { ["f"] = new("object") }), "an object of no type"),
-            (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { ["f"] = new("object", true, ContentType: TextType.Id) }), "a required object"),
+            (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { ["f"] = new("object", IsRequired: true, ContentType: TextType.Id) }),
+                "a required object"),
             (RecordPayloads.Create("r", null, Enumerable.Range(0, 257).ToDictionary(i => $"f{i}", _ => new FieldRule("any"))), "too many rules"),
             (RecordPayloads.Create("r", null, new Dictionary<string, FieldRule> { [""] = new("any") }), "no name")])
         {

@@ -61,12 +61,12 @@ internal sealed class Notes(ObjectScope scope) : ReplicatedObject(scope)
             if (!_entries.TryGetValue(note, out var entries)) _entries.Add(note, entries = []);
             entries.Add(_read);
         }
-        yield return new(Collection, true, () => _entries.Keys.Select(Find).OfType<StateItem>())
+        yield return new(Collection, IsKeyed: true, () => _entries.Keys.Select(Find).OfType<StateItem>())
         {
             ChangedKeysSince = since => Scope.Log.EntriesBetween(since, at).Select(entry => Scope.PayloadOf(entry).Text("element")).OfType<string>().Select(note => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(note)),
             Find = key => Find(Encoding.UTF8.GetString(key.Span)),
         };
-        yield return new(Ordered, false, () => _entries.Keys.Select(Find).OfType<StateItem>().Select(item => item with { Key = default }));
+        yield return new(Ordered, IsKeyed: false, () => _entries.Keys.Select(Find).OfType<StateItem>().Select(item => item with { Key = default }));
 
         StateItem? Find(string note) => _entries.TryGetValue(note, out var entries) && entries.Exists(entry => Scope.Log.Includes(at, entry)) ? ItemOf(note) : null;
     }

@@ -28,7 +28,8 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
 
     public IReadOnlyList<Entry> UnconfirmedWrites => _own;
 
-    public IReadOnlyList<WantedRange> Wanted { get; } = [new(Notes.Collection, true, new StateRange.Keys(Encoding.UTF8.GetBytes(from), Encoding.UTF8.GetBytes(upTo)))];
+    public IReadOnlyList<WantedRange> Wanted { get; } =
+        [new(Notes.Collection, IsKeyed: true, new StateRange.Keys(Encoding.UTF8.GetBytes(from), Encoding.UTF8.GetBytes(upTo)))];
 
     public IReadOnlyList<SnapshotRange> Held { get; private set; } = [];
 

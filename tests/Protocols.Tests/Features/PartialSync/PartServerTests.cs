@@ -130,9 +130,12 @@ public sealed class PartServerTests
         var head = Follow(Ann).Head;
         WantedRange[] wishes =
         [
-            new(Notes.Collection, true, new StateRange.Keys("00900"u8.ToArray(), "03600"u8.ToArray())), new(Notes.Collection, true, StateRange.All), new(Notes.Ordered, false, new StateRange.Last(3_005)),
-            new(Notes.Ordered, false, new StateRange.Places(995, 20)), new(Notes.Collection, true, new StateRange.Keys("x"u8.ToArray(), "y"u8.ToArray())), new(Notes.Ordered, false, new StateRange.Places(9_000, 5)),
-            new("none", true, StateRange.All), new("none", true, new StateRange.Keys("a"u8.ToArray(), "b"u8.ToArray())),
+            new(Notes.Collection, IsKeyed: true, new StateRange.Keys("00900"u8.ToArray(), "03600"u8.ToArray())),
+            new(Notes.Collection, IsKeyed: true, StateRange.All), new(Notes.Ordered, IsKeyed: false, new StateRange.Last(3_005)),
+            new(Notes.Ordered, IsKeyed: false, new StateRange.Places(995, 20)),
+            new(Notes.Collection, IsKeyed: true, new StateRange.Keys("x"u8.ToArray(), "y"u8.ToArray())),
+            new(Notes.Ordered, IsKeyed: false, new StateRange.Places(9_000, 5)),
+            new("none", IsKeyed: true, StateRange.All), new("none", IsKeyed: true, new StateRange.Keys("a"u8.ToArray(), "b"u8.ToArray())),
         ];
         string[] all = [.. _entries.Entries.Select(entry => _copy.PayloadOf(entry).Text("element")).OfType<string>().Order(StringComparer.Ordinal)];
         string[][] wanted = [[.. all.Where(note => string.CompareOrdinal(note, "00900") >= 0 && string.CompareOrdinal(note, "03600") <= 0)], all, all[^3_005..], all[995..1_015], [], [], [], []];

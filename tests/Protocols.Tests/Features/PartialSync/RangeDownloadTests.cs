@@ -9,12 +9,13 @@ namespace Hhs.Protocols.Tests.Parts;
 public sealed class RangeDownloadTests
 {
     private static readonly ContentHash Id = ContentHash.Of("an object"u8);
-    private static readonly StateTree Tree = StateTree.Build(Id, true, Enumerable.Range(0, 1_000).Select(key => new StateItem(Key(key), CanonicalJson.Write(key))));
+    private static readonly StateTree Tree = StateTree.Build(Id, isKeyed: true,
+        Enumerable.Range(0, 1_000).Select(key => new StateItem(Key(key), CanonicalJson.Write(key))));
 
     [Fact]
     public void A_true_proof_of_something_else_is_refused_and_leaves_nothing_behind()
     {
-        var wish = new RangeDownload(new("notes", true, new StateRange.Keys(Key(500), Key(505))));
+        var wish = new RangeDownload(new("notes", IsKeyed: true, new StateRange.Keys(Key(500), Key(505))));
         Assert.False(wish.TryTake(Show(0, 1), out _));
         Assert.False(wish.TryTake(Show(Tree.Leaves.Length - 1, Tree.Leaves.Length - 1), out _));
         int leaf = Tree.LeafOf(Key(500));
@@ -27,7 +28,9 @@ public sealed class RangeDownloadTests
     {
         var bytes = new JsonBuffer();
         RangeProof.Write(Tree, first, last, _ => null, bytes);
-        return RangeProof.TryRead(bytes.Written.ToArray(), out var proof, out _) && proof.TryVerify(Tree.Root, Id, true, out var range, out _) ? range : throw new InvalidOperationException("an honest proof");
+        return RangeProof.TryRead(bytes.Written.ToArray(), out var proof, out _) && proof.TryVerify(Tree.Root, Id, isKeyed: true, out var range, out _)
+            ? range
+            : throw new InvalidOperationException("an honest proof");
     }
 
     private static byte[] Key(int key) => Encoding.UTF8.GetBytes($"{key:D6}");

@@ -54,5 +54,5 @@ public sealed class PresenceSessionTests
         Assert.NotNull(pair.Listener.Ending);
     }
 
-    private static PresenceFrame Frame(string topic) => new(ContentHash.Parse(topic), [new(default, 1, 0, "{}"u8.ToArray())]);
+    private static PresenceFrame Frame(string topic) => new(ContentHash.Parse(topic), [new(Session: default, When: 1, Age: 0, "{}"u8.ToArray())]);
 }

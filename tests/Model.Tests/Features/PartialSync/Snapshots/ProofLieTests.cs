@@ -20,7 +20,8 @@ public sealed class ProofLieTests
         ("an item has another value", (proof, at, random) => Change(proof.Items, at, item => item with { Value = Changed(item.Value, random) })),
         ("an item has another key", (proof, at, random) => Change(proof.Items, at, item => item with { Key = Changed(item.Key ?? new byte[32], random) })),
         ("an item counts as more", (proof, at, _) => Change(proof.Items, at, item => item with { Size = item.Size + 1 })),
-        ("an item is made up", (proof, at, _) => proof.Items.Insert(Of(proof.Items, at), new("00000000x"u8.ToArray(), 1, 3, 2, "\"x\""u8.ToArray()))),
+        ("an item is made up",
+            (proof, at, _) => proof.Items.Insert(Of(proof.Items, at), new("00000000x"u8.ToArray(), Size: 1, Length: 3, Mark: 2, "\"x\""u8.ToArray()))),
         ("a neighbour is left out", (proof, at, _) => Nodes(proof, at).RemoveAt(at % Nodes(proof, at).Count)),
         ("a neighbour is there twice", (proof, at, _) => Nodes(proof, at).Insert(0, Nodes(proof, at)[at % Nodes(proof, at).Count])),
         ("a neighbour has another last key", (proof, at, random) => Change(Nodes(proof, at), at, node => node with { LastKey = Changed(node.LastKey, random) })),
@@ -197,7 +198,9 @@ public sealed class ProofLieTests
             }
             // More names than one leaf has, of collections that nobody asks for.
             var named = Trees.Select(tree => (tree.Key, tree.Value.Root, tree.Value.Size)).Concat(Enumerable.Range(0, items.Count * 40).Select(n => ($"n{n:D4}", id, 1)));
-            _names = StateTree.Build(id, true, named.OrderBy(one => one.Item1, StringComparer.Ordinal).Select(one => new StateItem(Encoding.UTF8.GetBytes(one.Item1), CanonicalJson.Write(new Literal.Array(one.Item2.ToString(), one.Item3)))));
+            _names = StateTree.Build(id, isKeyed: true,
+                named.OrderBy(one => one.Item1, StringComparer.Ordinal).Select(one => new StateItem(Encoding.UTF8.GetBytes(one.Item1),
+                    CanonicalJson.Write(new Literal.Array(one.Item2.ToString(), one.Item3)))));
             _head = new(id, "tests/type_v1", Position.Of(id), 1, _names.Root);
         }
 

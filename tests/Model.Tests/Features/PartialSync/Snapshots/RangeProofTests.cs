@@ -16,7 +16,7 @@ public sealed class RangeProofTests
     [InlineData(3_000)]
     public void Shows_what_is_between_two_leaves_and_how_much_there_is(int count)
     {
-        var tree = StateTree.Build(Id, true, Enumerable.Range(0, count).Select(key => StateTreeTests.Item(2 * key, new('v', key % 100))));
+        var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, count).Select(key => StateTreeTests.Item(2 * key, new('v', key % 100))));
         var random = new Random(count);
         for (int i = 0; i < 50; i++)
         {

@@ -20,7 +20,8 @@ internal sealed class RevokedWriter
     public RevokedWriter(Literal.Map create, params ReadOnlySpan<string> operations)
     {
         _people.Write(Creator, _people.Grant(Bob, "write"));
-        var rules = new AuthorityRules(_people.Object.Id.ToString(), operations.ToArray().ToDictionary(each => each, _ => "write"), [], true);
+        var rules = new AuthorityRules(_people.Object.Id.ToString(), operations.ToArray().ToDictionary(each => each, _ => "write"), [],
+            RefAdvanceCreators: true);
         Replica = MemoryReplica.Of(rules.WriteTo(create), foreign: ForeignObjects.Of(_people.Replica));
         Assert.Equal([$"=[\"{_people.Object.Id}\"]"], Replica.Keyed("authority"));
         Advance(Replica.Log.Frontier);

@@ -27,7 +27,7 @@ public sealed class SetStateTests
     [Fact]
     public void Nested_objects_have_their_collections_while_they_are_in()
     {
-        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, false));
+        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         var obj = replica.Replica.Object!;
         var bread = replica.Append(SetPayloads.Add(RecordPayloads.Create("r", Literal.Map.Of(("name", "bread")))));
         Assert.Equal([$"{bread}={{\"action\":\"create\",\"initial\":{{\"name\":\"bread\"}},\"seed\":\"r\",\"type\":\"hhs-actors/record_v1\"}}"], replica.Hashed("elements"));
@@ -45,7 +45,7 @@ public sealed class SetStateTests
     [Fact]
     public void Only_the_nested_objects_that_somebody_touched_are_looked_at_again()
     {
-        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, false));
+        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         ContentHash[] all = [.. Enumerable.Range(0, 50).Select(i => replica.Append(SetPayloads.Add(RecordPayloads.Create($"{i}"))))];
         var before = replica.Log.FrontierVersion;
         replica.Append(SetPayloads.Update(all[7], RecordPayloads.Set(("a", 1))));
@@ -58,7 +58,7 @@ public sealed class SetStateTests
     [Fact]
     public void A_nested_object_whose_capability_object_nobody_has_does_not_keep_the_set_from_having_a_state()
     {
-        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, false));
+        var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         var missing = ContentHash.Of("nothing"u8);
         var rules = new Model.Types.Authority.AuthorityRules(missing.ToString(), new Dictionary<string, string> { ["set"] = "write" }, [], true);
         var child = replica.Append(SetPayloads.Add(rules.WriteTo(RecordPayloads.Create("r", Literal.Map.Of(("a", 1))))));
@@ -70,7 +70,7 @@ public sealed class SetStateTests
     [Fact]
     public void What_a_revoked_author_added_or_deleted_is_void()
     {
-        var writer = new RevokedWriter(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["first"] }, false), "add", "delete");
+        var writer = new RevokedWriter(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["first"] }, forOriginals: false), "add", "delete");
         writer.Write(SetPayloads.Add("mine"));
         writer.Write(SetPayloads.Delete(CanonicalJson.Hash("first")));
         Assert.Equal(["\"mine\""], writer.Replica.Values("elements"));

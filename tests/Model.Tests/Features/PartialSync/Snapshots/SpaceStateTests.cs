@@ -27,7 +27,7 @@ public sealed class SpaceStateTests
     private static ContentHash Do(SpaceReplica to, SecretKey who, ContentHash member, Literal.Map operation) => to.Write(who, SpacePayloads.Op(member.ToString(), operation));
 
     private static ContentHash Together(SpaceReplica to, SecretKey who, params (ContentHash Member, Literal.Map Operation)[] operations) =>
-        to.Write(who, SpacePayloads.Transact([], [.. operations.Select(one => (one.Member.ToString(), one.Operation))], false));
+        to.Write(who, SpacePayloads.Transact([], [.. operations.Select(one => (one.Member.ToString(), one.Operation))], isReviewed: false));
 
     // docs/protocol/spaces.md#verdicts.
     private static ContentHash NameOf(ContentHash transaction, int operation) => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes($"{{\"entry\":\"{transaction}\",\"op\":{operation}}}"));
@@ -83,7 +83,8 @@ public sealed class SpaceStateTests
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
         var other = home.Copy();
-        Literal.Map Buy(string who) => SpacePayloads.Transact([SpacePayloads.Condition(seat.ToString(), "absent", true)], [(seat.ToString(), RegisterPayloads.Set(who))], true);
+        Literal.Map Buy(string who) => SpacePayloads.Transact([SpacePayloads.Condition(seat.ToString(), "absent", true)],
+            [(seat.ToString(), RegisterPayloads.Set(who))], isReviewed: true);
         ContentHash bobs = home.Write(Bob, Buy("bob")), cyds = other.Write(Cyd, Buy("cyd"));
         var before = ObjectState.Of(home.Space, home.Log.FrontierVersion);
         Assert.Equal([$"=[[\"{NameOf(bobs, 0)}\",\"{Bob.KeyId}\",\"bob\"]]"], home.Memory.Keyed($"{seat}/value"));

@@ -36,7 +36,8 @@ public sealed class StateChangesTests
                     if (!StateChanges.TryWrite(obj, now, name, range, since, int.MaxValue, changes)) continue;
                     var answer = new JsonBuffer();
                     Assert.True(StateChanges.TryApply(changes.Written.ToArray(), Items(obj, before, name, range), answer));
-                    Assert.True(StateAnswer.TryRead(now.Head, name, true, answer.Written.ToArray(), out var shown, out var why), $"{kind}, seed {seed}, {name}, {range}: {why}");
+                    Assert.True(StateAnswer.TryRead(now.Head, name, isKeyed: true, answer.Written.ToArray(), out var shown, out var why),
+                        $"{kind}, seed {seed}, {name}, {range}: {why}");
                     Assert.Equal(Items(obj, now, name, range).Select(Text), shown.Items.Where(item => IsIn(range, item.Key)).Select(item => Text(new(item.Key, item.Value!.Value, item.Size))));
                 }
             }
@@ -82,7 +83,8 @@ public sealed class StateChangesTests
             if (random.Next(4) == 0) bytes = bytes[..random.Next(bytes.Length)];
             var answer = new JsonBuffer();
             // Only what says the same in other words is still true: how an item's key is written, or what is gone.
-            if (StateChanges.TryApply(bytes, items, answer) && StateAnswer.TryRead(now.Head, StateNames.Fields, true, answer.Written.ToArray(), out var shown, out _))
+            if (StateChanges.TryApply(bytes, items, answer)
+                && StateAnswer.TryRead(now.Head, StateNames.Fields, isKeyed: true, answer.Written.ToArray(), out var shown, out _))
                 Assert.Equal(Items(obj, now, StateNames.Fields, range).Select(Text), shown.Items.Where(item => IsIn(range, item.Key)).Select(item => Text(new(item.Key, item.Value!.Value, item.Size))));
         }
     }

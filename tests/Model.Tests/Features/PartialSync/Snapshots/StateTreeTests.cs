@@ -18,7 +18,7 @@ public sealed class StateTreeTests
     {
         var random = new Random(seed);
         var held = new SortedDictionary<int, string>();
-        var tree = StateTree.Build(Id, true, []);
+        var tree = StateTree.Build(Id, isKeyed: true, []);
         for (int round = 0; round < 60; round++)
         {
             var changes = new SortedDictionary<int, string?>();
@@ -29,7 +29,7 @@ public sealed class StateTreeTests
                 else held[key] = value;
             }
             tree = tree.With([.. changes.Select(change => ((ReadOnlyMemory<byte>)Key(change.Key), change.Value is { } value ? Item(change.Key, value) : (StateItem?)null))]);
-            var anew = StateTree.Build(Id, true, held.Select(each => Item(each.Key, each.Value)));
+            var anew = StateTree.Build(Id, isKeyed: true, held.Select(each => Item(each.Key, each.Value)));
             Assert.Equal(anew.Root, tree.Root);
             Assert.Equal(held.Count, tree.Size);
         }
@@ -38,7 +38,7 @@ public sealed class StateTreeTests
     [Fact]
     public void Shares_all_but_what_has_changed()
     {
-        var tree = StateTree.Build(Id, true, Enumerable.Range(0, 20_000).Select(key => Item(key, "as before")));
+        var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, 20_000).Select(key => Item(key, "as before")));
         var changed = tree.With([(Key(7_000), Item(7_000, "changed"))]);
         Assert.NotEqual(tree.Root, changed.Root);
         for (int level = 0; level < tree.Levels.Length; level++) Assert.Single(changed.Levels[level].Nodes.Except(tree.Levels[level].Nodes, ReferenceEqualityComparer.Instance));
@@ -47,7 +47,7 @@ public sealed class StateTreeTests
     [Fact]
     public void Keeps_nodes_short_whatever_the_keys_are()
     {
-        var tree = StateTree.Build(Id, true, Enumerable.Range(0, 100_000).Select(key => Item(key, "x")));
+        var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, 100_000).Select(key => Item(key, "x")));
         foreach (var level in tree.Levels.ToArray().SkipLast(1)) Assert.InRange(level.Nodes.Max(node => node.Count), 2, StateLimits.NodeRecordsMax);
         Assert.InRange(tree.Leaves.Average(leaf => leaf.Count), 28, 36);
     }

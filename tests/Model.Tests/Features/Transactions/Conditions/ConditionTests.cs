@@ -38,10 +38,10 @@ public sealed class ConditionTests
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c", long.MaxValue));
         replica.Append(CounterPayloads.Add(long.MaxValue));
-        Check(replica, """{"atLeast":"18446744073709551614"}""", true, "18446744073709551614");
-        Check(replica, """{"atLeast":"18446744073709551615"}""", false, "18446744073709551614");
-        Check(replica, $$"""{"atLeast":"{{new string('9', CounterPayloads.BoundUnitsMax)}}"}""", false, "18446744073709551614");
-        Check(replica, $$"""{"atLeast":"{{new string('9', CounterPayloads.BoundUnitsMax + 1)}}"}""", null, null);
+        Check(replica, """{"atLeast":"18446744073709551614"}""", holds: true, "18446744073709551614");
+        Check(replica, """{"atLeast":"18446744073709551615"}""", holds: false, "18446744073709551614");
+        Check(replica, $$"""{"atLeast":"{{new string('9', CounterPayloads.BoundUnitsMax)}}"}""", holds: false, "18446744073709551614");
+        Check(replica, $$"""{"atLeast":"{{new string('9', CounterPayloads.BoundUnitsMax + 1)}}"}""", holds: null, seen: null);
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class ConditionTests
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var start = replica.Log.Frontier;
-        Check(replica, """{"absent":true}""", true, new Literal.Array());
+        Check(replica, """{"absent":true}""", holds: true, new Literal.Array());
         replica.Append(RegisterPayloads.Set("a"), start);
         Check(replica, condition, alone);
         replica.Append(RegisterPayloads.Set("a").With("nonce", "2"), start);
@@ -71,7 +71,7 @@ public sealed class ConditionTests
         var start = replica.Log.Frontier;
         replica.Append(RegisterPayloads.Set("a"), start);
         replica.Append(RegisterPayloads.Clear, start);
-        foreach (string condition in (string[])["""{"present":true}""", """{"absent":true}""", """{"equals":"a"}"""]) Check(replica, condition, false);
+        foreach (string condition in (string[])["""{"present":true}""", """{"absent":true}""", """{"equals":"a"}"""]) Check(replica, condition, holds: false);
         var seen = Assert.IsType<ConditionOutcome.Fails>(Evaluate(replica, """{"equals":"a"}""")).Seen;
         Assert.Equal(["""{"value":"a"}""", "{}"], ((Literal.Array)seen).Items.ToArray().Select(c => c.ToString()).Order(StringComparer.Ordinal));
     }
@@ -117,9 +117,9 @@ public sealed class ConditionTests
         var before = replica.Log.Frontier;
         var id = replica.Append(RecordPayloads.Add("visits", CounterPayloads.Create("c", 2)));
         string condition = $$$"""{"inside":{"object":"{{{id}}}","atLeast":"3"}}""";
-        Check(replica, condition, false, "2");
+        Check(replica, condition, holds: false, "2");
         replica.Append(RecordPayloads.Update(id, CounterPayloads.Add(1)));
-        Check(replica, condition, true, "3");
+        Check(replica, condition, holds: true, "3");
         Assert.True(replica.Log.TryVersion(before, out var at));
         Assert.Null(replica.Replica.Object!.ReadCondition(Parse(condition), at, out _));
         var read = ConditionLaws.Read(replica.Replica.Object!, Parse(condition), replica.Log.FrontierVersion);
@@ -133,13 +133,13 @@ public sealed class ConditionTests
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RegisterType.Id }));
         var id = replica.Append(SetPayloads.Add(RegisterPayloads.Create("r", "free")));
-        Check(replica, $$"""{"has":"{{id}}"}""", true, true);
-        Check(replica, $$"""{"lacks":"{{id}}"}""", false, true);
-        Check(replica, """{"has":"no id"}""", null);
+        Check(replica, $$"""{"has":"{{id}}"}""", holds: true, seen: true);
+        Check(replica, $$"""{"lacks":"{{id}}"}""", holds: false, seen: true);
+        Check(replica, """{"has":"no id"}""", holds: null);
         string free = $$$"""{"inside":{"object":"{{{id}}}","equals":"free"}}""";
-        Check(replica, free, true);
+        Check(replica, free, holds: true);
         replica.Append(SetPayloads.Update(id, RegisterPayloads.Set("taken")));
-        Check(replica, free, false);
+        Check(replica, free, holds: false);
         var lacks = ConditionLaws.Read(replica.Replica.Object!, Parse($$"""{"lacks":"{{id}}"}"""), replica.Log.FrontierVersion);
         Assert.True(lacks.CanFalsify(SetPayloads.Add(RegisterPayloads.Create("other"))));
     }
@@ -170,7 +170,7 @@ public sealed class ConditionTests
     {
         var (log, list, text) = (MemoryReplica.Of(LogPayloads.Create("l")), Sequence(), Text());
         foreach (int value in (int[])[1, 2, 3]) log.Append(LogPayloads.Append(value));
-        foreach (var replica in (MemoryReplica[])[log, list, text]) Check(replica, condition, holds, 3);
+        foreach (var replica in (MemoryReplica[])[log, list, text]) Check(replica, condition, holds, seen: 3);
     }
 
     [Theory]
@@ -198,7 +198,8 @@ public sealed class ConditionTests
     public void An_object_of_an_unknown_type_refuses_every_condition()
     {
         var replica = MemoryReplica.Of(Literal.Map.Of(("action", "create"), ("type", "else/where_v1")));
-        foreach (string condition in (string[])["""{"has":1}""", """{"open":true}""", """{"allOf":[{"length":{"min":0}}]}"""]) Check(replica, condition, null);
+        foreach (string condition in (string[])["""{"has":1}""", """{"open":true}""", """{"allOf":[{"length":{"min":0}}]}"""])
+            Check(replica, condition, holds: null);
     }
 
     internal static Literal Parse(string text) => LiteralReader.TryRead(System.Text.Encoding.UTF8.GetBytes(text), out var literal, out var why) ? literal : throw new ArgumentException(why.ToString());

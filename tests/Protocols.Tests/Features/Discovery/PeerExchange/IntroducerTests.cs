@@ -17,9 +17,9 @@ public class IntroducerTests
     public void Two_who_know_the_same_person_are_told_of_each_other_and_dial()
     {
         var ann = New(Ann, Shopping);
-        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        ann.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         ann.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
-        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        ann.Joined(ToCid, Cid, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
 
         var toCid = Told(ann, ToCid, At(1));
@@ -28,9 +28,9 @@ public class IntroducerTests
         Assert.Equal([Ann], Told(ann, ToBob, At(1)).Select(said => said.Key));   // nobody knows yet where Cid is
 
         var cid = New(Cid, Shopping);
-        cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        cid.Joined(ToAnn, Ann, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         foreach (var said in toCid) cid.Receive(ToAnn, said, default, 1);
-        Assert.Equal([new(Shopping, new(Bob, AtBob), false)], cid.Dial(Home, default));
+        Assert.Equal([new(Shopping, new(Bob, AtBob), IsForDirect: false)], cid.Dial(Home, default));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public class IntroducerTests
     {
         var ann = New(Ann, Shopping);
         ann.SetOwnAddresses([AtBob], default);
-        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        ann.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         Assert.Equal(At(1), ann.NextAt);
         Assert.Empty(ann.PeersDueForSend(default));
         Assert.Single(Told(ann, ToBob, At(1)));
@@ -68,9 +68,9 @@ public class IntroducerTests
         var ann = New(Ann, Shopping);
         Join(ann, "old", 1);
         ann.Left(new("old"), Shopping, default);
-        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1 + Introducer.DaysMax);
+        ann.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, 1 + Introducer.DaysMax);
         Assert.Single(Told(ann, ToBob, At(1), 1 + Introducer.DaysMax));
-        ann.Joined(ToCid, Cid, Shopping, null, false, default, 2 + Introducer.DaysMax);
+        ann.Joined(ToCid, Cid, Shopping, dialled: null, isRelayed: false, now: default, 2 + Introducer.DaysMax);
         Assert.Empty(Told(ann, ToCid, At(1), 2 + Introducer.DaysMax));
         var later = New(Ann, Shopping);
         later.Restore(ann.Find(KeyOf("old"))!, 2 + Introducer.DaysMax);
@@ -84,7 +84,7 @@ public class IntroducerTests
         ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
         foreach (var (peer, key, at) in new[] { (ToBob, Bob, AtBob), (ToCid, Cid, AtCid), (ToEve, Eve, "ws://10.0.0.9:1") })
         {
-            ann.Joined(peer, key, Diary, null, false, default, 1);
+            ann.Joined(peer, key, Diary, dialled: null, isRelayed: false, now: default, today: 1);
             ann.Receive(peer, new(key, [at], []), default, 1);
         }
         Assert.Equal([Ann, Cid], Told(ann, ToBob, At(1), isMember: key => key != Eve).Select(said => said.Key));
@@ -95,7 +95,7 @@ public class IntroducerTests
     public void A_direct_address_is_tried_at_once_and_after_one_and_ten_minutes_and_then_every_hour_while_a_door_serves()
     {
         var cid = New(Cid, Shopping);
-        cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
+        cid.Joined(ToBob, Bob, Shopping, AtDoor, isRelayed: true, now: default, today: 1);
         cid.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
         var dialled = new List<double>();
         for (var now = TimeSpan.Zero; now < TimeSpan.FromHours(4); now += TimeSpan.FromSeconds(10)) if (cid.Dial(Home, now).Count > 0) dialled.Add(now.TotalMinutes);
@@ -112,16 +112,16 @@ public class IntroducerTests
     {
         var ann = New(Ann, Shopping);
         ann.UsesLocalDiscovery = true;
-        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1, takesIntroductions: true);
+        ann.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1, takesIntroductions: true);
         ann.Left(ToBob, Shopping, default);
-        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1, takesIntroductions: false);
-        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1, takesIntroductions: true);
+        ann.Joined(ToEve, Eve, Shopping, dialled: null, isRelayed: false, now: default, today: 1, takesIntroductions: false);
+        ann.Joined(ToCid, Cid, Shopping, dialled: null, isRelayed: false, now: default, today: 1, takesIntroductions: true);
         var told = Told(ann, ToCid, At(1));
         Assert.Equal([Ann, Bob], told.Select(said => said.Key));
         Assert.Equal((true, false), (ann.Find(Bob)!.CanBeFound(Ann), ann.Find(Eve)!.CanBeFound(Ann)));
 
         var cid = New(Cid, Shopping);
-        cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        cid.Joined(ToAnn, Ann, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         foreach (var said in told) cid.Receive(ToAnn, said, default, 1);
         Assert.True(cid.Find(Bob)!.CanBeFound(Cid));
         Assert.True(KnownMember.TryRead(cid.Find(Bob)!.Write(), out var stored, out _));
@@ -134,9 +134,9 @@ public class IntroducerTests
         var ann = New(Ann, Shopping);
         Join(ann, "Bob", 2);
         ann.Receive(new("Bob"), new(Bob, [], []), default, 1);
-        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        ann.Joined(ToEve, Eve, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         ann.Receive(ToEve, new(Eve, [], []), default, 1);
-        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        ann.Joined(ToCid, Cid, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         Assert.Equal([(Bob, 1), (Eve, 0)], Told(ann, ToCid, At(1)).Select(said => (said.Key, said.Addresses.Count)));
     }
 
@@ -145,8 +145,8 @@ public class IntroducerTests
     {
         var ann = New(Ann, Shopping);
         Join(ann, "Bob", 2);
-        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
-        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        ann.Joined(ToCid, Cid, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
+        ann.Joined(ToEve, Eve, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         Assert.Empty(Told(ann, ToCid, At(1), isMember: key => key != Cid));
         Assert.Equal(Bob, Assert.Single(Told(ann, ToCid, At(2))).Key);
         for (int second = 1; second <= 6; second++) Assert.Empty(Told(ann, ToEve, At(second), isMember: key => key != Eve));
@@ -168,10 +168,10 @@ public class IntroducerTests
     public void Who_is_connected_is_not_dialled_unless_it_is_through_a_door()
     {
         var cid = New(Cid, Shopping);
-        cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
+        cid.Joined(ToBob, Bob, Shopping, AtDoor, isRelayed: true, now: default, today: 1);
         cid.Receive(ToBob, new(Bob, [AtDoor, AtBob], []), default, 1);
-        Assert.Equal([new(Shopping, new(Bob, AtBob), true)], cid.Dial(Home, default));
-        cid.Joined(new("direct"), Bob, Shopping, AtBob, false, default, 1);
+        Assert.Equal([new(Shopping, new(Bob, AtBob), IsForDirect: true)], cid.Dial(Home, default));
+        cid.Joined(new("direct"), Bob, Shopping, AtBob, isRelayed: false, now: default, today: 1);
         cid.Left(ToBob, Shopping, default);
         Assert.Empty(cid.Dial(Home, TimeSpan.FromDays(1)));
         cid.Left(new("direct"), Shopping, default);
@@ -182,7 +182,7 @@ public class IntroducerTests
     public void Where_there_are_peers_enough_nobody_is_dialled()
     {
         var cid = New(Cid, Shopping);
-        for (int i = 1; i < 6; i++) cid.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, null, false, default, 1);
+        for (int i = 1; i < 6; i++) cid.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         Tell(cid, Bob, AtBob);
         Assert.Empty(cid.Dial(Home, default));
         cid.Left(new("1"), Shopping, default);
@@ -193,7 +193,7 @@ public class IntroducerTests
     public void A_new_address_replaces_the_old_one_but_hearsay_does_not()
     {
         var cid = New(Cid, Shopping);
-        cid.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        cid.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         cid.Receive(ToBob, new(Bob, ["ws://10.0.0.8:1"], []), default, 1);
         cid.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
         cid.Left(ToBob, Shopping, default);
@@ -209,7 +209,7 @@ public class IntroducerTests
         var cid = New(Cid, Shopping);
         Join(cid, "friend", 7);
         cid.Left(new("friend"), Shopping, default);
-        cid.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        cid.Joined(ToEve, Eve, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         cid.Dial(Home, At(2));
         var (now, dials) = (At(10), new List<SwarmCandidate>());
         for (int minute = 0; minute < 10; minute++)
@@ -255,14 +255,14 @@ public class IntroducerTests
     // Somebody who says where he is.
     private static void Join(Introducer here, string name, int number)
     {
-        here.Joined(new(name), KeyOf(name), Shopping, null, false, default, 1);
+        here.Joined(new(name), KeyOf(name), Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         here.Receive(new(name), new(KeyOf(name), [$"ws://10.0.0.{number}:4000"], []), default, 1);
     }
 
     // Ann, who is connected, tells of somebody.
     private static void Tell(Introducer here, KeyId whom, string address)
     {
-        here.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        here.Joined(ToAnn, Ann, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         here.Receive(ToAnn, new(whom, [address], [Shopping]), default, 1);
     }
 

@@ -100,7 +100,7 @@ public class RedialTests
         var bob = new Introducer(Bob, peersWanted: 6);
         bob.SetObjects([Shopping], default);
         bob.SetOwnAddresses([DoorOf(Bob, "ws://10.0.0.1:4000")], default);
-        bob.Joined(new("ann"), Ann, Shopping, null, false, default, 1);
+        bob.Joined(new("ann"), Ann, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         bob.Receive(new("ann"), new(Cid, ["ws://127.0.0.1/to/..%2F..%2Fadmin%2Fpage", DoorOf(Cid, "ws://127.0.0.1")], [Shopping]), default, 1);
         Assert.Equal(DoorOf(Cid, "ws://10.0.0.1:4000"), Assert.Single(bob.Dial([], default)).Candidate.Address);
     }
@@ -112,7 +112,7 @@ public class RedialTests
         bob.SetObjects([Shopping], default);
         for (int i = 0; i < 200; i++)
         {
-            bob.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, $"ws://192.0.2.7:{4000 + i}", false, default, 1);
+            bob.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, $"ws://192.0.2.7:{4000 + i}", isRelayed: false, now: default, today: 1);
             bob.Left(new($"{i}"), Shopping, TimeSpan.FromMilliseconds(i));
         }
         var dials = new List<MemberDial>();
@@ -130,7 +130,7 @@ public class RedialTests
     {
         var bob = new Introducer(Bob, peersWanted: 6);
         bob.SetObjects([Shopping], default);
-        bob.Joined(new("ann"), Ann, Shopping, null, false, default, 1);
+        bob.Joined(new("ann"), Ann, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
         for (int i = 0; i < 7; i++) bob.Receive(new("ann"), new(KeyOf($"{i}"), [DoorOf(KeyOf($"{i}"), Relay)], [Shopping]), default, 1);
         for (int second = 0; second < 179; second++) bob.Dial([], TimeSpan.FromSeconds(second));
         bob.Receive(new("ann"), new(Cid, [DoorOf(Cid, Relay)], [Shopping]), TimeSpan.FromSeconds(179), 1);

@@ -53,8 +53,8 @@ internal sealed class VirtualFamily
     {
         if (!_links.Add((caller, called))) return;
         _links.Add((called, caller));
-        _on[caller].Introducer.Joined(PeerOf(called), called, Shopping, _on[called].Door, isRelayed: true, Now, 1);
-        _on[called].Introducer.Joined(PeerOf(caller), caller, Shopping, null, isRelayed: true, Now, 1);
+        _on[caller].Introducer.Joined(PeerOf(called), called, Shopping, _on[called].Door, isRelayed: true, Now, today: 1);
+        _on[called].Introducer.Joined(PeerOf(caller), caller, Shopping, dialled: null, isRelayed: true, Now, today: 1);
     }
 
     public bool AreConnected(KeyId one, KeyId other) => _links.Contains((one, other));

@@ -53,8 +53,8 @@ internal static class VectorHistories
     {
         var options = new SetOptions { Seed = "s", InitialElements = ["a", "b", "c"], AcceptRedundantDelete = true, SupportBarrierDelete = true };
         // The plain delete leaves "a", which somebody else adds again; the barrier takes "b" away all the same.
-        return Beside(SetPayloads.Create(options, forOriginals), SetPayloads.Delete(CanonicalJson.Hash("a"), false), SetPayloads.Add("a", null),
-            SetPayloads.Delete(CanonicalJson.Hash("b"), true), SetPayloads.Add("b", null));
+        return Beside(SetPayloads.Create(options, forOriginals), SetPayloads.Delete(CanonicalJson.Hash("a"), barrier: false), SetPayloads.Add("a", null),
+            SetPayloads.Delete(CanonicalJson.Hash("b"), barrier: true), SetPayloads.Add("b", null));
     }
 
     private static MemoryReplica SetOfObjects()
@@ -140,7 +140,8 @@ internal static class VectorHistories
     private static MemoryReplica Space(bool hasCapabilities)
     {
         SecretKey one = SpaceWriter.Person(0), two = SpaceWriter.Person(1);
-        var writer = new SpaceWriter(SpaceWriter.CreatePayload("s", [one], null, hasCapabilities ? [("admin", ["admin"]), ("write", ["admin"])] : null, null));
+        var writer = new SpaceWriter(SpaceWriter.CreatePayload("s", [one], sealAuthority: null,
+            hasCapabilities ? [("admin", ["admin"]), ("write", ["admin"])] : null, requires: null));
         var replica = MemoryReplica.Of(writer.Create);
         if (hasCapabilities)
         {
