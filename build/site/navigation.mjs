@@ -1,29 +1,35 @@
-// Writes the site's menus. The manual's menu is made from docs/README.md, so that GitHub and the site list the same pages.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// Writes the site's menus. Each is made from the README.md of its part, so that GitHub and the site list the same pages.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { posix as path } from 'node:path';
 import { pagePath } from './pages.mjs';
 
 /** @typedef {{ name: string, href?: string, topicHref?: string, items?: MenuItem[] }} MenuItem */
 /** @typedef {{ title: string, path?: string, children?: TypeDocItem[] }} TypeDocItem */
 
-/** @returns {MenuItem[]} A group for each heading, with the link that begins each row of its table. */
-function manualMenu() {
-  const sections = readFileSync('docs/README.md', 'utf8').split(/^## /m).slice(1);
+/**
+ * @param {string} folder
+ * @returns {MenuItem[]} A group for each heading of the folder's README.md, with the link that begins each row of its table.
+ */
+function tableMenu(folder) {
+  const sections = readFileSync(`${folder}/README.md`, 'utf8').split(/^## /m).slice(1);
   return sections.map(section => ({
     name: section.split(/\r?\n/)[0],
     items: [...section.matchAll(/^\| \[(.+?)\]\((.+?)\)/gm)].map(([, name, link]) => ({
       name,
-      href: path.relative('docs', pagePath(path.join('docs', link))),
-      items: link === 'protocol/README.md' ? protocolMenu() : undefined,
+      href: path.relative(folder, pagePath(path.join(folder, link))),
     })),
   }));
 }
 
-/** @returns {MenuItem[]} The protocol's pages, which are too many for docs/README.md. */
+/** @returns {MenuItem[]} A group for each line of the list in docs/protocol/README.md, with the titles of its pages. */
 function protocolMenu() {
-  return readdirSync('docs/protocol').filter(file => file !== 'README.md').map(file => ({
-    name: readFileSync(`docs/protocol/${file}`, 'utf8').split(/\r?\n/)[0].replace('# ', ''),
-    href: `protocol/${file}`,
+  const groups = readFileSync('docs/protocol/README.md', 'utf8').matchAll(/^- \*\*(.+?):\*\*(.+)/gm);
+  return [...groups].map(([, name, links]) => ({
+    name,
+    items: [...links.matchAll(/\]\((.+?)\)/g)].map(([, file]) => ({
+      name: readFileSync(`docs/protocol/${file}`, 'utf8').split(/\r?\n/)[0].replace('# ', ''),
+      href: file,
+    })),
   }));
 }
 
@@ -52,7 +58,11 @@ export function writeNavigation(pages, typeDocNavigation) {
     { name: 'Manual', href: 'docs/' },
     { name: '.NET API', href: 'api/dotnet/', topicHref: 'api/dotnet/index.md' },
     { name: 'JavaScript API', href: 'api/javascript/', topicHref: 'api/javascript/hhs/index.md' },
+    { name: 'Protocol', href: 'docs/protocol/' },
+    { name: 'Internals', href: 'docs/internals/' },
   ]);
-  writeMenu(`${pages}/docs`, [{ name: 'All pages', href: 'index.md' }, ...manualMenu()]);
+  writeMenu(`${pages}/docs`, [{ name: 'All pages', href: 'index.md' }, ...tableMenu('docs')]);
+  writeMenu(`${pages}/docs/protocol`, [{ name: 'Overview', href: 'index.md' }, ...protocolMenu()]);
+  writeMenu(`${pages}/docs/internals`, [{ name: 'Overview', href: 'index.md' }, ...tableMenu('docs/internals')]);
   writeMenu(`${pages}/api/javascript`, JSON.parse(readFileSync(typeDocNavigation, 'utf8')).map(fromTypeDoc));
 }
