@@ -24,7 +24,7 @@ internal static class SqlNames
         : SeedsIn(journal).Where(seed => NameNormalizer.AreSame(seed.Name, name)).Select(seed => (ContentHash?)seed.Id).FirstOrDefault();
 
     /// <summary>The advice in error messages about an object without a name.</summary>
-    public const string NamingAdvice = "In C#, node.NameAsync(id, name) gives an object a name";
+    public const string NamingAdvice = "In C#, node.Objects.NameAsync(id, name) gives an object a name";
 
     // Returns the seeds of this node's spaces. A seed is the string that a space was created from, and serves as its name.
     // Skips spaces that are no longer stored, because earlier releases deleted a space without deleting its seed.
