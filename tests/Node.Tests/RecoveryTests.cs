@@ -45,7 +45,7 @@ public sealed class RecoveryTests
         await Procedure.RunAsync(work, "hhs create set s --element before --data node");
         string store = Path.Combine(work.Path, "node", "store.db");
         Assert.Equal(0L, Sql(store, "DROP TABLE block; ALTER TABLE object DROP COLUMN folded; PRAGMA user_version = 4; SELECT 0"));   // as the release before this format left it
-        await Procedure.RunAsync(work, Procedure.Of("README.md", "Upgrades"));
+        await Procedure.RunAsync(work, Procedure.Of("upgrading.md", "Upgrade a server"));
         Assert.Contains("before", await Procedure.RunAsync(work, "hhs show s --data node"), StringComparison.Ordinal);
         Assert.Equal(4L, Sql(Path.Combine(work.Path, "before-upgrade.db"), "PRAGMA user_version"));
         Assert.Equal(5L, Sql(store, "PRAGMA user_version"));

@@ -50,6 +50,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder);
 
+        // Program.cs
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
             .AddMaps<Job>("jobs")   // one map of jobs for each team: jobs/north, jobs/south, ...
             .Check((Change<Job> change) => change.Before is { IsClosed: true } ? "This job is closed." : null);
