@@ -13,7 +13,7 @@ if (args is not [var name, var place])
 // Everybody has the whole chat in a folder of their own, and can write there while the others are away.
 bool isGuest = place.StartsWith("hhs:", StringComparison.Ordinal);
 await using var node = await HhsNode.StartAsync(new() { DataDirectory = name, Listen = isGuest ? [] : [new Uri(place)] });
-var chat = await node.LogAsync<Message>("chat");
+var chat = node.Log<Message>("chat");
 if (isGuest)
 {
     await chat.JoinAsync(place);

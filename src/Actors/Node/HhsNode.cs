@@ -52,7 +52,7 @@ namespace Hhs.Actors.Node;
 /// <remarks>
 /// <para>
 /// Start a node with <c>StartAsync</c>, or with <see cref="StartInAsync"/> if you have an actor system. Then open a collection or an object by its
-/// local name (<c>MapAsync</c>, <see cref="TextAsync"/>), by its id (<c>OpenAsync</c>) or by an invitation (<see cref="JoinAsync"/>).
+/// local name (<see cref="Map"/>, <see cref="TextAsync"/>), by its id (<c>OpenAsync</c>) or by an invitation (<see cref="JoinAsync"/>).
 /// <see cref="Objects"/>, <see cref="Peers"/>, <see cref="Devices"/>, <see cref="Members"/>, <see cref="Attachments"/> and <see cref="Parts"/>
 /// group the other operations.
 /// </para>
@@ -271,7 +271,37 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public ActorInfo? Actors(string path = "", int most = 20) =>
         ActorTree.Read(ArgumentChecks.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _client.Node, path, most);
 
-    // The following methods open collections of the app's own types by name. The overloads with `isPrivate` have a lower priority.
+    // The following methods return collections of the app's own types by name. HhsPeer has the same methods.
+    // They are synchronous, so that the constructor of an actor or a service can call them.
+
+    /// <summary>Returns the map with the given local name. The map is opened or created on its first use. Other users join it with an invitation.</summary>
+    /// <remarks>
+    /// Reuse the returned instance, because calls keep their order only within one instance.
+    /// Its calls throw <see cref="HhsException"/> if the name belongs to another type, or to an unencrypted object although you asked for a private one.
+    /// </remarks>
+    /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="type">Source-generated JSON metadata of the item type (<c>AppJson.Default.Todo</c>), or null to use reflection.</param>
+    /// <param name="isPrivate">
+    /// Whether the collection is end-to-end encrypted. Your other devices find it by its name; other people need an invitation.
+    /// </param>
+    /// <exception cref="ArgumentException">The name is not valid.</exception>
+    public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
+        new ReplicatedMap<T>(RequireValidName(name), Device, new(type), isPrivate);
+
+    /// <summary>Returns the ordered list with the given local name. The list is opened or created on its first use.</summary>
+    /// <inheritdoc cref="Map"/>
+    public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
+        new ReplicatedList<T>(RequireValidName(name), Device, new(type), isPrivate);
+
+    /// <summary>Returns the append-only log with the given local name. The log is opened or created on its first use.</summary>
+    /// <inheritdoc cref="Map"/>
+    public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T>? type = null, bool isPrivate = false) where T : notnull =>
+        new ReplicatedLog<T>(RequireValidName(name), Device, new(type), isPrivate);
+
+    private static string RequireValidName(string name) =>
+        LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error ? throw new ArgumentException(error, nameof(name)) : name;
+
+    // The following methods also open the collection at once. The overloads with `isPrivate` have a lower priority.
     // Otherwise the call MapAsync<T>(name, default) could bind `default` to `isPrivate`.
 
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
@@ -279,7 +309,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         MapAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Opens the map with the given local name, or creates it if the name is new. Other users join the map with an invitation.</summary>
+    /// <summary>Like <see cref="Map"/>, but opens or creates the map at once.</summary>
     /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
     /// <param name="isPrivate">
     /// Whether the collection is end-to-end encrypted. Your other devices find it by its name; other people need an invitation.
@@ -305,7 +335,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         ListAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Opens the ordered list with the given local name, or creates it if the name is new. Other users join the list with an invitation.</summary>
+    /// <summary>Like <see cref="List"/>, but opens or creates the list at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     public async Task<IReplicatedList<T>> ListAsync<T>(
@@ -322,7 +352,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         LogAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>Opens the append-only log with the given local name, or creates it if the name is new. Other users join the log with an invitation.</summary>
+    /// <summary>Like <see cref="Log"/>, but opens or creates the log at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     public async Task<IReplicatedLog<T>> LogAsync<T>(

@@ -28,7 +28,7 @@ namespace Hhs.Peer;
 /// <remarks>
 /// <para>
 /// Set <see cref="Folder"/>, and choose how to sync with <see cref="Peers"/>, <see cref="Via"/> or <see cref="Server"/>.
-/// Then get collections by name, such as with <see cref="Map"/>, or handles of other data types, such as with <see cref="TextAsync"/>.
+/// Then get collections by name, such as with <c>Map</c>, or handles of other data types, such as with <see cref="TextAsync"/>.
 /// Reads and writes use the local copy, so they work offline. A collection of the server needs a connection the first time that it is opened.
 /// </para>
 /// <para>
@@ -124,7 +124,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Manages the members of your private (end-to-end encrypted) objects.</summary>
     public PrivateMembers Members => LazyInitializer.EnsureInitialized(ref field, Objects.CreateMembers);
 
-    // Typed collections. The methods for maps, lists and logs are synchronous, because an app's startup code cannot await.
+    // Typed collections, as in HhsNode. The methods for maps, lists and logs are synchronous, because an app's startup code cannot await.
     // The collection is opened later, on its first use.
 
     /// <summary>Returns the map with the given name. The map is opened or created on its first use.</summary>
@@ -135,7 +135,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// Whether the collection is end-to-end encrypted, so that only its members can read it. Your other devices find it by name.
     /// </param>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedMap<T>(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+        CreateMap(name, ArgumentChecks.NotNull(type), isPrivate);
+
+    /// <summary>Returns the map with the given name, and serializes its items by reflection. It is opened or created on its first use.</summary>
+    [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedMap<T> Map<T>(string name, bool isPrivate = false) where T : notnull => CreateMap<T>(name, null, isPrivate);
 
     /// <summary>Returns the maps of a family that the <see cref="Server"/> keeps on this device. Source: docs/server/many-collections.md.</summary>
     /// <param name="family">The prefix of the maps' names, such as <c>jobs</c> for <c>jobs/42</c>.</param>
@@ -147,14 +151,22 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
-    /// <inheritdoc cref="Map" path="/param"/>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, bool)" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedList<T>(name, ServerCollections.Find(name, "list", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+        CreateList(name, ArgumentChecks.NotNull(type), isPrivate);
+
+    /// <summary>Returns the list with the given name, and serializes its items by reflection. It is opened or created on its first use.</summary>
+    [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedList<T> List<T>(string name, bool isPrivate = false) where T : notnull => CreateList<T>(name, null, isPrivate);
 
     /// <summary>Returns the log with the given name. The log is opened or created on its first use.</summary>
-    /// <inheritdoc cref="Map" path="/param"/>
+    /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, bool)" path="/param"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedLog<T>(name, ServerCollections.Find(name, "log", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+        CreateLog(name, ArgumentChecks.NotNull(type), isPrivate);
+
+    /// <summary>Returns the log with the given name, and serializes its items by reflection. It is opened or created on its first use.</summary>
+    [RequiresUnreferencedCode(NeedsReflection), RequiresDynamicCode(NeedsReflection)]
+    public IReplicatedLog<T> Log<T>(string name, bool isPrivate = false) where T : notnull => CreateLog<T>(name, null, isPrivate);
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
@@ -336,15 +348,23 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     private AppSyncStates SyncStates => new(this);
 
-    private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T> type, bool isPrivate) where T : notnull
-    {
-        ArgumentNullException.ThrowIfNull(type);
-        return new(Server is not null && !isPrivate ? ItemOptions.ForWeb(type) : type);
-    }
+    private ReplicatedMap<T> CreateMap<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
+        new(name, ServerCollections.Find(name, "map", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+
+    private ReplicatedList<T> CreateList<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
+        new(name, ServerCollections.Find(name, "list", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+
+    private ReplicatedLog<T> CreateLog<T>(string name, JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
+        new(name, ServerCollections.Find(name, "log", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
+
+    private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
+        new(Server is not null && !isPrivate ? ItemOptions.ForWeb(type) : type);
 
     private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var peer = await Lifetime.OpenForUserAsync(cancel);
         return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
     }
+
+    private const string NeedsReflection = "The items are serialized by reflection. In a trimmed app, pass their JsonTypeInfo.";
 }

@@ -12,13 +12,13 @@ public sealed class CollectionsSample
     public async Task Two_people_share_their_todos()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var todos = await ann.MapAsync<Todo>("todos");
+        var todos = ann.Map<Todo>("todos");
         string key = await todos.AddAsync(new Todo("bread", Done: false));
         await todos.UpdateAsync(key, todo => todo with { Done = true });
         string invitation = await todos.InviteAsync();               // a link: hhs:...
 
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
-        var copy = await bob.MapAsync<Todo>("ann's todos");
+        var copy = bob.Map<Todo>("ann's todos");
         await copy.JoinAsync(invitation);
         await foreach (var change in copy.ChangesAsync(withAll: true))
         {
@@ -32,13 +32,13 @@ public sealed class CollectionsSample
     public async Task A_list_and_a_log_are_alike()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var steps = await node.ListAsync<Step>("recipe");
+        var steps = node.List<Step>("recipe");
         string bake = await steps.AddAsync(new Step("bake", Minutes: 40));
         await steps.InsertAsync(0, new Step("mix", Minutes: 5));
         await steps.MoveAsync(bake, 0);                              // it keeps its key
         await steps.UpdateAsync(bake, step => step with { Minutes = 35 });
 
-        var visits = await node.LogAsync<Visit>("visits");
+        var visits = node.Log<Visit>("visits");
         await visits.AppendAsync(new Visit("ann", DateTimeOffset.UtcNow));
         var latest = await visits.ReadAsync(skip: Math.Max(0, await visits.CountAsync() - 20));
         Assert.Equal("ann", Assert.Single(latest).Item!.Who);
@@ -65,7 +65,7 @@ public sealed class CollectionsSample
     public async Task Each_order_is_shipped_once()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var orders = await node.LogAsync<string>("orders");
+        var orders = node.Log<string>("orders");
         List<string?> shipped = [];
         string? stored = null;
         foreach (string next in (string[])["pen", "ink"])

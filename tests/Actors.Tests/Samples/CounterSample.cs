@@ -10,7 +10,7 @@ public sealed class CounterSample
     public async Task A_pen_is_sold()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var products = await node.MapAsync<Product>("products");
+        var products = node.Map<Product>("products");
         await products.PutAsync("pen", new Product("Pen", Stock: 10));                // a count
         await products.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 }); // an addition
         Assert.Equal(9, (await products.GetAsync("pen"))!.Stock);

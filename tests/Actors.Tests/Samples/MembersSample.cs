@@ -13,11 +13,11 @@ public sealed class MembersSample
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
-        var todos = await ann.MapAsync<Todo>("todos");
+        var todos = ann.Map<Todo>("todos");
         await todos.PutAsync("first", new Todo("bread"));
         string invitation = await todos.InviteAsync();
 
-        var copy = await bob.MapAsync<Todo>("todos");                // on Bob's device
+        var copy = bob.Map<Todo>("todos");   // on Bob's device
         await copy.JoinAsync(invitation);
         await (await copy.RecordAsync()).Object.WhenSyncedAsync();
         Assert.Equal("bread", (await copy.GetAsync("first"))?.Text);

@@ -34,13 +34,13 @@ public sealed class PartSample
     public async Task Some_items_of_a_map_are_joined_by_invitation()
     {
         await using var desk = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var all = await desk.MapAsync<Contact>("contacts");
+        var all = desk.Map<Contact>("contacts");
         await all.PutAsync("ann", new Contact("Bern"));
         await all.PutAsync("zoe", new Contact("Lima"));
         string invitation = await all.InviteAsync();
 
         await using var phone = await HhsNode.StartAsync(new HhsSettings());
-        var contacts = await phone.MapAsync<Contact>("contacts");
+        var contacts = phone.Map<Contact>("contacts");
         await contacts.JoinPartAsync(invitation, "items a..f");
         Assert.Equal("Bern", (await contacts.GetAsync("ann"))?.Town);
         await Assert.ThrowsAsync<HhsException>(() => contacts.GetAsync("zoe"));

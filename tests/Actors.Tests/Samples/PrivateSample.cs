@@ -34,7 +34,7 @@ public sealed class PrivateSample
         Assert.Equal("zebras in the garden", await (await eve.FollowAsync<TextHandle>(diary.Id)).TextAsync());
         Assert.Equal((2, 24), (people.Count, words!.Split(' ').Length));
 
-        var notes = await ann.MapAsync<Note>("notes", isPrivate: true);
+        var notes = ann.Map<Note>("notes", isPrivate: true);
         await notes.AddAsync(new Note("feed the zebras"));
         Assert.True((await (await notes.RecordAsync()).Object.StatusAsync()).IsPrivate);
     }

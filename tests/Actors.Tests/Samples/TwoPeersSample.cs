@@ -10,7 +10,7 @@ public sealed class TwoPeersSample
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });   // any free port
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
-        var (hers, his) = (await ann.MapAsync<Todo>("todos"), await bob.MapAsync<Todo>("todos"));
+        var (hers, his) = (ann.Map<Todo>("todos"), bob.Map<Todo>("todos"));
         await hers.PutAsync("a", new("bread", Done: false));
         await his.JoinAsync(await hers.InviteAsync());
         await his.ChangesAsync(withAll: true).FirstAsync();

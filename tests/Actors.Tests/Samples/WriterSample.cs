@@ -9,7 +9,7 @@ public sealed class WriterSample
     public async Task A_removal_is_undone_and_redone()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var todos = await node.MapAsync<string>("todos");
+        var todos = node.Map<string>("todos");
         string key = await todos.AddAsync("bread");
 
         var ann = new Writer("Ann");                       // one for each window, or session of a web app

@@ -53,7 +53,7 @@ public sealed class FirstAppTests(ChromiumFixture chromium) : IClassFixture<Chro
             DataDirectory = "data", Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [site] },
         });
         await using var last = Console;
-        var todos = await node.MapAsync<Todo>("todos");
+        var todos = node.Map<Todo>("todos");
         await todos.AddAsync(new Todo("milk"));
         Console.WriteLine($"Open {site}/todos.html#{await todos.InviteAsync()}");
         await foreach (var change in todos.ChangesAsync(withAll: true)) Console.WriteLine($"{change.Item}");

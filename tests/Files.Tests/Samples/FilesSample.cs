@@ -15,7 +15,7 @@ public sealed class FilesSample : Scratch
         await using var other = await HhsNode.StartAsync(new());
         string csv = Path.Combine(folder, "people.csv"), archive = Path.Combine(folder, "people.hhs");
 
-        var people = await node.MapAsync<Person>("people");
+        var people = node.Map<Person>("people");
         var report = await people.ImportAsync(csv, new() { Key = "email" });
         foreach (var (line, why) in report.Problems) Console.WriteLine($"line {line}: {why}");
 
@@ -26,6 +26,6 @@ public sealed class FilesSample : Scratch
 
         Assert.Equal("1 added, 0 changed, 0 as they were, 0 not taken", report.ToString());
         Assert.Equal(new Person("Ann", "Rome"), await people.GetAsync("ann@x.example"));
-        Assert.Equal("Rome", (await (await other.MapAsync<Person>("people")).GetAsync("ann@x.example"))!.Town);
+        Assert.Equal("Rome", (await other.Map<Person>("people").GetAsync("ann@x.example"))!.Town);
     }
 }

@@ -17,11 +17,11 @@ public sealed class TypedSample
     public async Task Items_are_found_by_conditions()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var people = await node.MapAsync<Person>("people");
+        var people = node.Map<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk"));
         await people.PutAsync("bob", new("Bob", "Genk"));
         await people.PutAsync("cid", new("Cid", "Gent"));
-        await (await node.MapAsync<Order>("orders")).AddAsync(new("bob", 99.50m));
+        await node.Map<Order>("orders").AddAsync(new("bob", 99.50m));
         var (city, least) = ("Genk", 50m);
 
         var near = await people.QueryAsync($"city = {city} order by name limit 20");

@@ -23,7 +23,7 @@ public sealed class KeptMaps<T> where T : notnull
 
     internal KeptMaps(HhsPeer app, string family, JsonTypeInfo<T> type) => (_app, _family, _serializer) = (app, family, new(ItemOptions.ForWeb(type)));
 
-    /// <summary>Returns the map <c>FAMILY/KEY</c>, as <see cref="HhsPeer.Map"/> does.</summary>
+    /// <summary>Returns the map <c>FAMILY/KEY</c>, as <c>HhsPeer.Map</c> does.</summary>
     /// <remarks>Reuse the returned instance, because calls keep their order only within one instance.</remarks>
     public IReplicatedMap<T> this[string key] =>
         new ReplicatedMap<T>($"{_family}/{ArgumentChecks.NotNull(key)}", _app.ServerCollections.Of("map"), _serializer);
