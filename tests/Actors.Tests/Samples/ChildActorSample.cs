@@ -1,37 +1,43 @@
 using Akka.Actor;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
-using Hhs.Model.Dag;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/platforms/dotnet.md: a node as a child of an app's own actor, by messages.</summary>
+/// <summary>The sample of docs/platforms/dotnet.md: an app's actor writes to a map, and receives the map's changes as messages.</summary>
 public sealed class ChildActorSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_keeps_its_list_in_a_node_of_its_own()
+    public async Task An_actor_writes_to_a_map_and_receives_its_changes()
     {
-        var system = ActorSystem.Create("app");
-        var shopping = system.ActorOf(Props.Create(() => new ShoppingActor(new HhsSettings())), "shopping");
-        Console.WriteLine(await shopping.Ask<string>("bread"));
-        Assert.Equal("wrote milk", await shopping.Ask<string>("milk"));
-        await system.Terminate();
+        using var system = ActorSystem.Create("app", LogProbe.Config);
+        using var inbox = Inbox.Create(system);
+        var screen = inbox.Receiver;
+
+        await using var node = await HhsNode.StartInAsync(system, new());
+        var shopping = system.ActorOf(Props.Create(() => new ShoppingActor(node, screen)), "shopping");
+        Assert.Equal("0 to buy", await inbox.ReceiveAsync(Hang.Wait));
+
+        string key = await shopping.Ask<string>(new Grocery("bread"));
+        Assert.Equal("buy bread", await inbox.ReceiveAsync(Hang.Wait));
+
+        await node.Map<Grocery>("shopping").RemoveAsync(key);
+        Assert.Equal("one less", await inbox.ReceiveAsync(Hang.Wait));
     }
 }
 
-internal sealed class ShoppingActor : ReceiveActor
-{
-    public ShoppingActor(HhsSettings settings)
-    {
-        var hhs = Context.ActorOf(HhsNode.Props(settings), "hhs");
-        var create = SetPayloads.Create(new SetOptions { Seed = HhsNode.NewSeed() });
-        var list = Entry.Make(create, Position.Empty).Hash;          // an object's id is the hash of its first entry
-        hhs.Tell(new ObjectsProtocol.Create(create));
-        Receive<ObjectProtocol.Applied>(_ => { });                   // the list is stored; what is said to it before waits
+// ShoppingActor.cs
+sealed record Grocery(string Name);
 
-        Receive<string>(item => hhs.Ask(new ObjectsProtocol.ToObject(list, new ObjectProtocol.Apply(new SetMessages.Add(item))))
-            .PipeTo(Sender, success: answer => answer is ObjectProtocol.Applied ? $"wrote {item}" : $"{answer}"));
+sealed class ShoppingActor : ReceiveActor
+{
+    public ShoppingActor(HhsNode node, IActorRef screen)
+    {
+        var groceries = node.Map<Grocery>("shopping");
+        Context.Subscribe(groceries);
+
+        Receive<Grocery>(grocery => groceries.AddAsync(grocery).PipeTo(Sender));   // replies with the key, or with Status.Failure
+        Receive<CurrentItems<ItemChange<Grocery>>>(all => screen.Tell($"{all.Items.Count} to buy"));
+        Receive<ItemChange<Grocery>>(change => screen.Tell(change.IsRemoved ? "one less" : $"buy {change.Item?.Name}"));
     }
 }

@@ -1,0 +1,50 @@
+using Akka.Actor;
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Lets an actor receive the changes of a collection as messages. Source: docs/platforms/dotnet.md#collections-in-an-actor.</summary>
+public static class HhsActorContextExtensions
+{
+    /// <summary>
+    /// Subscribes the actor to a map. The actor receives <see cref="CurrentItems{TChange}"/>, and then an <see cref="ItemChange{T}"/> for each change.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Call it in the actor's constructor. The subscription is a child actor, so it ends when your actor stops or restarts.
+    /// </para>
+    /// <para>
+    /// At most 64 of its messages wait in your actor's mailbox. If your actor falls far behind, several changes of one item arrive as one.
+    /// </para>
+    /// <para>
+    /// The subscription resumes after a temporary failure, such as the loss of a cluster node.
+    /// After a permanent failure, your actor receives a <see cref="Status.Failure"/>, and the subscription ends.
+    /// </para>
+    /// </remarks>
+    /// <param name="context">The actor's <c>Context</c>.</param>
+    /// <param name="collection">The collection, from <see cref="HhsNode"/> or from dependency injection.</param>
+    /// <returns>The subscription, which is the <c>Sender</c> of its messages. Pass it to <c>Context.Stop</c> to unsubscribe.</returns>
+    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedMap<T> collection) where T : notnull =>
+        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ItemChange<T>>, collection.ChangesSinceAsync);
+
+    /// <summary>
+    /// Subscribes the actor to a list. The actor receives <see cref="CurrentItems{TChange}"/>, and then a <see cref="ListChange{T}"/> for each change.
+    /// </summary>
+    /// <inheritdoc cref="Subscribe{T}(IActorContext, IReplicatedMap{T})"/>
+    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedList<T> collection) where T : notnull =>
+        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<ListChange<T>>, collection.ChangesSinceAsync);
+
+    /// <summary>
+    /// Subscribes the actor to a log. The actor receives <see cref="CurrentItems{TChange}"/>, and then a <see cref="LogItem{T}"/> for each new item.
+    /// </summary>
+    /// <inheritdoc cref="Subscribe{T}(IActorContext, IReplicatedMap{T})"/>
+    public static IActorRef Subscribe<T>(this IActorContext context, IReplicatedLog<T> collection) where T : notnull =>
+        Start(context, ArgumentChecks.NotNull(collection) as IChangeBatches<LogItem<T>>, collection.ChangesSinceAsync);
+
+    // The library's collections send a first batch even if they are empty. An app's own implementation, such as a test double, only has the public method.
+    private static IActorRef Start<TChange>(IActorContext context, IChangeBatches<TChange>? batches, ReadBatches<TChange> changesSince) where TChange : class
+    {
+        var read = batches is null ? changesSince : (version, cancel) => batches.BatchesAsync(version, startsAtOnce: true, cancel);
+        return ArgumentChecks.NotNull(context).ActorOf(Props.Create(() => new SubscriptionActor<TChange>(read)).WithDeploy(Deploy.Local));
+    }
+}
