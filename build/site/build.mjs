@@ -2,6 +2,7 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { writeDotnetIndex } from './dotnet-api.mjs';
 import { writeNavigation } from './navigation.mjs';
 import { copyPages, pagePath } from './pages.mjs';
 
@@ -66,7 +67,7 @@ function build(options) {
     copyFiles(`${project}/bin/Debug/net10.0`, /\.(dll|xml)$/, `${input}/assemblies`);
   }
   linkCommentsToManual(`${input}/assemblies`);
-  cpSync('build/site/dotnet-api.md', `${input}/pages/api/dotnet/index.md`);
+  writeDotnetIndex(`${input}/pages`);
   copyFiles('src/Tab/wwwroot', /\.d\.ts$/, `${input}/declarations`);
   run(tools, process.execPath, 'node_modules/typedoc/bin/typedoc');
   writeNavigation(`${input}/pages`, `${input}/javascript-navigation.json`);
