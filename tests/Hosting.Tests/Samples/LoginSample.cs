@@ -23,6 +23,8 @@ public sealed class LoginSample
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Logging.ClearProviders();
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
+
+        // Program.cs
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");   // boards/a, boards/b, ...
         builder.Services.AddAuthentication().AddCookie();
         builder.Services.AddAuthorization();

@@ -1,3 +1,4 @@
+// Program.cs
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Microsoft.AspNetCore.Builder;
