@@ -29,19 +29,19 @@ public sealed class LeakTests
         var one = await net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");
         var other = await net.StartAsync("other", new() { Peers = [one.Address()] });
-        var copy = await other.OpenSetAsync(set.Id);
+        var copy = await other.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "before");
         long before = 0;
         for (int i = 0; i < 100; i++)
         {
             if (i == 20) before = GC.GetTotalMemory(forceFullCollection: true);
-            one.SetMode(set.Id, Actors.Discovery.TopicMode.Dormant);
+            one.Peers.SetMode(set.Id, Actors.Discovery.TopicMode.Dormant);
             await set.AddAsync($"while it slept {i}");
-            one.SetMode(set.Id, Actors.Discovery.TopicMode.Active);
+            one.Peers.SetMode(set.Id, Actors.Discovery.TopicMode.Active);
             await Eventually.Holds(() => copy.ContainsAsync($"while it slept {i}"), $"it resumes, time {i}");
         }
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - before < 4 << 20, "eighty times leave less than 4 MiB");
-        Assert.Single(await one.PeersAsync());
+        Assert.Single(await one.Peers.ListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -57,7 +57,7 @@ public sealed class LeakTests
             if (i == 10) before = GC.GetTotalMemory(forceFullCollection: true);
             await using var node = await HhsNode.StartAsync(new() { Listen = [address], Peers = [dialled.Address()] });
             await MeshNet.NewSet(node, "s");
-            address = node.Listening[0];
+            address = node.Peers.Listening[0];
         }
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - before < 8 << 20, "forty nodes leave less than 8 MiB");
     }
@@ -67,9 +67,9 @@ public sealed class LeakTests
     public async Task Sleeping_and_waking_a_hundred_times_leaks_nothing_and_always_resumes()
     {
         await using var alice = await HhsNode.StartAsync(new() { Listen = [Loopback], Objects = Hasty });
-        var list = await alice.CreateSetAsync(new SetOptions { Seed = "list" });
+        var list = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "list" });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [alice.Address()], Objects = Hasty });
-        var copy = await bob.OpenSetAsync(list.Id);
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
         long heap = 0;
         for (int round = 0; round < 100; round++)
         {
@@ -84,7 +84,7 @@ public sealed class LeakTests
         Assert.True(await copy.ContainsAsync("item 0") && await list.ContainsAsync("item 99"));
         await SleepingNodesTests.Asleep(alice, list.Id);
         await SleepingNodesTests.Asleep(bob, list.Id);
-        Assert.Single(await alice.PeersAsync());   // one connection has carried all of it
+        Assert.Single(await alice.Peers.ListAsync());   // one connection has carried all of it
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - heap < 2 << 20, "the memory of eighty more rounds is given back");
     }
 }

@@ -99,6 +99,6 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
             var peers = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => RawPeer.ConnectAsync(Under.Address)));
             foreach (var peer in peers) await peer.DisposeAsync();
         }
-        await Eventually.Holds(async () => (await Under.Target.PeersAsync()).Count == 1, "only the honest peer is left");
+        await Eventually.Holds(async () => (await Under.Target.Peers.ListAsync()).Count == 1, "only the honest peer is left");
     }
 }

@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
 
@@ -29,8 +30,8 @@ public sealed class GreedTests(HostileFixture fixture) : HostileTest(fixture)
         await Under.StillSyncs();
 
         // A newcomer needs the whole history, while each of the greedy holds as much of the node's memory as it may.
-        await using var newcomer = await Actors.Node.HhsNode.StartAsync(new Actors.Settings.HhsSettings { Peers = [Under.Target.Address()] });
-        var copy = await newcomer.OpenSetAsync(Under.Set.Id);
+        await using var newcomer = await HhsNode.StartAsync(new Actors.Settings.HhsSettings { Peers = [Under.Target.Address()] });
+        var copy = await newcomer.OpenAsync<SetHandle>(Under.Set.Id);
         await Eventually.Holds(async () => (await copy.Object.StatusAsync()).Frontier.Equals((await Under.Set.Object.StatusAsync()).Frontier), "a newcomer is served beside the greedy");
         foreach (var peer in greedy) await peer.DisposeAsync();
     }
@@ -44,7 +45,7 @@ public sealed class GreedTests(HostileFixture fixture) : HostileTest(fixture)
         {
             await peer.SendSyncAsync(new SyncMessage.PayloadRequest($"p{i}", Under.Set.Id, unknown));
             Assert.Equal(0, (await peer.NextAsync<SyncMessage.PayloadResponseMeta>()).PayloadCount);
-            await peer.SendSyncAsync(new SyncMessage.HeaderRequest($"h{i}", Under.Set.Id, unknown, unknown, int.MaxValue, true));
+            await peer.SendSyncAsync(new SyncMessage.HeaderRequest($"h{i}", Under.Set.Id, unknown, unknown, int.MaxValue, AutoPayload: true));
             Assert.Equal(0, (await peer.NextAsync<SyncMessage.HeaderResponseMeta>()).HeaderCount);
         }
     }

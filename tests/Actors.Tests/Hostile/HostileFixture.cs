@@ -18,7 +18,7 @@ public sealed class HostileFixture : IAsyncLifetime
     internal LogProbe Log { get; private set; } = null!;
     internal MetricsProbe Metrics { get; } = new();
 
-    internal Uri Address => Target.Listening[0];
+    internal Uri Address => Target.Peers.Listening[0];
 
     /// <summary>The create entry: what an invented entry can build on.</summary>
     internal Position Root => Position.Of([Set.Id]);
@@ -39,11 +39,11 @@ public sealed class HostileFixture : IAsyncLifetime
             },
             LogProbe.Config);
         Log = new(Target.System);
-        Set = await Target.CreateSetAsync(new SetOptions { Seed = "under attack" });
+        Set = await Target.Objects.CreateTypeScriptSetAsync(new() { Seed = "under attack" });
         string padding = new('x', 10_000);
         await Task.WhenAll(Enumerable.Range(0, 300).Select(i => Set.AddAsync($"element {i} {padding}")));
         Honest = await HhsNode.StartAsync(new HhsSettings { Peers = [Target.Address()] });
-        Copy = await Honest.OpenSetAsync(Set.Id);
+        Copy = await Honest.OpenAsync<SetHandle>(Set.Id);
         await StillSyncs();
     }
 

@@ -22,7 +22,7 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
         {
             await peer.AnnounceAsync(Tip(i));
             var ask = await peer.NextAsync<SyncMessage.HeaderRequest>();
-            await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, 1, true, 1));
+            await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: 1, Complete: true, PayloadCount: 1));
             await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(Tip(i), new Header(Tip(9), Under.Root))]));
         }
         await peer.IsClosedAsync();
@@ -40,7 +40,7 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
             var header = new Header(Tip(i), Under.Root);
             await peer.AnnounceAsync(header.Hash);
             var ask = await peer.NextAsync<SyncMessage.HeaderRequest>();
-            await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, 1, true, 1));
+            await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: 1, Complete: true, PayloadCount: 1));
             await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(header.Hash, header)]));
             await peer.SendSyncAsync(new SyncMessage.PayloadResponseMeta(ask.RequestId, 1));
             await peer.SendSyncAsync(new SyncMessage.PayloadMsg(ask.RequestId, 0, header.Hash, SetPayloads.Add("forged")));
@@ -191,7 +191,7 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
             {
                 await peer.AnnounceAsync([.. Enumerable.Range(0, 4096).Select(i => Tip(10_000 + (round * 4096) + i))]);
                 var ask = await peer.NextAsync<SyncMessage.HeaderRequest>();
-                await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, 0, Complete: true, 0));
+                await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: 0, Complete: true, PayloadCount: 0));
             }
         });
         await Logged("the peer did not send the entries that it announced");

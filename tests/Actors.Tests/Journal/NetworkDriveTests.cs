@@ -12,10 +12,10 @@ public sealed class NetworkDriveTests
     ];
 
     [Theory]
-    [InlineData(8, 1, "ext4", false)]
-    [InlineData(0, 45, "nfs4", true)]
-    [InlineData(0, 46, "fuse.sshfs", true)]
-    [InlineData(0, 4, null, false)]
+    [InlineData(/* major */ 8, /* minor */ 1, "ext4", /* isNetwork */ false)]
+    [InlineData(/* major */ 0, /* minor */ 45, "nfs4", /* isNetwork */ true)]
+    [InlineData(/* major */ 0, /* minor */ 46, "fuse.sshfs", /* isNetwork */ true)]
+    [InlineData(/* major */ 0, /* minor */ 4, /* kind */ null, /* isNetwork */ false)]
     public void The_kind_of_a_drive_is_that_of_the_mount_with_its_number(uint major, uint minor, string? kind, bool isNetwork)
     {
         Assert.Equal(kind, NetworkDrive.KindOf(new(major | ((ulong)minor << 32), 1), Mounts));

@@ -17,7 +17,7 @@ public sealed class DialPaceTests
         for (int dialled = 3; ; dialled = Math.Min(dialled + 3, 8))
         {
             await Eventually.Holds(() => transport.Dials.Count == dialled, $"{dialled} dials");
-            await node.PeersAsync();   // the mesh has answered, and so would have dialled more before
+            await node.Peers.ListAsync();   // the mesh has answered, and so would have dialled more before
             Assert.Equal(dialled, transport.Dials.Count);
             Assert.InRange(transport.UnderWay, 1, 3);
             if (dialled == 8) break;
@@ -49,6 +49,6 @@ public sealed class DialPaceTests
 
     private static void AddPeers(HhsNode node, int peers)
     {
-        for (int i = 0; i < peers; i++) node.AddPeer(new(MeshNet.NewKey().KeyId.Hash, new Uri($"nobody://peer{i}")));
+        for (int i = 0; i < peers; i++) node.Peers.Add(new(MeshNet.NewKey().KeyId.Hash, new Uri($"nobody://peer{i}")));
     }
 }

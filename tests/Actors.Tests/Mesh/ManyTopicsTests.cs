@@ -14,9 +14,9 @@ public sealed class ManyTopicsTests
         var log = new LogProbe(many.System);
         var sets = await Task.WhenAll(Enumerable.Range(0, 4_000).Select(i => MeshNet.NewSet(many, $"{i}")));
         var shared = await Task.WhenAll(Enumerable.Range(0, 4_000).Where(i => i % 40 == 0).Select(i => MeshNet.NewSet(few, $"{i}")));
-        many.AddPeer(few.Address());
+        many.Peers.Add(few.Address());
         await Task.WhenAll(shared.Select((copy, i) => MeshNet.Syncs(sets[i * 40], copy, "offered")));
-        Assert.Single(await many.PeersAsync());
+        Assert.Single(await many.Peers.ListAsync());
         Assert.DoesNotContain(log.Since(0), l => l.Contains("the send queue is full", StringComparison.Ordinal));
     }
 }

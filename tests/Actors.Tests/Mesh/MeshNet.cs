@@ -28,9 +28,9 @@ internal sealed class MeshNet(ConnectionLimits? limits = null) : IAsyncDisposabl
 
     public static SecretKey NewKey() => SecretKey.Generate(SystemRandom.Instance);
 
-    public static Task<SetHandle> NewSet(HhsNode node, string seed) => node.CreateSetAsync(new SetOptions { Seed = seed });
+    public static Task<SetHandle> NewSet(HhsNode node, string seed) => node.Objects.CreateTypeScriptSetAsync(new() { Seed = seed });
 
-    public static Task PeerCount(HhsNode node, int count) => Eventually.Holds(async () => (await node.PeersAsync()).Count == count, $"{count} peers");
+    public static Task PeerCount(HhsNode node, int count) => Eventually.Holds(async () => (await node.Peers.ListAsync()).Count == count, $"{count} peers");
 
     public static Task Converge(SetHandle one, SetHandle other) => Eventually.Holds(
         async () => (await one.Object.StatusAsync()).Frontier.Equals((await other.Object.StatusAsync()).Frontier), "both have the same frontier");
@@ -44,10 +44,11 @@ internal sealed class MeshNet(ConnectionLimits? limits = null) : IAsyncDisposabl
     }
 
     /// <summary>Whether the node has the object; asked of its store, so that nothing is fetched by asking.</summary>
-    public static async Task<bool> Has(HhsNode node, ContentHash id) => (await node.ObjectsAsync()).Any(o => o.Id == id);
+    public static async Task<bool> Has(HhsNode node, ContentHash id) => (await node.Objects.ListAsync()).Any(o => o.Id == id);
 
     /// <summary>Nobody gives the object to the node, for a while; a node that goes on asking has it as soon as somebody does.</summary>
-    public static Task IsNotGiven(HhsNode node, ContentHash id) => Assert.ThrowsAsync<TimeoutException>(() => node.OpenSetAsync(id).WaitAsync(TimeSpan.FromSeconds(1)));
+    public static Task IsNotGiven(HhsNode node, ContentHash id) =>
+        Assert.ThrowsAsync<TimeoutException>(() => node.OpenAsync<SetHandle>(id).WaitAsync(TimeSpan.FromSeconds(1)));
 
     public async ValueTask DisposeAsync()
     {

@@ -33,12 +33,12 @@ public sealed class MeshTests : IAsyncLifetime
 
     private Task<HhsNode> Dialler(params HhsNode[] peers) => Start(new() { Peers = [.. peers.Select(p => p.Address())] });
 
-    private static Task<SetHandle> NewSet(HhsNode node, string seed) => node.CreateSetAsync(new SetOptions { Seed = seed });
+    private static Task<SetHandle> NewSet(HhsNode node, string seed) => node.Objects.CreateTypeScriptSetAsync(new() { Seed = seed });
 
     private static Task Converge(SetHandle one, SetHandle other) => Eventually.Holds(
         async () => (await one.Object.StatusAsync()).Frontier.Equals((await other.Object.StatusAsync()).Frontier), "both have the same frontier");
 
-    private static Task PeerCount(HhsNode node, int count) => Eventually.Holds(async () => (await node.PeersAsync()).Count == count, $"{count} peers");
+    private static Task PeerCount(HhsNode node, int count) => Eventually.Holds(async () => (await node.Peers.ListAsync()).Count == count, $"{count} peers");
 
     [Fact]
     public async Task A_peer_that_was_named_is_connected_before_there_is_an_object()
@@ -54,15 +54,15 @@ public sealed class MeshTests : IAsyncLifetime
         var first = await HhsNode.StartAsync(new() { Listen = [Loopback], Identity = key });
         var set = await NewSet(first, "s");
         var dialler = await Dialler(first);
-        var copy = await dialler.OpenSetAsync(set.Id);
+        var copy = await dialler.OpenAsync<SetHandle>(set.Id);
         await PeerCount(dialler, 1);
-        var address = first.Listening[0];
+        var address = first.Peers.Listening[0];
         await first.DisposeAsync();
         await PeerCount(dialler, 0);
         await copy.AddAsync("while it was away");
 
         var second = await Start(new() { Listen = [address], Identity = key });
-        var again = await second.OpenSetAsync(set.Id);
+        var again = await second.OpenAsync<SetHandle>(set.Id);
         await Converge(again, copy);
         Assert.True(await again.ContainsAsync("while it was away"));
     }
@@ -73,12 +73,12 @@ public sealed class MeshTests : IAsyncLifetime
         var listener = await Listener();
         await NewSet(listener, "s");
         var stranger = SecretKey.Generate(SystemRandom.Instance).KeyId.Hash;
-        var dialler = await Start(new() { Peers = [new PeerAddress(stranger, listener.Listening[0])] });
+        var dialler = await Start(new() { Peers = [new PeerAddress(stranger, listener.Peers.Listening[0])] });
         var log = new LogProbe(dialler.System);
         await NewSet(dialler, "s");
         await log.Says("UnexpectedRemote: ");
-        Assert.Empty(await dialler.PeersAsync());
-        Assert.Empty(await listener.PeersAsync());
+        Assert.Empty(await dialler.Peers.ListAsync());
+        Assert.Empty(await listener.Peers.ListAsync());
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class MeshTests : IAsyncLifetime
         for (int i = 0; i < 6; i++) await NewSet(dialler, $"private {i}");
         var copy = await NewSet(dialler, "shared");
         await copy.AddAsync("x");
-        dialler.AddPeer(listener.Address());
+        dialler.Peers.Add(listener.Address());
         await Converge(shared, copy);
     }
 
@@ -100,16 +100,16 @@ public sealed class MeshTests : IAsyncLifetime
         var listener = await Listener();
         var first = await NewSet(listener, "first");
         var dialler = await Dialler(listener);
-        await dialler.OpenSetAsync(first.Id);
+        await dialler.OpenAsync<SetHandle>(first.Id);
 
         var theirs = await NewSet(listener, "theirs");
         await theirs.AddAsync(1);
-        await Converge(theirs, await dialler.OpenSetAsync(theirs.Id));
+        await Converge(theirs, await dialler.OpenAsync<SetHandle>(theirs.Id));
 
         var ours = await NewSet(dialler, "ours");
         await ours.AddAsync(2);
-        await Converge(ours, await listener.OpenSetAsync(ours.Id));
-        Assert.Single(await dialler.PeersAsync());
+        await Converge(ours, await listener.OpenAsync<SetHandle>(ours.Id));
+        Assert.Single(await dialler.Peers.ListAsync());
     }
 
     [Fact]
@@ -120,12 +120,12 @@ public sealed class MeshTests : IAsyncLifetime
         var dialler = await Start(new() { Mesh = Quick with { OfferAgainEvery = TimeSpan.FromMilliseconds(100) } });
         var more = new List<SetHandle>();
         for (int i = 0; i < 4; i++) more.Add(await NewSet(dialler, $"more {i}"));
-        dialler.AddPeer(listener.Address());
-        await dialler.OpenSetAsync(shared.Id);
+        dialler.Peers.Add(listener.Address());
+        await dialler.OpenAsync<SetHandle>(shared.Id);
         foreach (var set in more)
         {
             await set.AddAsync("x");
-            await Converge(set, await listener.OpenSetAsync(set.Id));
+            await Converge(set, await listener.OpenAsync<SetHandle>(set.Id));
         }
     }
 
@@ -138,17 +138,17 @@ public sealed class MeshTests : IAsyncLifetime
         var log = new LogProbe(full.System);
         var set = await NewSet(full, "s");
         await NewSet(other, "s");
-        await using var one = await RawPeer.JoinedAsync(full.Listening[0], set.Id);
-        await using var two = await RawPeer.ConnectAsync(full.Listening[0]);
+        await using var one = await RawPeer.JoinedAsync(full.Peers.Listening[0], set.Id);
+        await using var two = await RawPeer.ConnectAsync(full.Peers.Listening[0]);
         await two.IsClosedAsync();
         await log.Says("there are 1 sessions already");
         await metrics.Counts("hhs.connections.refused too many sessions", 0);
 
-        full.AddPeer(other.Address());
+        full.Peers.Add(other.Address());
         await PeerCount(full, 2);
         await one.DisposeAsync();
         await PeerCount(full, 1);
-        await using var three = await RawPeer.JoinedAsync(full.Listening[0], set.Id);
+        await using var three = await RawPeer.JoinedAsync(full.Peers.Listening[0], set.Id);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class MeshTests : IAsyncLifetime
         var node = await Start(new() { Listen = [Loopback], Transport = new() { KeepAlive = TimeSpan.FromSeconds(2) } });
         var log = new LogProbe(node.System);
         var set = await NewSet(node, "s");
-        await using var peer = await RawPeer.JoinedAsync(node.Listening[0], set.Id);
+        await using var peer = await RawPeer.JoinedAsync(node.Peers.Listening[0], set.Id);
         await PeerCount(node, 0);   // it reads nothing from here on, so it answers no ping
         await log.Says("The connection to 127.0.0.1");
     }
@@ -171,7 +171,7 @@ public sealed class MeshTests : IAsyncLifetime
         // No honest message makes the mesh throw, so a dishonest one stands in for the bug that would.
         listener.System.ActorSelection("/user/hhs/mesh").Tell(new MeshProtocol.AddPeer(null!), Akka.Actor.ActorRefs.NoSender);
         var dialler = await Dialler(listener);
-        await Converge(set, await dialler.OpenSetAsync(set.Id));
+        await Converge(set, await dialler.OpenAsync<SetHandle>(set.Id));
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class MeshTests : IAsyncLifetime
         var set = await NewSet(one, "s");
         await set.AddAsync("x");
         var two = await Start(new() { Peers = [one.Address()], ExtraTransports = [memory] });
-        await Converge(set, await two.OpenSetAsync(set.Id));
+        await Converge(set, await two.OpenAsync<SetHandle>(set.Id));
 
         var failure = await Assert.ThrowsAsync<TransportException>(() => HhsNode.StartAsync(new() { Listen = [new("mem://one")], ExtraTransports = [memory] }));
         Assert.Contains("in use", failure.Message, StringComparison.Ordinal);

@@ -19,23 +19,24 @@ public sealed class MisfitTests
         var ids = new List<string>();
         foreach (var (node, version) in new[] { (old, "d3c0937"), (today, "662b96b") })
         {
-            var team = new CapabilitiesHandle(await node.CreateAsync(create, version, TestContext.Current.CancellationToken));
+            var team = new CapabilitiesHandle(await node.Objects.CreateAsync(create, original: version, cancel: TestContext.Current.CancellationToken));
             await team.AddIdentityAsync(SecretKey.Generate(SystemRandom.Instance).PublicKey);
             ids.Add(team.Id.ToString());
         }
         Assert.Equal(ids[0], ids[1]);
-        today.AddPeer(old.Address());   // who finds it out shows the other what he has written by then
+        today.Peers.Add(old.Address());   // who finds it out shows the other what he has written by then
         foreach (var node in (HhsNode[])[old, today])
         {
             await Eventually.Holds(
-                async () => (await node.PeersAsync()) is [{ Note: { } note }] && note.Contains("is not synced with it: it was signed by the rules of TypeScript", StringComparison.Ordinal),
+                async () => (await node.Peers.ListAsync()) is [{ Note: { } note }]
+                    && note.Contains("is not synced with it: it was signed by the rules of TypeScript", StringComparison.Ordinal),
                 "the peer's note says why");
         }
 
-        var set = await old.CreateSetAsync(new SetOptions { Seed = "s" });
+        var set = await old.Objects.CreateTypeScriptSetAsync(new() { Seed = "s" });
         await set.AddAsync("bread");
-        var copy = await today.OpenSetAsync(set.Id);
+        var copy = await today.OpenAsync<SetHandle>(set.Id);
         await Eventually.Holds(async () => await copy.ContainsAsync("bread"), "another object syncs");
-        Assert.Single(await old.PeersAsync());
+        Assert.Single(await old.Peers.ListAsync());
     }
 }

@@ -28,14 +28,14 @@ public sealed class PoolTests : IAsyncLifetime
             var other = await _net.StartAsync($"other{round}");
             var set = await MeshNet.NewSet(one, "s");
             var copy = await MeshNet.NewSet(other, "s");
-            one.AddPeer(other.Address());
-            other.AddPeer(one.Address());
+            one.Peers.Add(other.Address());
+            other.Peers.Add(one.Address());
             await MeshNet.Syncs(set, copy, "after both dialled");
             await MeshNet.PeerCount(one, 1);
             await MeshNet.PeerCount(other, 1);
             var later = await MeshNet.NewSet(one, "later");
-            await MeshNet.Syncs(later, await other.OpenSetAsync(later.Id), "on the connection that is left");
-            Assert.Single(await one.PeersAsync());
+            await MeshNet.Syncs(later, await other.OpenAsync<SetHandle>(later.Id), "on the connection that is left");
+            Assert.Single(await one.Peers.ListAsync());
         }
     }
 
@@ -47,11 +47,11 @@ public sealed class PoolTests : IAsyncLifetime
         var set = await MeshNet.NewSet(hub, "s");
         var phone = await _net.StartAsync("phone", new() { Identity = key, Peers = [hub.Address()] });
         var laptop = await _net.StartAsync("laptop", new() { Identity = key, Peers = [hub.Address()] });
-        var (onPhone, onLaptop) = (await phone.OpenSetAsync(set.Id), await laptop.OpenSetAsync(set.Id));
+        var (onPhone, onLaptop) = (await phone.OpenAsync<SetHandle>(set.Id), await laptop.OpenAsync<SetHandle>(set.Id));
         await MeshNet.PeerCount(hub, 2);
         await MeshNet.Syncs(onPhone, onLaptop, "between devices, through the hub");
 
-        phone.AddPeer(laptop.Address());   // its own key, and still another node
+        phone.Peers.Add(laptop.Address());   // its own key, and still another node
         await MeshNet.PeerCount(phone, 2);
     }
 
@@ -73,9 +73,9 @@ public sealed class PoolTests : IAsyncLifetime
         var node = await _net.StartAsync("me");
         var log = new LogProbe(node.System);
         await MeshNet.NewSet(node, "s");
-        node.AddPeer(node.Address());
+        node.Peers.Add(node.Address());
         await log.Says("this is the node itself");
-        Assert.Empty(await node.PeersAsync());
+        Assert.Empty(await node.Peers.ListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -88,11 +88,11 @@ public sealed class PoolTests : IAsyncLifetime
         var log = new LogProbe(node.System);
         for (int i = 0; i < 3; i++) await MeshNet.NewSet(node, $"set {i}");
         var since = Stopwatch.StartNew();
-        node.AddPeer(node.Address());
+        node.Peers.Add(node.Address());
         await log.Says("this is the node itself");
         int dialled = own.Count;
         // The dials of a peer that is away are the clock: it has the same pauses.
-        node.AddPeer(new(MeshNet.NewKey().KeyId.Hash, new("nobody://away")));
+        node.Peers.Add(new(MeshNet.NewKey().KeyId.Hash, new("nobody://away")));
         await Eventually.Holds(() => nobody.Dials.Count >= 6, "the other peer is dialled again and again");
         Assert.InRange(own.Count - dialled, 0, (int)since.Elapsed.TotalMinutes);
     }
@@ -120,20 +120,20 @@ public sealed class PoolTests : IAsyncLifetime
         var one = await _net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");
         var other = await _net.StartAsync("other", new() { Peers = [one.Address()] });
-        var copy = await other.OpenSetAsync(set.Id);
+        var copy = await other.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "before");
 
         var log = new LogProbe(one.System);
-        one.Block(other.KeyId);
+        one.Peers.Block(other.KeyId);
         await MeshNet.PeerCount(one, 0);
         int mark = log.Mark;
         await log.Says("the peer is blocked here", mark);   // it dials again, and is refused
         await copy.AddAsync("while it was blocked");
-        one.AddPeer(other.Address());                        // nor is it dialled
-        Assert.Empty(await one.PeersAsync());
+        one.Peers.Add(other.Address());                        // nor is it dialled
+        Assert.Empty(await one.Peers.ListAsync());
         Assert.False(await set.ContainsAsync("while it was blocked"));
 
-        one.Unblock(other.KeyId);
+        one.Peers.Unblock(other.KeyId);
         await MeshNet.Syncs(set, copy, "after");
         Assert.True(await set.ContainsAsync("while it was blocked"));
         await MeshNet.PeerCount(one, 1);
@@ -147,7 +147,8 @@ public sealed class PoolTests : IAsyncLifetime
         var other = await _net.StartAsync("other", new() { Peers = [one.Address()] });
         await MeshNet.NewSet(other, "s");
         foreach (var node in new[] { one, other })
-            await Eventually.Holds(async () => (await node.PeersAsync()).Any(p => p.RoundTrip is { } time && time > TimeSpan.Zero), "a round trip is known");
+            await Eventually.Holds(async () => (await node.Peers.ListAsync()).Any(p => p.RoundTrip is { } time && time > TimeSpan.Zero),
+                "a round trip is known");
     }
 
     [Fact]
@@ -158,9 +159,9 @@ public sealed class PoolTests : IAsyncLifetime
         await using var stop = node;
         var log = new LogProbe(node.System);
         var set = await MeshNet.NewSet(node, "s");
-        await using var alive = await RawPeer.JoinedAsync(node.Listening[0], set.Id);
+        await using var alive = await RawPeer.JoinedAsync(node.Peers.Listening[0], set.Id);
         var answering = alive.IsClosedAsync(answerPings: true);
-        await using var dead = await RawPeer.JoinedAsync(node.Listening[0], set.Id);
+        await using var dead = await RawPeer.JoinedAsync(node.Peers.Listening[0], set.Id);
         await dead.IsClosedAsync();
         await log.Says("TimedOut: no answer to a ping");
         Assert.False(answering.IsCompleted);
@@ -174,9 +175,9 @@ public sealed class PoolTests : IAsyncLifetime
             new() { Listen = [new("ws://127.0.0.1:0")], Mesh = MeshNet.Quick with { IdleTimeout = TimeSpan.FromSeconds(3) } }, LogProbe.Config);
         await using var stop = node;
         var set = await MeshNet.NewSet(node, "s");
-        await using var sharing = await RawPeer.JoinedAsync(node.Listening[0], set.Id);
+        await using var sharing = await RawPeer.JoinedAsync(node.Peers.Listening[0], set.Id);
         var open = sharing.IsClosedAsync(answerPings: true);
-        await using var idle = await RawPeer.WithChannelAsync(node.Listening[0]);
+        await using var idle = await RawPeer.WithChannelAsync(node.Peers.Listening[0]);
         await idle.IsClosedAsync(answerPings: true);
         Assert.False(open.IsCompleted);
     }
@@ -187,9 +188,9 @@ public sealed class PoolTests : IAsyncLifetime
         var one = await _net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");
         var shared = await MeshNet.NewSet(one, "shared");
-        one.SetMode(set.Id, Actors.Discovery.TopicMode.Dormant);
+        one.Peers.SetMode(set.Id, Actors.Discovery.TopicMode.Dormant);
         var other = await _net.StartAsync("other", new() { Peers = [one.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
-        await other.OpenSetAsync(shared.Id);
+        await other.OpenAsync<SetHandle>(shared.Id);
         await MeshNet.IsNotGiven(other, set.Id);
     }
 }

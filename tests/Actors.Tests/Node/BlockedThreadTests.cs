@@ -14,7 +14,7 @@ public sealed class BlockedThreadTests
         {
             using var system = ActorSystem.Create("app", LogProbe.Config);
             var node = HhsNode.StartInAsync(system, new()).GetAwaiter().GetResult();
-            node.CreateSetAsync().GetAwaiter().GetResult().AddAsync("bread").GetAwaiter().GetResult();
+            node.Objects.CreateAsync<SetHandle>().GetAwaiter().GetResult().AddAsync("bread").GetAwaiter().GetResult();
             node.DisposeAsync().AsTask().GetAwaiter().GetResult();
         });
     }

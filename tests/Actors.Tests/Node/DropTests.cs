@@ -16,25 +16,25 @@ public sealed class DropTests
     public async Task A_peer_that_shares_a_deleted_object_does_not_bring_it_back_until_it_is_asked_for()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
-        var kept = await alice.CreateSetAsync();
+        var kept = await alice.Objects.CreateAsync<SetHandle>();
         await kept.AddAsync("bread");
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var copy = await bob.OpenSetAsync(kept.Id);
+        var copy = await bob.OpenAsync<SetHandle>(kept.Id);
         await copy.Object.WhenSyncedAsync();
-        var other = await bob.CreateSetAsync();
+        var other = await bob.Objects.CreateAsync<SetHandle>();
         await using var changes = copy.ChangesAsync().GetAsyncEnumerator();
         var next = changes.MoveNextAsync();
 
-        await bob.DropAsync(kept.Id);
+        await bob.Objects.DropAsync(kept.Id);
         await Assert.ThrowsAsync<HhsException>(async () => await next);
         await Assert.ThrowsAsync<ObjectNotHereException>(() => copy.AddAsync("too late"));
         await kept.AddAsync("milk");   // goes to all who take part
-        var shared = await alice.OpenSetAsync(other.Id);   // one more round on the same connection
+        var shared = await alice.OpenAsync<SetHandle>(other.Id);   // one more round on the same connection
         await shared.Object.WhenSyncedAsync();
-        Assert.Equal([other.Id], (await bob.ObjectsAsync()).Select(o => o.Id));
-        await bob.DropAsync(kept.Id);   // once more is no mistake
+        Assert.Equal([other.Id], (await bob.Objects.ListAsync()).Select(o => o.Id));
+        await bob.Objects.DropAsync(kept.Id);   // once more is no mistake
 
-        var again = await bob.OpenSetAsync(kept.Id);
+        var again = await bob.OpenAsync<SetHandle>(kept.Id);
         await again.Object.WhenSyncedAsync();
         Assert.Equal(2, (await again.ContentsAsync()).Elements.Count);
     }
@@ -43,20 +43,20 @@ public sealed class DropTests
     public async Task What_others_are_judged_by_or_offered_by_goes_last()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var caps = await node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var rules = new AuthorityRules(caps.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], RefAdvanceCreators: true);
-        var guarded = await node.CreateSetAsync(new SetOptions { Seed = "guarded", Authority = rules });
-        var offered = await node.CreateSetAsync();
-        await node.OfferToAsync(offered.Id, new Audience.Holders(caps.Id, "write"));
+        var guarded = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "guarded", Authority = rules });
+        var offered = await node.Objects.CreateAsync<SetHandle>();
+        await node.Peers.OfferToAsync(offered.Id, new Audience.Holders(caps.Id, "write"));
 
         foreach (var needing in new[] { guarded.Id, offered.Id })
         {
-            var refused = await Assert.ThrowsAsync<HhsException>(() => node.DropAsync(caps.Id));
+            var refused = await Assert.ThrowsAsync<HhsException>(() => node.Objects.DropAsync(caps.Id));
             Assert.Contains(needing.ToString(), refused.Message);
-            await node.DropAsync(needing);
+            await node.Objects.DropAsync(needing);
         }
-        await node.DropAsync(caps.Id);
-        Assert.Empty(await node.ObjectsAsync());
+        await node.Objects.DropAsync(caps.Id);
+        Assert.Empty(await node.Objects.ListAsync());
         Assert.Empty(node.Journal.Settings("audience/"));
     }
 
@@ -66,9 +66,9 @@ public sealed class DropTests
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var todos = await node.MapAsync<string>("todos");
         await todos.PutAsync("1", "bread");
-        var id = (await node.ObjectsAsync()).Single().Id;
+        var id = (await node.Objects.ListAsync()).Single().Id;
 
-        await node.DropAsync(id);
+        await node.Objects.DropAsync(id);
         Assert.Empty(node.Journal.Settings("name/"));
         Assert.Equal(0, await (await node.MapAsync<string>("todos")).CountAsync());
     }

@@ -20,14 +20,14 @@ public sealed class FacadeTests
         var unknown = ContentHash.Of([1]);
         var failure = await Assert.ThrowsAsync<HhsException>(() => node.OpenAsync(unknown));
         Assert.Equal($"no peer sent the create payload of {unknown.Short}", failure.Message);
-        Assert.Empty(await node.ObjectsAsync());
+        Assert.Empty(await node.Objects.ListAsync());
     }
 
     [Fact]
     public async Task What_could_not_be_read_back_is_refused_and_the_object_goes_on()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var set = await node.CreateSetAsync(new SetOptions { Seed = "large" });
+        var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "large" });
         Literal deep = 1;
         for (int i = 0; i < Model.Limits.TypeScriptDepthMax; i++) deep = new Literal.Array(deep);
         foreach (var element in (Literal[])[new string('x', Model.Limits.PayloadBytesMax), deep])
@@ -42,17 +42,18 @@ public sealed class FacadeTests
         var store = new MemoryJournal();
         var options = new SetOptions { Seed = "a line\n", InitialElements = [.. Enumerable.Range(0, 12).Select(i => $"{i}")] };
         ContentHash id;
-        await using (var before = await HhsNode.StartAsync(new() { Store = store, Original = OriginalVersion.D3c0937 })) id = (await before.CreateSetAsync(options)).Id;
+        await using (var before = await HhsNode.StartAsync(new() { Store = store, Original = OriginalVersion.D3c0937 }))
+            id = (await before.Objects.CreateTypeScriptSetAsync(options)).Id;
         await using var node = await HhsNode.StartAsync(new() { Store = store });
-        Assert.Equal(id, (await node.CreateSetAsync(options)).Id);
-        Assert.NotEqual(id, (await node.CreateSetAsync(options, OriginalVersion.Newest)).Id);
+        Assert.Equal(id, (await node.Objects.CreateTypeScriptSetAsync(options)).Id);
+        Assert.NotEqual(id, (await node.Objects.CreateAsync(SetPayloads.Create(options), original: OriginalVersion.Newest)).Id);
     }
 
     [Fact]
     public async Task Nested_sets_are_written_and_read_through_their_parent()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var folders = await node.CreateSetAsync(new SetOptions { Seed = "folders", ContentType = SetType.Id });
+        var folders = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "folders", ContentType = SetType.Id });
         var child = await folders.AddNestedSetAsync(new SetOptions { Seed = "letters" });
         await folders.AddToNestedAsync(child, "a");
         await folders.AddToNestedAsync(child, "b");
@@ -68,7 +69,7 @@ public sealed class FacadeTests
     public async Task A_reader_of_changes_sees_each_once()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var set = await node.CreateSetAsync(new SetOptions { Seed = "s" });
+        var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "s" });
         var seen = new List<Literal>();
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var reading = Task.Run(
@@ -99,9 +100,9 @@ public sealed class FacadeTests
     public async Task A_gossip_channel_that_fails_is_joined_by_its_peers_again()
     {
         await using var one = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] }, LogProbe.Config);
-        var set = await one.CreateSetAsync(new SetOptions { Seed = "s" });
+        var set = await one.Objects.CreateTypeScriptSetAsync(new() { Seed = "s" });
         await using var two = await HhsNode.StartAsync(new() { Peers = [one.Address()] }, LogProbe.Config);
-        var copy = await two.OpenSetAsync(set.Id);
+        var copy = await two.OpenAsync<SetHandle>(set.Id);
         foreach (var (node, round) in new[] { (one, 1), (two, 2), (one, 3) })
         {
             // A message whose release throws stands in for a bug of ours.

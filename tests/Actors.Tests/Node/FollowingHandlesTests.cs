@@ -26,18 +26,18 @@ public sealed class FollowingHandlesTests
     public async Task A_handle_is_had_before_any_peer_and_its_changes_begin_with_all_that_arrives()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
-        var set = await writer.CreateSetAsync();
+        var set = await writer.Objects.CreateAsync<SetHandle>();
         await set.AddAsync("bread");
 
         await using var reader = await HhsNode.StartAsync(Impatient);
-        var copy = await reader.FollowSetAsync(set.Id);
-        Assert.Equal(set.Id, (await Assert.ThrowsAsync<ObjectNotHereException>(copy.ContentsAsync)).Id);
+        var copy = await reader.FollowAsync<SetHandle>(set.Id);
+        Assert.Equal(set.Id, (await Assert.ThrowsAsync<ObjectNotHereException>(() => copy.ContentsAsync())).Id);
         Assert.Contains("not here yet", (await Assert.ThrowsAsync<ObjectNotHereException>(() => copy.AddAsync("milk"))).Message, StringComparison.Ordinal);
         Assert.Equal("", copy.Object.TypeId);
         await using var changes = copy.ChangesAsync(Cancel).GetAsyncEnumerator(Cancel);
         var first = changes.MoveNextAsync();
 
-        reader.AddPeer(writer.Address());
+        reader.Peers.Add(writer.Address());
         Assert.True(await first);
         Assert.Equal<Literal>(["bread"], changes.Current.Added);
         Assert.Equal(NativeSetType.Id, copy.Object.TypeId);
@@ -50,12 +50,12 @@ public sealed class FollowingHandlesTests
     public async Task What_was_followed_is_fetched_although_nobody_waits_for_it()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
-        var text = await writer.CreateTextAsync();
+        var text = await writer.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "Hello");
         await using var reader = await HhsNode.StartAsync(Impatient);
-        var copy = await reader.FollowTextAsync(text.Id);
-        reader.AddPeer(writer.Address());
-        await Eventually.Holds(async () => (await reader.ObjectsAsync()).Any(o => o.Id == text.Id), "it is stored");
+        var copy = await reader.FollowAsync<TextHandle>(text.Id);
+        reader.Peers.Add(writer.Address());
+        await Eventually.Holds(async () => (await reader.Objects.ListAsync()).Any(o => o.Id == text.Id), "it is stored");
         await copy.WhenHereAsync(Cancel);
         await Eventually.Holds(async () => await copy.TextAsync() == "Hello", "all of it is here");
     }
@@ -64,30 +64,31 @@ public sealed class FollowingHandlesTests
     public async Task Each_type_tells_all_that_is_here_as_its_first_change()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var counter = await node.CreateCounterAsync(initial: 5);
-        Assert.Equal(5, (await FirstOf((await node.FollowCounterAsync(counter.Id)).ChangesAsync(Cancel))).Total);
-        var register = await node.CreateRegisterAsync();
+        var counter = await node.CounterAsync("counter", initial: 5);
+        Assert.Equal(5, (await FirstOf((await node.FollowAsync<CounterHandle>(counter.Id)).ChangesAsync(Cancel))).Total);
+        var register = await node.Objects.CreateAsync<RegisterHandle>();
         await register.SetAsync("x");
-        Assert.Equal((Literal)"x", (await FirstOf((await node.FollowRegisterAsync(register.Id)).ChangesAsync(Cancel))).After.Value);
-        var record = await node.CreateRecordAsync();
+        Assert.Equal((Literal)"x", (await FirstOf((await node.FollowAsync<RegisterHandle>(register.Id)).ChangesAsync(Cancel))).After.Value);
+        var record = await node.Objects.CreateAsync<RecordHandle>();
         await record.SetAsync("name", "ann");
-        Assert.Equal(["name"], (await FirstOf((await node.FollowRecordAsync(record.Id)).ChangesAsync(Cancel))).Fields);
-        var list = await node.CreateSequenceAsync();
+        Assert.Equal(["name"], (await FirstOf((await node.FollowAsync<RecordHandle>(record.Id)).ChangesAsync(Cancel))).Fields);
+        var list = await node.Objects.CreateAsync<SequenceHandle>();
         await list.InsertAsync(0, "a", "b");
-        Assert.Equal<Literal>(["a", "b"], Assert.Single((await FirstOf((await node.FollowSequenceAsync(list.Id)).ChangesAsync(Cancel))).Splices).Inserted);
-        var text = await node.CreateTextAsync();
+        Assert.Equal<Literal>(["a", "b"],
+            Assert.Single((await FirstOf((await node.FollowAsync<SequenceHandle>(list.Id)).ChangesAsync(Cancel))).Splices).Inserted);
+        var text = await node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "Hello");
-        Assert.Equal("Hello", Assert.Single((await FirstOf((await node.FollowTextAsync(text.Id)).ChangesAsync(Cancel))).Splices).Inserted);
-        var grow = await node.CreateGrowSetAsync(["a"]);
-        Assert.Single((await FirstOf((await node.FollowGrowSetAsync(grow.Id)).ChangesAsync(Cancel))).Added);
-        var log = await node.CreateLogAsync();
+        Assert.Equal("Hello", Assert.Single((await FirstOf((await node.FollowAsync<TextHandle>(text.Id)).ChangesAsync(Cancel))).Splices).Inserted);
+        var grow = await node.GrowSetAsync("growset", ["a"]);
+        Assert.Single((await FirstOf((await node.FollowAsync<GrowSetHandle>(grow.Id)).ChangesAsync(Cancel))).Added);
+        var log = await node.Objects.CreateAsync<LogHandle>();
         await log.AppendAsync("first");
-        Assert.Equal((Literal)"first", Assert.Single((await FirstOf((await node.FollowLogAsync(log.Id)).ChangesAsync(Cancel))).Added).Record.Value);
-        var space = await node.CreateSpaceAsync();
+        Assert.Equal((Literal)"first", Assert.Single((await FirstOf((await node.FollowAsync<LogHandle>(log.Id)).ChangesAsync(Cancel))).Added).Record.Value);
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         var member = await space.AddCounterAsync("stock");
-        Assert.Contains(member.Id, (await FirstOf((await node.FollowSpaceAsync(space.Id)).ChangesAsync(Cancel))).Members);
-        var caps = await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["vote"] = ["creator"] });
-        var delta = await FirstOf((await node.FollowCapabilitiesAsync(caps.Id)).Object.ChangesAsync<ObjectDelta>(new ObjectMessages.Changes(), Cancel));
+        Assert.Contains(member.Id, (await FirstOf((await node.FollowAsync<SpaceHandle>(space.Id)).ChangesAsync(Cancel))).Members);
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
+        var delta = await FirstOf((await node.FollowAsync<CapabilitiesHandle>(caps.Id)).Object.ChangesAsync<ObjectDelta>(new ObjectMessages.Changes(), Cancel));
         Assert.False(delta.IsEmpty);
     }
 
@@ -95,11 +96,11 @@ public sealed class FollowingHandlesTests
     public async Task A_space_that_is_followed_is_a_whole_space_once_it_is_here()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
-        var space = await writer.CreateSpaceAsync();
+        var space = await writer.Objects.CreateAsync<SpaceHandle>();
         await using var reader = await HhsNode.StartAsync(Impatient);
-        var copy = await reader.FollowSpaceAsync(space.Id);
+        var copy = await reader.FollowAsync<SpaceHandle>(space.Id);
         Assert.Throws<ObjectNotHereException>(() => copy.HasFinality);
-        reader.AddPeer(writer.Address());
+        reader.Peers.Add(writer.Address());
         await copy.WhenHereAsync(Cancel);
         Assert.True(copy.HasFinality);
     }
@@ -108,16 +109,16 @@ public sealed class FollowingHandlesTests
     public async Task An_id_of_another_type_is_said_at_once_or_when_it_has_come()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
-        var counter = await writer.CreateCounterAsync();
+        var counter = await writer.Objects.CreateAsync<CounterHandle>();
         string expected = $"object {counter.Id} is a {CounterType.Id}, not a set";
-        Assert.Equal(expected, (await Assert.ThrowsAsync<HhsException>(() => writer.FollowSetAsync(counter.Id))).Message);
+        Assert.Equal(expected, (await Assert.ThrowsAsync<HhsException>(() => writer.FollowAsync<SetHandle>(counter.Id))).Message);
 
         await using var reader = await HhsNode.StartAsync(Impatient);
-        var copy = await reader.FollowSetAsync(counter.Id);
-        reader.AddPeer(writer.Address());
+        var copy = await reader.FollowAsync<SetHandle>(counter.Id);
+        reader.Peers.Add(writer.Address());
         Assert.Equal(expected, (await Assert.ThrowsAsync<HhsException>(() => copy.WhenHereAsync(Cancel))).Message);
         Assert.Equal(expected, (await Assert.ThrowsAsync<HhsException>(() => FirstOf(copy.ChangesAsync(Cancel)))).Message);
-        await Assert.ThrowsAsync<HhsException>(copy.ContentsAsync);
+        await Assert.ThrowsAsync<HhsException>(() => copy.ContentsAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,7 +132,7 @@ public sealed class FollowingHandlesTests
         var refused = await Assert.ThrowsAsync<HhsException>(() => node.FollowAsync(three));
         Assert.Equal(RejectCode.OverLimit, refused.Why.Code);
         Assert.Contains("hhs.objects.awaited-max", refused.Message, StringComparison.Ordinal);
-        node.Unfollow(one);
+        node.Objects.Unfollow(one);
         await node.FollowAsync(three);
     }
 
@@ -141,8 +142,8 @@ public sealed class FollowingHandlesTests
         await using var node = await HhsNode.StartAsync(new());
         var unknown = ContentHash.Of([1]);
         using var soon = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => node.OpenSetAsync(unknown, soon.Token));
-        var copy = await node.FollowSetAsync(unknown);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => node.OpenAsync<SetHandle>(unknown, soon.Token));
+        var copy = await node.FollowAsync<SetHandle>(unknown);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => copy.WhenHereAsync(soon.Token));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => FirstOf(copy.ChangesAsync(soon.Token)));
     }
@@ -154,7 +155,7 @@ public sealed class FollowingHandlesTests
     {
         using var app = isInSystemOfApp ? ActorSystem.Create("app", LogProbe.Config) : null;
         var node = app is null ? await HhsNode.StartAsync(new()) : await HhsNode.StartInAsync(app, new());
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
         await using var changes = set.ChangesAsync(Cancel).GetAsyncEnumerator(Cancel);
         var next = changes.MoveNextAsync();
         await set.AddAsync("bread");
@@ -171,7 +172,7 @@ public sealed class FollowingHandlesTests
         }
         Assert.Contains("node has been stopped", (await Assert.ThrowsAsync<ObjectDisposedException>(() => set.AddAsync("milk"))).Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => FirstOf(set.ChangesAsync(Cancel)));
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => node.CreateSetAsync());
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => node.Objects.CreateAsync<SetHandle>());
     }
 
     private static async Task<T> FirstOf<T>(IAsyncEnumerable<T> changes)

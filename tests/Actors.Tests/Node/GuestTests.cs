@@ -140,11 +140,11 @@ public sealed class GuestTests : IDisposable
     public async Task A_node_can_be_disposed_of_twice_and_says_then_that_it_has_stopped()
     {
         var node = await HhsNode.StartAsync(new());
-        var set = await node.CreateSetAsync(new SetOptions { Seed = "shopping" });
+        var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
         await Task.WhenAll(node.DisposeAsync().AsTask(), node.DisposeAsync().AsTask());
         await node.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => set.AddAsync("bread"));
-        await Assert.ThrowsAsync<ObjectDisposedException>(node.PeersAsync);
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => node.Peers.ListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]

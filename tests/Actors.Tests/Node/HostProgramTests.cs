@@ -48,7 +48,7 @@ public sealed class HostProgramTests
         });
 
         await using var peer = await HhsNode.StartAsync(new HhsSettings { Peers = [program.Address] });
-        var copy = await peer.OpenSetAsync(program.Set);
+        var copy = await peer.OpenAsync<SetHandle>(program.Set);
         await Eventually.Holds(async () => await copy.ContainsAsync("bread") && await copy.ContainsAsync(-1.5), "the peer has what the program wrote");
     }
 

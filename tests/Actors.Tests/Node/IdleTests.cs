@@ -13,8 +13,8 @@ public sealed class IdleTests
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] }, Recorded, TestContext.Current.CancellationToken);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
-        var set = await ann.CreateSetAsync();
-        await (await bob.FollowSetAsync(set.Id)).WhenHereAsync(TestContext.Current.CancellationToken);
+        var set = await ann.Objects.CreateAsync<SetHandle>();
+        await (await bob.FollowAsync<SetHandle>(set.Id)).WhenHereAsync(TestContext.Current.CancellationToken);
 
         Assert.NotEmpty(Recording.Repeated);
         Assert.DoesNotContain(Recording.Repeated, often => often.Interval < TimeSpan.FromSeconds(3));

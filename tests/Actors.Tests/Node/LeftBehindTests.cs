@@ -16,7 +16,7 @@ public sealed class LeftBehindTests
         var journal = new TaskCompletionSource<Thread>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.System.Dispatchers.Lookup("hhs.journal.dispatcher").Schedule(() => journal.SetResult(Thread.CurrentThread));
         Thread[] threads = [await timers.Task, await journal.Task, await StoreThreads.RunAsync(node.System, () => Thread.CurrentThread)];
-        await (await node.CreateSetAsync()).AddAsync("bread");
+        await (await node.Objects.CreateAsync<SetHandle>()).AddAsync("bread");
 
         await node.DisposeAsync();
 

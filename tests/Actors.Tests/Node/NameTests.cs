@@ -17,13 +17,13 @@ public sealed class NameTests : IDisposable
         ContentHash id;
         await using (var first = await HhsNode.StartAsync(settings))
         {
-            id = (await first.CreateSpaceAsync()).Id;
-            Assert.Null(await first.IdOfAsync("theatre"));
-            await first.NameAsync(id, "theatre");
+            id = (await first.Objects.CreateAsync<SpaceHandle>()).Id;
+            Assert.Null(await first.Objects.IdOfAsync("theatre"));
+            await first.Objects.NameAsync(id, "theatre");
         }
         await using var node = await HhsNode.StartAsync(settings);
-        Assert.Equal(id, await node.IdOfAsync("theatre"));
-        await node.NameAsync(id, "theatre");
+        Assert.Equal(id, await node.Objects.IdOfAsync("theatre"));
+        await node.Objects.NameAsync(id, "theatre");
         Assert.Equal([("theatre", id)], new LocalNames(node.Journal).All);
     }
 
@@ -33,12 +33,12 @@ public sealed class NameTests : IDisposable
         await using var node = await HhsNode.StartAsync(new());
         var todos = await node.MapAsync<string>("todos");
         await todos.PutAsync("1", "bread");
-        var set = await node.CreateSetAsync();
+        var set = await node.Objects.CreateAsync<SetHandle>();
 
-        Assert.Contains("already", (await Assert.ThrowsAsync<HhsException>(() => node.NameAsync(set.Id, "todos"))).Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<HhsException>(() => node.NameAsync(set.Id, "-x"));
+        Assert.Contains("already", (await Assert.ThrowsAsync<HhsException>(() => node.Objects.NameAsync(set.Id, "todos"))).Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<HhsException>(() => node.Objects.NameAsync(set.Id, "-x"));
         var entry = await set.AddAsync("no object");
-        await Assert.ThrowsAsync<ObjectNotHereException>(() => node.NameAsync(entry, "tags"));
+        await Assert.ThrowsAsync<ObjectNotHereException>(() => node.Objects.NameAsync(entry, "tags"));
 
         Assert.Equal([("todos", (await todos.RecordAsync()).Id)], new LocalNames(node.Journal).All);
         Assert.Equal("bread", await todos.GetAsync("1"));
@@ -48,9 +48,9 @@ public sealed class NameTests : IDisposable
     public async Task A_collection_opens_the_object_that_was_given_its_name()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var record = await node.CreateRecordAsync();
+        var record = await node.Objects.CreateAsync<RecordHandle>();
         await record.SetAsync("1/", "bread");
-        await node.NameAsync(record.Id, "todos");
+        await node.Objects.NameAsync(record.Id, "todos");
         Assert.Equal("bread", await (await node.MapAsync<string>("todos")).GetAsync("1"));
     }
 }

@@ -30,7 +30,7 @@ public sealed class NewerRulesTests
             Model.Hashing.ContentHash id;
             await using (var ann = await HhsNode.StartAsync(settings))
             {
-                var set = new SetHandle(await ann.CreateAsync(SetPayloads.Create(new() { Seed = "a\nb" })));
+                var set = new SetHandle(await ann.Objects.CreateAsync(SetPayloads.Create(new() { Seed = "a\nb" })));
                 id = set.Id;
                 foreach (var element in Elements) await set.AddAsync(element);
             }
@@ -38,7 +38,7 @@ public sealed class NewerRulesTests
             Assert.Equal((5, 0), again.Journal.VerifyAll() is var verified ? (verified.Entries, verified.NewlyQuarantined.Count) : default);
             await using var relay = await HhsNode.StartAsync(new HhsSettings { Types = Nothing, Peers = [again.Address()], Listen = [new Uri("ws://127.0.0.1:0")] });
             await relay.OpenAsync(id);
-            await Eventually.Holds(async () => (await relay.ObjectsAsync())[0].Entries == 5, "the relay has all");
+            await Eventually.Holds(async () => (await relay.Objects.ListAsync())[0].Entries == 5, "the relay has all");
             await again.DisposeAsync();
 
             await using var bob = await HhsNode.StartAsync(new HhsSettings { Types = Today, Original = "newest", Peers = [relay.Address()] });

@@ -127,7 +127,6 @@ public sealed class OpenByNameTests
         await using var node = await HhsNode.StartAsync(new());
         var counter = await node.Objects.CreateAsync<CounterHandle>("seed");
         Assert.Equal((await node.Objects.CreateAsync(CounterPayloads.Create("seed"))).Id, counter.Id);
-        Assert.Equal((await node.CreateSpaceAsync("seed")).Id, (await node.Objects.CreateAsync<SpaceHandle>("seed")).Id);
         Assert.Equal(counter.Id, (await node.FollowAsync<CounterHandle>(counter.Id)).Id);
         await Assert.ThrowsAsync<HhsException>(() => node.OpenAsync<TextHandle>(counter.Id));
         await Assert.ThrowsAsync<HhsException>(() => node.FollowAsync<TextHandle>(counter.Id));

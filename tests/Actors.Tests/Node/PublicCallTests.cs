@@ -72,7 +72,7 @@ public sealed class PublicCallTests
     {
         await using var node = await HhsNode.StartAsync(new());
         Assert.Contains("does not listen", Assert.Throws<InvalidOperationException>(() => node.Address()).Message, StringComparison.Ordinal);
-        var space = await node.CreateSpaceAsync();
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         var refused = await Assert.ThrowsAsync<HhsException>(() => space.TransactAsync(_ => { }));
         Assert.Equal("the transaction does nothing: give it at least one operation", refused.Why.Detail);
         refused = await Assert.ThrowsAsync<HhsException>(() => space.AddCounterAsync(""));
@@ -82,7 +82,7 @@ public sealed class PublicCallTests
     private static async Task<string[]> HeldAsync(HhsNode node)
     {
         var held = node.Journal.Settings("").Select(setting => setting.Key).ToList();
-        foreach (var (id, _) in await node.ObjectsAsync()) held.Add($"{id}: {(await (await node.OpenAsync(id)).StatusAsync()).Entries}");
+        foreach (var (id, _) in await node.Objects.ListAsync()) held.Add($"{id}: {(await (await node.OpenAsync(id)).StatusAsync()).Entries}");
         return [.. held.Order(StringComparer.Ordinal)];
     }
 }

@@ -41,7 +41,7 @@ internal sealed class PublicCalls
         /// <summary>The exception that the call ends with; null for none. Of a stream the first item is awaited.</summary>
         public ValueTask<Exception?> FailureAsync() => Record.ExceptionAsync(async () =>
         {
-            object? result = Method.Invoke(Target, BindingFlags.DoNotWrapExceptions, null, Arguments, null);
+            object? result = Method.Invoke(Target, BindingFlags.DoNotWrapExceptions, binder: null, Arguments, culture: null);
             if (result is Task task) await task;
             if (result is IAsyncEnumerable<object> stream) await stream.FirstOrDefaultAsync();
         });
@@ -60,10 +60,11 @@ internal sealed class PublicCalls
     public static async Task<PublicCalls> OfAsync(HhsNode node)
     {
         var calls = new PublicCalls();
-        var (set, text, list) = (await node.CreateSetAsync(), await node.CreateTextAsync(), await node.CreateSequenceAsync());
+        var (set, text, list) =
+            (await node.Objects.CreateAsync<SetHandle>(), await node.Objects.CreateAsync<TextHandle>(), await node.Objects.CreateAsync<SequenceHandle>());
         await text.InsertAsync(0, "text");
         await list.InsertAsync(0, "one", "two");
-        var (space, map, items) = (await node.CreateSpaceAsync(), await node.MapAsync<Item>("map"), await node.ListAsync<Item>("list"));
+        var (space, map, items) = (await node.Objects.CreateAsync<SpaceHandle>(), await node.MapAsync<Item>("map"), await node.ListAsync<Item>("list"));
         await map.PutAsync("x", new(0));
         var counter = await space.AddCounterAsync("counter");
         object[] members =
@@ -76,8 +77,9 @@ internal sealed class PublicCalls
         [
             node.Devices, node.Members, node.Objects, node.Parts, node.Peers,
             node, set, set.Object, text, text.Typing(), list, list.Typing(), space, new Transaction().Increment(counter),
-            await node.CreateCounterAsync(), await node.CreateGrowSetAsync(), await node.CreateLogAsync(), await node.CreateRecordAsync(),
-            await node.CreateRegisterAsync(), await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["x"] = ["creator"] }),
+            await node.Objects.CreateAsync<CounterHandle>(), await node.Objects.CreateAsync<GrowSetHandle>(),
+            await node.Objects.CreateAsync<LogHandle>(), await node.Objects.CreateAsync<RecordHandle>(),
+            await node.Objects.CreateAsync<RegisterHandle>(), await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["x"] = ["creator"] }),
         ];
         calls._targets.AddRange([.. handles.Concat(members).Select(target => (target, target.GetType()))]);
         calls._targets.AddRange([(map, typeof(IReplicatedMap<Item>)), (items, typeof(IReplicatedList<Item>))]);

@@ -19,7 +19,7 @@ public sealed class RequirementTests : IAsyncLifetime
     {
         _ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         _vic = await HhsNode.StartAsync(new() { Peers = [_ann.Address()] });
-        _team = await _ann.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [], ["admin"] = [] });
+        _team = await _ann.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [], ["admin"] = [] });
         await _team.AddIdentityAsync(_vic.PublicKey);
     }
 
@@ -32,12 +32,12 @@ public sealed class RequirementTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_viewer_writes_to_a_map_by_no_call_where_all_writes_need_a_permission()
     {
-        var record = await _ann.CreateRecordAsync(authority: _team.RequireAll("write"));
-        await _ann.NameAsync(record.Id, "board");
+        var record = await _ann.Objects.CreateAsync<RecordHandle>(authority: _team.RequireAll("write"));
+        await _ann.Objects.NameAsync(record.Id, "board");
         await (await _ann.MapAsync<Card>("board")).PutAsync("a", new("by Ann"));
         await record.Object.AdvanceReferenceAsync();
         var copy = await CopyAsync(record.Object);
-        await _vic.NameAsync(record.Id, "board");
+        await _vic.Objects.NameAsync(record.Id, "board");
         var board = await _vic.MapAsync<Card>("board");
         Func<Task>[] writes =
         [
@@ -72,11 +72,12 @@ public sealed class RequirementTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_refusal_lists_the_operations_of_the_type()
     {
-        await RefusedAsync("'put'. Its operations are set, remove, add, keep, update", _ann.CreateRecordAsync(authority: _team.Require(("put", "write"))));
-        await RefusedAsync("'remove'. Its operations are add, delete", _ann.CreateSetAsync(_team.Require(("remove", "write"))));
+        await RefusedAsync("'put'. Its operations are set, remove, add, keep, update",
+            _ann.Objects.CreateAsync<RecordHandle>(authority: _team.Require(("put", "write"))));
+        await RefusedAsync("'remove'. Its operations are add, delete", _ann.Objects.CreateAsync<SetHandle>(authority: _team.Require(("remove", "write"))));
         // The original's set has no permission for writes in its objects.
         var ofObjects = new SetOptions { Seed = "s", ContentType = SetType.Id, Authority = _team.Require(("all", "write")) };
-        await RefusedAsync("'update'. Its operations are add, delete", _ann.CreateAsync(SetPayloads.Create(ofObjects, forOriginals: true)));
+        await RefusedAsync("'update'. Its operations are add, delete", _ann.Objects.CreateAsync(SetPayloads.Create(ofObjects, forOriginals: true)));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -86,7 +87,7 @@ public sealed class RequirementTests : IAsyncLifetime
         var capabilities = new Dictionary<string, IReadOnlyList<string>> { ["write"] = [] };
         var options = new SpaceOptions { Seed = "s", Creators = [_ann.PublicKey], Capabilities = capabilities };
         Assert.Equal("""{"member":"write","op":"write","transact":"write"}""", SpacePayloads.Create(options with { Requires = all })["requires"]!.ToString());
-        var space = await _ann.CreateSpaceAsync(options);
+        var space = await _ann.SpaceAsync("space", _ => options);
         await space.AddTextAsync("notes", all);
         Assert.Equal("""{"delete":"write","insert":"write"}""", ((Literal.Map)(await space.Object.LogAsync().LastAsync()).Payload)["requires"]!.ToString());
         await RefusedAsync("'remove'. Its operations are add, delete, update",

@@ -46,7 +46,7 @@ public sealed class ResultsAsJsonTests
     private static readonly PublicKey Key = SecretKey.FromSeed(new byte[SecretKey.SeedBytes]).PublicKey;
     private static readonly Literal Value = Literal.Map.Of(("any", new Literal.Array(1, "two", true)));
     private static readonly ConflictCandidate Candidate = new(Id, Key.KeyId.ToString(), Value, Id);
-    private static readonly Conflict Disputed = new("title", [Candidate, new(Id, null, null)]) { Path = [Id] };
+    private static readonly Conflict Disputed = new("title", [Candidate, new(Id, Author: null, Value: null)]) { Path = [Id] };
     private static readonly SettledReason[] Reasons =
     [
         new SettledReason.Revived(), new SettledReason.Resolved(), new SettledReason.NotAllowed("sell"), new SettledReason.MemberVoid(Id), new SettledReason.ConditionFails(1, Value),
@@ -72,9 +72,11 @@ public sealed class ResultsAsJsonTests
         {
             NoRoomFor = [new(Id, RelayLimit.Bytes)],
         },
-        new HostedObject(Id, Key.KeyId, DateTimeOffset.UnixEpoch) { Bytes = 5 }, new ActorInfo("mesh", "dials", "Open", "a peer", 1, 2, TimeSpan.FromSeconds(1), 3, []),
+        new HostedObject(Id, Key.KeyId, DateTimeOffset.UnixEpoch) { Bytes = 5 },
+        new ActorInfo("mesh", "dials", "Open", "a peer", Waiting: 1, Restarts: 2, Age: TimeSpan.FromSeconds(1), ChildCount: 3, Children: []),
         new Audience.Everyone(), new Audience.Keys([Key.KeyId]), new Audience.Holders(Id, "read"),
-        new ObjectProtocol.Status(Id, SetType.Id, 3, [Id]) { Part = new("last 100", Key.KeyId, DateTimeOffset.UnixEpoch, 2) }, new PartSummary(Id, "last 100"), new SyncProgress(1, 2, 3, 4, true), Entry.Make(Value, [Id]), Position.Of(Id),
+        new ObjectProtocol.Status(Id, SetType.Id, 3, [Id]) { Part = new("last 100", Key.KeyId, DateTimeOffset.UnixEpoch, 2) }, new PartSummary(Id, "last 100"),
+        new SyncProgress(Peers: 1, Unheard: 2, Behind: 3, Waiting: 4, IsUnderWay: true), Entry.Make(Value, [Id]), Position.Of(Id),
         new AuthorityRules(Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, ["write"], true),
         new CapabilityContents(["a"], ["b"], [new("vote", ["creator"], ["c"])]),
         new SetContents([(Id, Value)]), new SetChange([Value], ["gone"]), new LogRecord(Id, null, Value), new RecordField("name", [Candidate]),
@@ -91,11 +93,12 @@ public sealed class ResultsAsJsonTests
         Stock, new GrowSetMember(Id, "a"), new ListMember(Id, "a"), new LogMember(Id, "a"), new RecordMember(Id, "a"), new RegisterMember(Id, "a"), new SetMember(Id, "a"), new TextMember(Id, "a"),
         new SpaceMember(Id, "a", "another type"), new SharedOriginal("d3c0937", true), new ObjectMember(Key.KeyId, MemberRight.Write, [Key.KeyId]),
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
-        new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, null, [new("Ann", Key.KeyId), new(null, null)], 2, Id),
-        new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(3, null, null, null),
-        Attachment.Create(Id, new byte[32], "fern.jpg", 5, "image/jpeg", null), new AttachmentStatus(5, true),
+        new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, Ended: null, [new("Ann", Key.KeyId), new(Name: null, KeyId: null)], Entries: 2, Id),
+        new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(Length: 3, Name: null, KeyId: null, Time: null),
+        Attachment.Create(Id, new byte[32], "fern.jpg", size: 5, "image/jpeg", preview: null), new AttachmentStatus(Here: 5, IsElsewhere: true),
         new PresentPerson("000102030405060708090a0b0c0d0e0f", true, Literal.Map.Of(("name", "Ann"))),
-        new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
+        new ObjectLink(Key.KeyId, MemberRight.Write, Uses: 3, Used: 1, Key.KeyId),
+        new OwnDevice(Key.KeyId, "phone", IsThis: true, IsRemoved: true), new ObjectMove(Id, Key.KeyId),
         new StoredObjectList([(Id, 3)]), new EquivocationList([(Id, Id)]),
         new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
     ];
@@ -164,7 +167,7 @@ public sealed class ResultsAsJsonTests
     public async Task The_list_of_objects_is_written_with_ids_and_entry_counts()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var counter = await node.CreateCounterAsync();
+        var counter = await node.Objects.CreateAsync<CounterHandle>();
         var web = new JsonSerializerOptions(OptionsOf("web")) { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
         string expected = $$"""[{"entries":1,"id":"{{counter.Id}}"}]""";
         Assert.Equal(expected, JsonSerializer.Serialize(await node.Objects.ListAsync(), web));
@@ -179,7 +182,7 @@ public sealed class ResultsAsJsonTests
     public void An_exact_sum_alone_takes_a_converter_of_ours()
     {
         var options = new JsonSerializerOptions { Converters = { new ExactNumberConverter() } };
-        Assert.Equal(Large.ToString(null, null), JsonSerializer.Serialize(Large, options));
+        Assert.Equal(Large.ToString(format: null, provider: null), JsonSerializer.Serialize(Large, options));
         Assert.Equal(Large, JsonSerializer.Deserialize<BigInteger>(JsonSerializer.Serialize(Large, options), options));
         foreach (string wrong in (string[])["1.5", "1e3", "\"1\"", new string('9', 100)]) Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<BigInteger>(wrong, options));
     }
@@ -190,7 +193,7 @@ public sealed class ResultsAsJsonTests
     {
         var options = OptionsOf(named);
         await using var node = await HhsNode.StartAsync(new());
-        var space = await node.CreateSpaceAsync();
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         var (seats, stock) = (await space.AddRecordAsync("seats"), await space.AddCounterAsync("stock", initial: 300));
         var sale = await space.TransactAsync(tx => tx.Set(seats, 12, "ann").Decrement(stock, 1));
         string read = JsonSerializer.Serialize(await space.ReadAsync(), options);

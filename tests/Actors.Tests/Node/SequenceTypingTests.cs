@@ -16,7 +16,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     [Fact]
     public async Task Items_that_are_inserted_in_one_go_are_one_entry()
     {
-        var list = await _node.CreateSequenceAsync();
+        var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await using var typing = list.Typing(Never);
         for (int i = 0; i < 100; i++) _ = typing.InsertAsync(i, i);
         _ = typing.InsertAsync(1, "between", "them");
@@ -41,7 +41,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     public async Task Any_changes_give_what_their_author_sees(int seed)
     {
         var random = new Random(seed);
-        var list = await _node.CreateSequenceAsync();
+        var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await using var typing = list.Typing(Never);
         var shown = new List<Literal>();
         for (int i = 0; i < 1000; i++)
@@ -66,7 +66,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     [Fact]
     public async Task What_an_entry_has_no_room_for_goes_into_the_next()
     {
-        var list = await _node.CreateSequenceAsync();
+        var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await using var typing = list.Typing(Never);
         var items = new List<Literal>();
         for (int i = 0; i < 12; i++)

@@ -15,7 +15,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact]
     public async Task What_is_typed_and_corrected_in_one_go_is_one_entry()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(Never);
         int at = 0;
         foreach (char key in "helo") _ = typing.InsertAsync(at++, key.ToString());
@@ -45,7 +45,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     public async Task Any_typing_gives_what_an_editor_shows(int seed, bool writtenAtOnce)
     {
         var random = new Random(seed);
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(writtenAtOnce ? TimeSpan.Zero : Never);
         string shown = "";
         int cursor = 0;
@@ -79,7 +79,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact]
     public async Task What_others_insert_meanwhile_shifts_nothing()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one three");
         await using var typing = text.Typing(Never);
         var first = typing.InsertAsync(4, "two");
@@ -93,7 +93,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task It_is_written_when_nobody_types_for_a_while()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(TimeSpan.FromMilliseconds(20));
         await typing.InsertAsync(0, "a");
         Assert.Equal("a", await text.TextAsync());
@@ -104,7 +104,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task It_is_written_though_somebody_always_types()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(TimeSpan.FromMilliseconds(20));
         var first = typing.InsertAsync(0, "a");
         for (int at = 1; !first.IsCompleted; at++)
@@ -118,7 +118,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact]
     public async Task A_pause_is_at_most_a_day_and_never_negative()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         Assert.Throws<ArgumentOutOfRangeException>("pause", () => text.Typing(Never + TimeSpan.FromTicks(1)));
         Assert.Throws<ArgumentOutOfRangeException>("pause", () => text.Typing(TimeSpan.FromTicks(-1)));
         await using var typing = text.Typing(Never);
@@ -127,7 +127,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [Fact]
     public async Task A_mistake_is_told_to_whoever_made_it_and_the_next_goes_on()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(Never);
         await Assert.ThrowsAsync<HhsException>(() => typing.InsertAsync(5, "x"));
         await Assert.ThrowsAsync<HhsException>(() => typing.DeleteAsync(0, 1));

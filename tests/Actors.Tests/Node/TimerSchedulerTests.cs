@@ -65,10 +65,10 @@ public sealed class TimerSchedulerTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1030, 1000, 1250)]
-    [InlineData(1240, 2000, 1250)]
-    [InlineData(1250, 400, 1250)]
-    [InlineData(1030, 100, 1030)]
+    [InlineData(/* due */ 1030, /* interval */ 1000, /* at */ 1250)]
+    [InlineData(/* due */ 1240, /* interval */ 2000, /* at */ 1250)]
+    [InlineData(/* due */ 1250, /* interval */ 400, /* at */ 1250)]
+    [InlineData(/* due */ 1030, /* interval */ 100, /* at */ 1030)]
     public void What_is_repeated_slowly_is_done_at_the_same_moments(int due, int interval, int at) =>
         Assert.Equal(TimeSpan.FromMilliseconds(at), TimerScheduler.Coalesce(TimeSpan.FromMilliseconds(due), TimeSpan.FromMilliseconds(interval)));
 

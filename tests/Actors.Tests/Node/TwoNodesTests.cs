@@ -13,12 +13,12 @@ public sealed class TwoNodesTests
     public async Task A_set_known_only_by_its_id_is_fetched_and_both_sides_end_alike()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
-        var list = await alice.CreateSetAsync(new SetOptions { Seed = "shopping" });
+        var list = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
         for (int i = 0; i < 100; i++) await list.AddAsync($"item {i}");
         await list.RemoveAsync("item 7");
 
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var copy = await bob.OpenSetAsync(list.Id);
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
         await copy.AddAsync("bread");
         await Converged(list, copy);
 
@@ -33,11 +33,11 @@ public sealed class TwoNodesTests
     public async Task A_fetched_set_arrives_whole_although_nobody_writes()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
-        var list = await alice.CreateSetAsync(new SetOptions { Seed = "quiet" });
+        var list = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "quiet" });
         for (int i = 0; i < 10; i++) await list.AddAsync($"item {i}");
 
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        await Converged(list, await bob.OpenSetAsync(list.Id));
+        await Converged(list, await bob.OpenAsync<SetHandle>(list.Id));
     }
 
     private static async Task Converged(SetHandle one, SetHandle other)

@@ -30,8 +30,8 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_counter_counts_the_same_increment_of_two_nodes_twice_and_never_wraps()
     {
-        var one = await _alice.CreateCounterAsync("votes", initial: long.MaxValue);
-        var other = await _bob.OpenCounterAsync(one.Id);
+        var one = await _alice.CounterAsync("votes", initial: long.MaxValue);
+        var other = await _bob.OpenAsync<CounterHandle>(one.Id);
         await Converged(one.Object, other.Object);
         await Task.WhenAll(one.IncrementAsync(), other.IncrementAsync());
         var sum = (BigInteger)long.MaxValue + 2;
@@ -42,13 +42,13 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     public async Task More_than_one_operation_holds_is_inserted_in_one_go_and_in_order()
     {
         string pasted = new string('a', 65_535) + "\U0001F600" + new string('b', 70_000);
-        var text = await _alice.CreateTextAsync();
+        var text = await _alice.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "<>");
         await text.InsertAsync(1, pasted);
         Assert.Equal($"<{pasted}>", await text.TextAsync());
 
         Literal[] many = [.. Enumerable.Range(0, 2_500).Select(i => (Literal)i)];
-        var list = await _alice.CreateSequenceAsync();
+        var list = await _alice.Objects.CreateAsync<SequenceHandle>();
         await list.InsertAsync(0, "first", "last");
         await list.InsertAsync(1, many);
         Assert.Equal(["first", .. many, "last"], await list.ItemsAsync());
@@ -56,7 +56,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
         await list.InsertAsync(0, large);
         Assert.Equal([.. large, "first"], (await list.ItemsAsync()).Take(41));
 
-        var set = await _alice.CreateGrowSetAsync();
+        var set = await _alice.Objects.CreateAsync<GrowSetHandle>();
         await set.AddAsync(many);
         Assert.Equal(many.Length, (await set.ElementsAsync()).Count);
         await Assert.ThrowsAsync<HhsException>(() => text.InsertAsync(0, ""));
@@ -66,10 +66,10 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_counter_with_an_authority_tells_who_added_how_much()
     {
-        var caps = await _alice.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
+        var caps = await _alice.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
         await caps.AddIdentityAsync(_bob.PublicKey);
-        var one = await _alice.CreateCounterAsync("votes", authority: caps.Require(("add", "vote")));
-        var other = await _bob.OpenCounterAsync(one.Id);
+        var one = await _alice.Objects.CreateAsync<CounterHandle>("votes", authority: caps.Require(("add", "vote")));
+        var other = await _bob.OpenAsync<CounterHandle>(one.Id);
         await one.Object.AdvanceReferenceAsync();
         await one.IncrementAsync(2);
         await Converged(one.Object, other.Object);
@@ -88,8 +88,8 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Concurrent_writes_to_a_register_are_a_conflict_that_either_node_can_settle()
     {
-        var one = await _alice.CreateRegisterAsync("title", "draft");
-        var other = await _bob.OpenRegisterAsync(one.Id);
+        var one = await _alice.RegisterAsync("title", "draft");
+        var other = await _bob.OpenAsync<RegisterHandle>(one.Id);
         await Converged(one.Object, other.Object);
         await MakeConflict(one, other);
 
@@ -107,9 +107,9 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_conflict_in_a_nested_object_is_listed_and_settled_from_its_container()
     {
-        var set = await _alice.CreateSetAsync(new SetOptions { Seed = "titles", ContentType = RegisterType.Id });
+        var set = await _alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "titles", ContentType = RegisterType.Id });
         var id = await set.AddAsync(RegisterPayloads.Create("title"));
-        var copy = await _bob.OpenSetAsync(set.Id);
+        var copy = await _bob.OpenAsync<SetHandle>(set.Id);
         await Converged(set.Object, copy.Object);
         RegisterHandle one = new(await set.Object.NestedAsync(id)), other = new(await copy.Object.NestedAsync(id));
         Assert.Equal(RegisterType.Id, other.Object.TypeId);
@@ -137,9 +137,9 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_record_merges_field_by_field_and_holds_nested_objects()
     {
-        var one = await _alice.CreateRecordAsync("person", Literal.Map.Of(("name", "Ada")),
+        var one = await _alice.RecordAsync("person", Literal.Map.Of(("name", "Ada")),
             new Dictionary<string, FieldRule> { ["name"] = new("string", IsRequired: true), ["age"] = new("integer", Min: 0), ["visits"] = new("object", ContentType: CounterType.Id) });
-        var other = await _bob.OpenRecordAsync(one.Id);
+        var other = await _bob.OpenAsync<RecordHandle>(one.Id);
         await Task.WhenAll(one.SetAsync("age", 36d), other.SetAsync("name", "Ada L."));
         var visits = await other.AddNestedAsync("visits", CounterPayloads.Create("visits"));
         await new CounterHandle(visits).IncrementAsync(7);
@@ -158,9 +158,9 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_list_takes_inserts_deletes_and_moves_of_both_nodes()
     {
-        var one = await _alice.CreateSequenceAsync("todo");
+        var one = await _alice.Objects.CreateAsync<SequenceHandle>("todo");
         await one.InsertAsync(0, "a", "b", "c", "d");
-        var other = await _bob.OpenSequenceAsync(one.Id);
+        var other = await _bob.OpenAsync<SequenceHandle>(one.Id);
         await Converged(one.Object, other.Object);
         await Task.WhenAll(one.MoveAsync(3, 2), other.DeleteAsync(1, 1));   // b is at 1 before and after the move, should it come first
         await Converged(one.Object, other.Object);
@@ -171,9 +171,9 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_cursor_stays_in_its_place_while_another_node_types()
     {
-        var one = await _alice.CreateTextAsync("notes");
+        var one = await _alice.Objects.CreateAsync<TextHandle>("notes");
         await one.InsertAsync(0, "hello world");
-        var other = await _bob.OpenTextAsync(one.Id);
+        var other = await _bob.OpenAsync<TextHandle>(one.Id);
         await Converged(one.Object, other.Object);
         var before = (await one.Object.StatusAsync()).Frontier;
         var cursor = await one.CursorAsync(6, stickToNext: true);
@@ -188,12 +188,12 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Changes_of_a_text_are_told_as_splices()
     {
-        var one = await _alice.CreateTextAsync("notes");
+        var one = await _alice.Objects.CreateAsync<TextHandle>("notes");
         await using var changes = one.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
         var first = changes.MoveNextAsync();
         // The subscription is on its way in the same order as the write.
         await one.Object.StatusAsync();
-        var other = await _bob.OpenTextAsync(one.Id);
+        var other = await _bob.OpenAsync<TextHandle>(one.Id);
         await other.InsertAsync(0, "x");
         Assert.True(await first);
         Assert.Equal("x", Assert.Single(changes.Current.Splices).Inserted);
@@ -202,7 +202,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task What_is_written_after_somebody_began_to_listen_is_told()
     {
-        var set = await _alice.CreateSetAsync();
+        var set = await _alice.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 200; i++)
         {
             await using var changes = set.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
@@ -217,8 +217,8 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_grow_only_set_has_what_either_node_added()
     {
-        var one = await _alice.CreateGrowSetAsync("seen", ["z"]);
-        var other = await _bob.OpenGrowSetAsync(one.Id);
+        var one = await _alice.GrowSetAsync("seen", ["z"]);
+        var other = await _bob.OpenAsync<GrowSetHandle>(one.Id);
         await Task.WhenAll(one.AddAsync("a", 1d), other.AddAsync("b"));
         await Converged(one.Object, other.Object);
         Assert.Equal(4, (await one.ElementsAsync()).Count);
@@ -228,8 +228,8 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_log_keeps_the_same_record_of_two_nodes_twice()
     {
-        var one = await _alice.CreateLogAsync("events");
-        var other = await _bob.OpenLogAsync(one.Id);
+        var one = await _alice.Objects.CreateAsync<LogHandle>("events");
+        var other = await _bob.OpenAsync<LogHandle>(one.Id);
         await Task.WhenAll(one.AppendAsync("hi"), other.AppendAsync("hi"));
         await Converged(one.Object, other.Object);
         Assert.Equal(2, await one.CountAsync());
@@ -240,8 +240,9 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_object_of_another_type_is_not_opened_and_says_what_it_is()
     {
-        var log = await _alice.CreateLogAsync("events");
-        Assert.Contains("hhs-actors/log_v1, not a text", (await Assert.ThrowsAsync<HhsException>(() => _alice.OpenTextAsync(log.Id))).Message, StringComparison.Ordinal);
+        var log = await _alice.Objects.CreateAsync<LogHandle>("events");
+        Assert.Contains("hhs-actors/log_v1, not a text",
+            (await Assert.ThrowsAsync<HhsException>(() => _alice.OpenAsync<TextHandle>(log.Id))).Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<HhsException>(() => new TextHandle(log.Object).InsertAsync(0, "x"));
         await Assert.ThrowsAsync<HhsException>(() => log.CountAsync(Model.Dag.Position.Of(CanonicalJson.Hash("nothing"))));
     }

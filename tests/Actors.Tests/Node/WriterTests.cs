@@ -25,8 +25,8 @@ public sealed class WriterTests : IAsyncLifetime
     {
         var (todos, recipe) = await _ann.DoAsync(async () =>
         {
-            var map = await (isPrivate ? _node.PrivateMapAsync<Todo>("todos") : _node.MapAsync<Todo>("todos"));
-            var list = await (isPrivate ? _node.PrivateListAsync<Todo>("recipe") : _node.ListAsync<Todo>("recipe"));
+            var map = await _node.MapAsync<Todo>("todos", isPrivate);
+            var list = await _node.ListAsync<Todo>("recipe", isPrivate);
             await map.PutAsync("bread", new("bread"));
             await list.AddRangeAsync([new("mix"), new("bake")]);
             return (map, list);
@@ -43,7 +43,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Writes_undos_and_redos_have_the_name_of_their_writer()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await _ann.DoAsync(async () =>
         {
             await text.InsertAsync(0, "a");
@@ -64,7 +64,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Typing_is_undone_after_its_deletion_was_and_comes_back_once()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await _ann.DoAsync(() => text.InsertAsync(0, "sit"));
         await _ann.DoAsync(() => text.InsertAsync(3, " amet"));
         await _ann.DoAsync(() => text.DeleteAsync(1, 5));
@@ -79,11 +79,11 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Two_who_have_set_a_value_in_turn_undo_in_turn_and_an_overwritten_step_is_passed_over()
     {
-        var left = await _node.CreateRegisterAsync();
+        var left = await _node.Objects.CreateAsync<RegisterHandle>();
         foreach (var (writer, value) in ((Writer, int)[])[(_ann, 0), (_bob, 100), (_ann, 200), (_bob, 300)]) await writer.DoAsync(() => left.SetAsync(value));
         foreach (var (writer, value) in ((Writer, Literal)[])[(_bob, 200), (_ann, 100), (_bob, 0)]) Assert.Equal((true, value), (await writer.UndoAsync(), await left.ValueAsync()));
 
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await _bob.DoAsync(() => counter.IncrementAsync(1));
         await _bob.DoAsync(() => left.SetAsync(1));
         await left.SetAsync(2);
@@ -93,7 +93,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Work_that_throws_leaves_its_writes_as_a_step()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await Assert.ThrowsAsync<HhsException>(() => _ann.DoAsync(async () =>
         {
             await text.InsertAsync(0, "kept");
@@ -110,7 +110,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Calls_that_nobody_awaits_keep_their_order_and_writers_do_not_mix()
     {
-        var (text, counter) = (await _node.CreateTextAsync(), await _node.CreateCounterAsync());
+        var (text, counter) = (await _node.Objects.CreateAsync<TextHandle>(), await _node.Objects.CreateAsync<CounterHandle>());
         var others = Enumerable.Range(0, 20).Select(_ => Task.Run(() => _bob.DoAsync(() => counter.IncrementAsync(1)))).ToList();
         await Task.WhenAll(
             _ann.DoAsync(() => text.InsertAsync(0, "a")), _ann.DoAsync(() => text.InsertAsync(1, "b")), _ann.UndoAsync(),
@@ -124,7 +124,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_write_that_was_begun_in_a_step_is_in_it_and_one_that_begins_later_is_not()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         using var impatient = new CancellationTokenSource();
         var over = new TaskCompletionSource();
         var later = await _ann.DoAsync(async () =>
@@ -147,25 +147,25 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Writes_without_an_undo_are_no_step_and_leave_the_redo()
     {
-        var (counter, log) = (await _node.CreateCounterAsync(), await _node.CreateLogAsync());
-        var secret = await (await _node.PrivateMapAsync<Todo>("secret")).RecordAsync();
+        var (counter, log) = (await _node.Objects.CreateAsync<CounterHandle>(), await _node.Objects.CreateAsync<LogHandle>());
+        var secret = await (await _node.MapAsync<Todo>("secret", isPrivate: true)).RecordAsync();
         await using var other = await HhsNode.StartAsync(new());
         await _ann.DoAsync(() => counter.IncrementAsync(1));
         await _ann.UndoAsync();
-        await _ann.DoAsync(async () => await Task.WhenAll(log.AppendAsync("stays"), secret.Object.AddMemberAsync(await other.CardAsync())));
+        await _ann.DoAsync(async () => await Task.WhenAll(log.AppendAsync("stays"), secret.Object.AddMemberAsync(await other.Devices.CardAsync())));
         Assert.Equal((false, true), (_ann.CanUndo, _ann.CanRedo));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task An_undo_can_be_tried_again_after_a_full_disk_and_a_dropped_object_blocks_no_other()
     {
-        var (counter, dropped) = (await _node.CreateCounterAsync(), await _node.CreateCounterAsync());
+        var (counter, dropped) = (await _node.Objects.CreateAsync<CounterHandle>(), await _node.Objects.CreateAsync<CounterHandle>());
         await _ann.DoAsync(async () =>
         {
             await counter.IncrementAsync(1);
             await dropped.IncrementAsync(1);
         });
-        await _node.DropAsync(dropped.Id);
+        await _node.Objects.DropAsync(dropped.Id);
         await Assert.ThrowsAnyAsync<HhsException>(() => _ann.UndoAsync());
         (_disk.FullForNow, _disk.DiskFull) = (true, true);
         Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => _ann.UndoAsync())).Why.Code);
@@ -177,7 +177,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_latest_100_steps_are_kept_and_a_step_of_many_entries_is_undone_whole()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 102; i++) await _ann.DoAsync(() => counter.IncrementAsync(1));
         while (await _ann.UndoAsync()) continue;
         Assert.Equal(2, await counter.ValueAsync());

@@ -28,7 +28,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Indices_of_a_text_are_those_that_were_shown()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one two");
         var seen = text.At(await VersionOf(text.Object));
         await text.InsertAsync(0, "zero ");
@@ -45,7 +45,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Who_comes_back_with_a_version_is_told_all_since_then_and_goes_on()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one");
         var kept = await VersionOf(text.Object);
         await text.InsertAsync(3, " two");
@@ -67,8 +67,8 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_change_tells_the_version_that_it_belongs_to()
     {
-        var text = await _node.CreateTextAsync();
-        var set = await _node.CreateSetAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        var set = await _node.Objects.CreateAsync<SetHandle>();
         await using var changes = text.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
         await using var elements = set.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
         var (changed, came) = (changes.MoveNextAsync(), elements.MoveNextAsync());
@@ -88,7 +88,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Every_type_merges_what_is_written_at_an_earlier_version()
     {
-        var list = await _node.CreateSequenceAsync();
+        var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await list.InsertAsync(0, "a", "b");
         var seenList = list.At(await VersionOf(list.Object));
         await list.DeleteAsync(0, 1);
@@ -96,21 +96,21 @@ public sealed class AtVersionTests : IAsyncLifetime
         await seenList.InsertAsync(2, "c");
         Assert.Equal(["b", "c"], await list.ItemsAsync());
 
-        var set = await _node.CreateSetAsync();
+        var set = await _node.Objects.CreateAsync<SetHandle>();
         await set.AddAsync("x");
         var seenSet = set.At(await VersionOf(set.Object));
         await set.AddAsync("x");
         await seenSet.RemoveAsync("x");
         Assert.True(await set.ContainsAsync("x"));   // added concurrently
 
-        var register = await _node.CreateRegisterAsync();
+        var register = await _node.Objects.CreateAsync<RegisterHandle>();
         await register.SetAsync("old");
         var seenRegister = register.At(await VersionOf(register.Object));
         await register.SetAsync("one");
         await seenRegister.SetAsync("other");
         Assert.Equal(2, Assert.Single(await register.Object.ConflictsAsync()).Candidates.Count);
 
-        var record = await _node.CreateRecordAsync();
+        var record = await _node.Objects.CreateAsync<RecordHandle>();
         await record.SetAsync("name", "old");
         var seenRecord = record.At(await VersionOf(record.Object));
         await record.SetAsync("name", "new");
@@ -123,21 +123,21 @@ public sealed class AtVersionTests : IAsyncLifetime
         Assert.Equal("new", await record.ValueAsync("name"));
         Assert.Equal("abc", await new TextHandle((await record.NestedAsync("notes"))!).TextAsync());
 
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         var seenCounter = counter.At(await VersionOf(counter.Object));
         await counter.IncrementAsync(2);
         await seenCounter.IncrementAsync();
         Assert.Equal(1, await seenCounter.ValueAsync());
         Assert.Equal(3, await counter.ValueAsync());
 
-        var log = await _node.CreateLogAsync();
+        var log = await _node.Objects.CreateAsync<LogHandle>();
         var seenLog = log.At(await VersionOf(log.Object));
         await log.AppendAsync("one");
         await seenLog.AppendAsync("other");
         Assert.Equal(1, await seenLog.CountAsync());
         Assert.Equal(2, await log.CountAsync());
 
-        var tags = await _node.CreateGrowSetAsync();
+        var tags = await _node.Objects.CreateAsync<GrowSetHandle>();
         var seenTags = tags.At(await VersionOf(tags.Object));
         await tags.AddAsync("one");
         await seenTags.AddAsync("other");
@@ -147,7 +147,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_space_takes_plain_operations_at_an_earlier_version_and_nothing_that_others_can_lose_by()
     {
-        var space = await _node.CreateSpaceAsync("plan");
+        var space = await _node.Objects.CreateAsync<SpaceHandle>("plan");
         var votes = await space.AddCounterAsync("votes");
         var seen = space.At((await space.ReadAsync()).Version);
         await space.TransactAsync(tx => tx.Increment(votes));
@@ -162,14 +162,14 @@ public sealed class AtVersionTests : IAsyncLifetime
     public async Task Who_has_lost_the_right_cannot_write_where_it_was_still_there()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
-        var caps = await _node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         await caps.AddIdentityAsync(bob.PublicKey);
         await caps.GrantAsync(bob.KeyId, "write");
         var granted = await VersionOf(caps.Object);
-        var text = await _node.CreateTextAsync(authority: caps.Require(("insert", "write")));
+        var text = await _node.Objects.CreateAsync<TextHandle>(authority: caps.Require(("insert", "write")));
         await text.Object.AdvanceReferenceAsync();
         var seen = await VersionOf(text.Object);
-        var copy = await bob.FollowTextAsync(text.Id);
+        var copy = await bob.FollowAsync<TextHandle>(text.Id);
         await copy.Object.WhenSyncedAsync(TestContext.Current.CancellationToken);
         await copy.At(seen).InsertAsync(0, "a");
 
@@ -185,7 +185,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_version_that_is_not_here_is_refused_by_name()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         var unknown = ContentHash.Of("unknown"u8);
         foreach (var write in new Func<Task>[] { () => text.At([unknown]).InsertAsync(0, "a"), () => text.At([text.Id, unknown]).TextAsync() })
             Assert.Contains(unknown.ToString(), (await Assert.ThrowsAsync<HhsException>(write)).Message, StringComparison.Ordinal);

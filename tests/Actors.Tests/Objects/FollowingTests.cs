@@ -23,8 +23,8 @@ public sealed class FollowingTests
         ContentHash judged, by;
         await using (var node = await HhsNode.StartAsync(new() { Store = journal }, LogProbe.Config))
         {
-            var caps = await node.CreateCapabilitiesAsync("caps", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
-            (by, judged) = (caps.Object.Id, (await node.CreateCounterAsync("counter", authority: caps.Require(("add", "vote")))).Object.Id);
+            var caps = await node.CapabilitiesAsync("caps", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
+            (by, judged) = (caps.Object.Id, (await node.Objects.CreateAsync<CounterHandle>("counter", authority: caps.Require(("add", "vote")))).Object.Id);
         }
         var system = ActorSystem.Create("following", LogProbe.Config.WithFallback(HhsSettings.Reference));
         try

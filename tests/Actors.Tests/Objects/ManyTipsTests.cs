@@ -99,13 +99,13 @@ public sealed class ManyTipsTests
         await using var one = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var taken = await one.System.ActorSelection("/user/hhs").Ask(new ObjectsProtocol.ToObject(create.Hash, new ObjectProtocol.Take([create, .. beside, wide])), Hang.Wait);
         Assert.Equal(wide.Hash, Assert.IsType<ObjectProtocol.Applied>(taken).Entry);
-        var counter = await one.OpenCounterAsync(create.Hash);
+        var counter = await one.OpenAsync<CounterHandle>(create.Hash);
         await counter.IncrementAsync(10);
         await using var other = await HhsNode.StartAsync(new HhsSettings { Peers = [one.Address()] });
-        var copy = await other.FollowCounterAsync(create.Hash);
+        var copy = await other.FollowAsync<CounterHandle>(create.Hash);
         await copy.Object.WhenSyncedAsync(TestContext.Current.CancellationToken);
         Assert.Equal(await counter.ValueAsync(), await copy.ValueAsync());
-        Assert.All(await one.PeersAsync(), peer => Assert.Null(peer.Note));
+        Assert.All(await one.Peers.ListAsync(), peer => Assert.Null(peer.Note));
     }
 
     [Theory]

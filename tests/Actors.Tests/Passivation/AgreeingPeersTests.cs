@@ -21,9 +21,9 @@ public sealed class AgreeingPeersTests
         await using var bob = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         var (same, differing) = (new SetOptions { Seed = "the same" }, new SetOptions { Seed = "differing" });
         await using (var before = await HhsNode.StartAsync(new() { Store = store }))
-            foreach (var options in (SetOptions[])[same, differing]) await before.CreateSetAsync(options);
-        var id = (await bob.CreateSetAsync(same)).Id;
-        var other = await bob.CreateSetAsync(differing);
+            foreach (var options in (SetOptions[])[same, differing]) await before.Objects.CreateTypeScriptSetAsync(options);
+        var id = (await bob.Objects.CreateTypeScriptSetAsync(same)).Id;
+        var other = await bob.Objects.CreateTypeScriptSetAsync(differing);
         await other.AddAsync("news");
 
         var drowsy = new HhsSettings { Store = store, Peers = [bob.Address()], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(2) } };

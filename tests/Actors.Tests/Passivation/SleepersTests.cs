@@ -103,7 +103,7 @@ public sealed class SleepersTests
             "it is told again");
         Assert.DoesNotContain(host.Mesh.TakeAll(), m => m is MeshProtocol.OpenTopic);
 
-        session.Send(host.Sleepers, id, new SyncMessage.HeaderRequest("r", id, [.. host.FrontierOf(id)], [id], 100, true));
+        session.Send(host.Sleepers, id, new SyncMessage.HeaderRequest("r", id, [.. host.FrontierOf(id)], [id], MaxHeaders: 100, AutoPayload: true));
         session.Move(id, host.Sleepers, await host.WokenAsync(id));
         Assert.Equal(2, (await session.HearsAsync<SyncMessage.HeaderResponseMeta>()).HeaderCount);
     }
@@ -233,7 +233,7 @@ public sealed class SleepersTests
         session.Move(id, host.Sleepers, channel);
         var asked = await session.HearsAsync<SyncMessage.HeaderRequest>();
         host.System.Stop(keeper);
-        session.Send(channel, id, new SyncMessage.HeaderResponseMeta(asked.RequestId, 0, true, 0));
+        session.Send(channel, id, new SyncMessage.HeaderResponseMeta(asked.RequestId, HeaderCount: 0, Complete: true, PayloadCount: 0));
         await host.LeavesAsync(id);
         session.Move(id, channel, host.Sleepers);
         while (!(await session.Probe.NextAsync<MeshProtocol.Charge>()).Why.Detail.Contains("never supplied", StringComparison.Ordinal)) { }

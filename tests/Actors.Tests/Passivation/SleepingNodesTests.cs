@@ -23,23 +23,23 @@ public sealed class SleepingNodesTests
             var ids = new List<ContentHash>();
             await using (var first = await HhsNode.StartAsync(new() { DataDirectory = Path.Combine(root, "a") }))
             {
-                for (int i = 0; i < 300; i++) ids.Add((await first.CreateSetAsync(new SetOptions { Seed = $"set {i}" })).Id);
+                for (int i = 0; i < 300; i++) ids.Add((await first.Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" })).Id);
             }
             Directory.CreateDirectory(Path.Combine(root, "b"));
             File.Copy(Path.Combine(root, "a", NodeActor.StoreName), Path.Combine(root, "b", NodeActor.StoreName));
             var settings = new ObjectSettings { ActiveMax = 100, WakesPerPeerMax = 16 };
             await using (var bob = await HhsNode.StartAsync(new() { DataDirectory = Path.Combine(root, "b"), Objects = settings }))
             {
-                for (int i = 0; i < 300; i += 3) await (await bob.OpenSetAsync(ids[i])).AddAsync("of bob");
+                for (int i = 0; i < 300; i += 3) await (await bob.OpenAsync<SetHandle>(ids[i])).AddAsync("of bob");
             }
             await using var alice = await HhsNode.StartAsync(new() { DataDirectory = Path.Combine(root, "a"), Listen = [Loopback], Objects = settings });
-            for (int i = 0; i < 300; i += 5) await (await alice.OpenSetAsync(ids[i])).AddAsync("of alice");
+            for (int i = 0; i < 300; i += 5) await (await alice.OpenAsync<SetHandle>(ids[i])).AddAsync("of alice");
             await using var again = await HhsNode.StartAsync(new() { DataDirectory = Path.Combine(root, "b"), Peers = [alice.Address()], Objects = settings });
 
             await Eventually.Holds(() => Frontiers(alice).SequenceEqual(Frontiers(again)), "all objects are in step");
             Assert.Equal(300 + 100 + 60, alice.Journal.Objects.Sum(o => o.EntryCount));
-            Assert.True(await (await again.OpenSetAsync(ids[15])).ContainsAsync("of alice"));
-            Assert.True(await (await alice.OpenSetAsync(ids[15])).ContainsAsync("of bob"));
+            Assert.True(await (await again.OpenAsync<SetHandle>(ids[15])).ContainsAsync("of alice"));
+            Assert.True(await (await alice.OpenAsync<SetHandle>(ids[15])).ContainsAsync("of bob"));
         }
         finally
         {
@@ -52,7 +52,7 @@ public sealed class SleepingNodesTests
     {
         await using var node = await HhsNode.StartAsync(new() { Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(1), ActiveMax = 2 } });
         var sets = new List<SetHandle>();
-        for (int i = 0; i < 8; i++) sets.Add(await node.CreateSetAsync(new SetOptions { Seed = $"{i}" }));
+        for (int i = 0; i < 8; i++) sets.Add(await node.Objects.CreateTypeScriptSetAsync(new() { Seed = $"{i}" }));
         var random = new Random(7);
         for (int round = 0; round < 200; round++)
         {

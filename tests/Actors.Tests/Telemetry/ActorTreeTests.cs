@@ -15,9 +15,9 @@ public sealed class ActorTreeTests
     public async Task Every_actor_says_what_it_is_for_and_sessions_say_with_whom()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var list = await alice.CreateSetAsync();
+        var list = await alice.Objects.CreateAsync<SetHandle>();
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        await bob.OpenSetAsync(list.Id);
+        await bob.OpenAsync<SetHandle>(list.Id);
 
         var tree = alice.Actors()!;
         Assert.Equal("Running", tree.Phase);
@@ -36,7 +36,7 @@ public sealed class ActorTreeTests
     public async Task Those_with_most_to_do_are_shown_and_the_others_counted()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        SetHandle[] lists = await Task.WhenAll(Enumerable.Range(0, 30).Select(i => node.CreateSetAsync(new SetOptions { Seed = $"{i}" })));
+        SetHandle[] lists = await Task.WhenAll(Enumerable.Range(0, 30).Select(i => node.Objects.CreateTypeScriptSetAsync(new() { Seed = $"{i}" })));
         Assert.Equal((31, 5), node.Actors("objects", most: 5) is { } objects ? (objects.ChildCount, objects.Children.Count) : default);
 
         // Nobody is asked: one that is busy is seen to be.
@@ -62,7 +62,7 @@ public sealed class ActorTreeTests
     {
         using var store = new FaultyJournal();
         await using var node = await HhsNode.StartAsync(new HhsSettings { Store = store });
-        var list = await node.CreateSetAsync();
+        var list = await node.Objects.CreateAsync<SetHandle>();
         (store.DiskFull, store.FullForNow) = (true, true);
         await Assert.ThrowsAsync<HhsException>(() => list.AddAsync("bread"));
         await Eventually.Holds(() => node.Actors($"objects/{NameOf(list)}") is { Restarts: 1, Phase: "Open" }, "the object has begun anew");

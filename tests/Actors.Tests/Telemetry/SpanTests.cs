@@ -19,9 +19,9 @@ public sealed class SpanTests
     {
         using var spans = new SpanProbe();
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var list = await alice.CreateSetAsync();
+        var list = await alice.Objects.CreateAsync<SetHandle>();
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var copy = await bob.OpenSetAsync(list.Id);
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
 
         ContentHash entry;
         Activity caller;
@@ -55,7 +55,7 @@ public sealed class SpanTests
     {
         using var spans = new SpanProbe();
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var list = await node.CreateSetAsync();
+        var list = await node.Objects.CreateAsync<SetHandle>();
         using var caller = SpanProbe.Caller.StartActivity("DELETE /list")!;
         await Assert.ThrowsAsync<HhsException>(() => list.RemoveAsync("bread"));
         var write = Assert.Single(spans.Of(caller.TraceId, "hhs.write"));
@@ -72,8 +72,8 @@ public sealed class SpanTests
         using var spans = new SpanProbe();
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         using var caller = SpanProbe.Caller.StartActivity("POST /list")!;
-        var list = await node.CreateSetAsync();
-        var missing = await node.FollowSetAsync(ContentHash.Of("missing"u8));
+        var list = await node.Objects.CreateAsync<SetHandle>();
+        var missing = await node.FollowAsync<SetHandle>(ContentHash.Of("missing"u8));
         var failure = await Assert.ThrowsAsync<ObjectNotHereException>(() => missing.AddAsync("bread"));
         Assert.Contains(missing.Id.ToString(), failure.Message, StringComparison.Ordinal);
         // Of the call that was refused, and four of the one that made the list. One can end after the caller was answered.
@@ -89,12 +89,12 @@ public sealed class SpanTests
     public async Task Of_a_large_sync_few_entries_have_spans()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var list = await alice.CreateSetAsync();
+        var list = await alice.Objects.CreateAsync<SetHandle>();
         ContentHash[] written = await Task.WhenAll(Enumerable.Range(0, 2000).Select(i => list.Object.ApplyAsync(new SetMessages.Add($"item {i}"))));
 
         using var spans = new SpanProbe();
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var copy = await bob.OpenSetAsync(list.Id);
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
         await Eventually.Holds(async () => (await copy.Object.StatusAsync()).Entries == 2001, "all have come");
         int told = written.Count(entry => spans.Of(HhsActivitySource.TraceOf(entry), "hhs.entry.receive").Length > 0);
         Assert.InRange(told, 1, 300);

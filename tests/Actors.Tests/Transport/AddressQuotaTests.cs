@@ -22,14 +22,14 @@ public sealed class AddressQuotaTests
     }
 
     [Theory]
-    [InlineData("127.0.0.1", 64, false, true)]
-    [InlineData("127.9.9.9", 64, false, true)]
-    [InlineData("::1", 64, false, true)]
-    [InlineData("::ffff:127.0.0.1", 64, false, true)]
-    [InlineData("127.0.0.1", 64, true, false)]
-    [InlineData("::1", 64, true, false)]
-    [InlineData("192.0.2.7", 64, false, false)]
-    [InlineData("192.0.2.7", 0, false, true)]
+    [InlineData("127.0.0.1", /* most */ 64, /* countsLoopback */ false, /* unlimited */ true)]
+    [InlineData("127.9.9.9", /* most */ 64, /* countsLoopback */ false, /* unlimited */ true)]
+    [InlineData("::1", /* most */ 64, /* countsLoopback */ false, /* unlimited */ true)]
+    [InlineData("::ffff:127.0.0.1", /* most */ 64, /* countsLoopback */ false, /* unlimited */ true)]
+    [InlineData("127.0.0.1", /* most */ 64, /* countsLoopback */ true, /* unlimited */ false)]
+    [InlineData("::1", /* most */ 64, /* countsLoopback */ true, /* unlimited */ false)]
+    [InlineData("192.0.2.7", /* most */ 64, /* countsLoopback */ false, /* unlimited */ false)]
+    [InlineData("192.0.2.7", /* most */ 0, /* countsLoopback */ false, /* unlimited */ true)]
     public void Places_are_counted_by_the_settings(string address, int most, bool countsLoopback, bool unlimited)
     {
         var quota = new AddressQuota(new() { InboundPerAddressMax = most, InboundPerAddressCountsLoopback = countsLoopback });

@@ -133,7 +133,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
             try
             {
                 using var socket = await Connect(limits);
-                socket.LingerState = new(true, 0);   // the end is a reset
+                socket.LingerState = new(enable: true, seconds: 0);   // the end is a reset
                 if (i % 3 == 1) await Send(socket, Prefix(9));
             }
             catch (SocketException)

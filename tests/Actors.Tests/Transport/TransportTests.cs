@@ -129,17 +129,17 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Theory]
-    [InlineData(null, "https://evil.example", 403)]
-    [InlineData("https://app.example", "https://app.example", 101)]
-    [InlineData("https://APP.example:443/", "https://app.example", 101)]
-    [InlineData("https://bücher.example", "https://xn--bcher-kva.example", 101)]
-    [InlineData("http://[::1]:8080", "http://[::1]:8080", 101)]
-    [InlineData("https://app.example", "http://app.example", 403)]
-    [InlineData("https://app.example", "https://app.example.evil.example", 403)]
-    [InlineData("https://app.example", "null", 403)]                        // a page in a sandbox, of whatever site
-    [InlineData("https://app.example", "https://app.example, https://evil.example", 403)]
-    [InlineData("*", "null", 101)]
-    [InlineData(null, null, 101)]                                           // a program
+    [InlineData(/* listed */ null, "https://evil.example", /* status */ 403)]
+    [InlineData("https://app.example", "https://app.example", /* status */ 101)]
+    [InlineData("https://APP.example:443/", "https://app.example", /* status */ 101)]
+    [InlineData("https://bücher.example", "https://xn--bcher-kva.example", /* status */ 101)]
+    [InlineData("http://[::1]:8080", "http://[::1]:8080", /* status */ 101)]
+    [InlineData("https://app.example", "http://app.example", /* status */ 403)]
+    [InlineData("https://app.example", "https://app.example.evil.example", /* status */ 403)]
+    [InlineData("https://app.example", "null", /* status */ 403)]                        // a page in a sandbox, of whatever site
+    [InlineData("https://app.example", "https://app.example, https://evil.example", /* status */ 403)]
+    [InlineData("*", "null", /* status */ 101)]
+    [InlineData(/* listed */ null, /* origin */ null, /* status */ 101)]                                           // a program
     public async Task A_web_page_is_let_in_if_its_site_is_listed(string? listed, string? origin, int status)
     {
         var settings = HhsSettings.FromConfig(listed is null ? Config.Empty : ConfigurationFactory.ParseString($"hhs.transport.origins = [\"{listed}\"]"));

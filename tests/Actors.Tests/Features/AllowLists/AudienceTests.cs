@@ -29,17 +29,17 @@ public sealed class AudienceTests : IAsyncLifetime
         var secret = await MeshNet.NewSet(owner, "secret");
         var member = await Join("member", owner);
         var stranger = await Join("stranger", owner);
-        await owner.OfferToAsync(secret.Id, new Audience.Keys([member.KeyId]));
-        await MeshNet.Syncs(secret, await member.OpenSetAsync(secret.Id), "with a member");
-        await stranger.OpenSetAsync(open.Id);   // it is connected
+        await owner.Peers.OfferToAsync(secret.Id, new Audience.Keys([member.KeyId]));
+        await MeshNet.Syncs(secret, await member.OpenAsync<SetHandle>(secret.Id), "with a member");
+        await stranger.OpenAsync<SetHandle>(open.Id);   // it is connected
         await MeshNet.IsNotGiven(stranger, secret.Id);
 
-        await owner.OfferToAsync(secret.Id, new Audience.Keys([member.KeyId, stranger.KeyId]));
-        await MeshNet.Syncs(secret, await stranger.OpenSetAsync(secret.Id), "with a new member");
-        Assert.Equal(2, Assert.IsType<Audience.Keys>(await owner.AudienceAsync(secret.Id)).KeyIds.Count);
-        Assert.IsType<Audience.Everyone>(await owner.AudienceAsync(open.Id));
-        await owner.OfferToAsync(secret.Id, new Audience.Everyone());
-        Assert.IsType<Audience.Everyone>(await owner.AudienceAsync(secret.Id));
+        await owner.Peers.OfferToAsync(secret.Id, new Audience.Keys([member.KeyId, stranger.KeyId]));
+        await MeshNet.Syncs(secret, await stranger.OpenAsync<SetHandle>(secret.Id), "with a new member");
+        Assert.Equal(2, Assert.IsType<Audience.Keys>(await owner.Peers.AudienceAsync(secret.Id)).KeyIds.Count);
+        Assert.IsType<Audience.Everyone>(await owner.Peers.AudienceAsync(open.Id));
+        await owner.Peers.OfferToAsync(secret.Id, new Audience.Everyone());
+        Assert.IsType<Audience.Everyone>(await owner.Peers.AudienceAsync(secret.Id));
     }
 
     [Fact]
@@ -48,15 +48,15 @@ public sealed class AudienceTests : IAsyncLifetime
         var owner = await _net.StartAsync("owner");
         var set = await MeshNet.NewSet(owner, "s");
         var (one, other) = (await Join("one", owner), await Join("other", owner));
-        var (atOne, atOther) = (await one.OpenSetAsync(set.Id), await other.OpenSetAsync(set.Id));
+        var (atOne, atOther) = (await one.OpenAsync<SetHandle>(set.Id), await other.OpenAsync<SetHandle>(set.Id));
         await MeshNet.Syncs(set, atOther, "before");
-        await owner.OfferToAsync(set.Id, new Audience.Keys([one.KeyId]));
+        await owner.Peers.OfferToAsync(set.Id, new Audience.Keys([one.KeyId]));
         await MeshNet.Syncs(set, atOne, "after");
         await atOther.AddAsync("into the void");
         await MeshNet.Syncs(set, atOne, "later");
         Assert.False(await atOther.ContainsAsync("later, there"));
         Assert.False(await set.ContainsAsync("into the void"));
-        await owner.OfferToAsync(set.Id, new Audience.Everyone());
+        await owner.Peers.OfferToAsync(set.Id, new Audience.Everyone());
         await Eventually.Holds(async () => await atOther.ContainsAsync("later, there") && await set.ContainsAsync("into the void"), "it is let in again, and nothing was lost");
     }
 
@@ -64,16 +64,16 @@ public sealed class AudienceTests : IAsyncLifetime
     public async Task Holders_of_a_capability_are_the_audience_as_it_is_granted_and_revoked()
     {
         var owner = await _net.StartAsync("owner");
-        var caps = await owner.CreateCapabilitiesAsync("caps", new Dictionary<string, string[]> { ["read"] = ["creator"] });
+        var caps = await owner.CapabilitiesAsync("caps", new Dictionary<string, string[]> { ["read"] = ["creator"] });
         var set = await MeshNet.NewSet(owner, "s");
-        await owner.OfferToAsync(set.Id, new Audience.Holders(caps.Id, "read"));
+        await owner.Peers.OfferToAsync(set.Id, new Audience.Holders(caps.Id, "read"));
         var member = await Join("member", owner);
-        await member.OpenCapabilitiesAsync(caps.Id);
+        await member.OpenAsync<CapabilitiesHandle>(caps.Id);
         await MeshNet.IsNotGiven(member, set.Id);
 
         await caps.AddIdentityAsync(member.PublicKey);
         await caps.GrantAsync(member.KeyId, "read");
-        var copy = await member.OpenSetAsync(set.Id);
+        var copy = await member.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "as a holder");
 
         await caps.RevokeAsync(member.KeyId, "read");
@@ -82,7 +82,7 @@ public sealed class AudienceTests : IAsyncLifetime
         {
             string mark = $"{Guid.NewGuid()}";
             await set.AddAsync(mark);
-            return (await owner.PeersAsync()).Count == 0 || !await copy.ContainsAsync(mark);
+            return (await owner.Peers.ListAsync()).Count == 0 || !await copy.ContainsAsync(mark);
         }, "after the revocation nothing more is told");
     }
 
@@ -98,19 +98,19 @@ public sealed class AudienceTests : IAsyncLifetime
             {
                 secret = (await MeshNet.NewSet(owner, "secret")).Id;
                 forHolders = (await MeshNet.NewSet(owner, "for holders")).Id;
-                var caps = await owner.CreateCapabilitiesAsync("caps", new Dictionary<string, string[]> { ["read"] = ["creator"] });
+                var caps = await owner.CapabilitiesAsync("caps", new Dictionary<string, string[]> { ["read"] = ["creator"] });
                 await caps.AddIdentityAsync(member.PublicKey);
                 await caps.GrantAsync(member.KeyId, "read");
-                await owner.OfferToAsync(secret, new Audience.Keys([member.KeyId]));
-                await owner.OfferToAsync(forHolders, new Audience.Holders(caps.Id, "read"));
+                await owner.Peers.OfferToAsync(secret, new Audience.Keys([member.KeyId]));
+                await owner.Peers.OfferToAsync(forHolders, new Audience.Holders(caps.Id, "read"));
             }
             var again = await _net.StartAsync("again", new() { DataDirectory = folder });
             var stranger = await Join("stranger", again);
             await MeshNet.IsNotGiven(stranger, secret);
             await MeshNet.IsNotGiven(stranger, forHolders);
             var friend = await Join("friend", again, member);
-            await friend.OpenSetAsync(secret);
-            await friend.OpenSetAsync(forHolders);
+            await friend.OpenAsync<SetHandle>(secret);
+            await friend.OpenAsync<SetHandle>(forHolders);
             await again.DisposeAsync();
         }
         finally
@@ -129,7 +129,7 @@ public sealed class AudienceTests : IAsyncLifetime
             await using (var owner = await HhsNode.StartAsync(new() { DataDirectory = folder })) id = (await MeshNet.NewSet(owner, "s")).Id;
             using (var journal = SqliteJournal.Open(Path.Combine(folder, NodeActor.StoreName))) journal.PutSetting($"audience/{id}", "holders of nothing"u8.ToArray());
             var again = await _net.StartAsync("again", new() { DataDirectory = folder });
-            Assert.Empty(Assert.IsType<Audience.Keys>(await again.AudienceAsync(id)).KeyIds);
+            Assert.Empty(Assert.IsType<Audience.Keys>(await again.Peers.AudienceAsync(id)).KeyIds);
             var stranger = await Join("stranger", again);
             await MeshNet.IsNotGiven(stranger, id);
             await again.DisposeAsync();
@@ -148,14 +148,14 @@ public sealed class AudienceTests : IAsyncLifetime
         var shared = await MeshNet.NewSet(node, "shared");
         var forbidden = await MeshNet.NewSet(node, "forbidden");
         var dormant = await MeshNet.NewSet(node, "dormant");
-        await node.OfferToAsync(forbidden.Id, new Audience.Keys([MeshNet.NewKey().KeyId]));
-        node.SetMode(dormant.Id, Actors.Discovery.TopicMode.Dormant);
+        await node.Peers.OfferToAsync(forbidden.Id, new Audience.Keys([MeshNet.NewKey().KeyId]));
+        node.Peers.SetMode(dormant.Id, Actors.Discovery.TopicMode.Dormant);
         var transcripts = new List<string>();
         foreach (var topic in new[] { forbidden.Id, dormant.Id, ContentHash.Of("unknown"u8) })
         {
-            await using var prober = await RawPeer.JoinedAsync(node.Listening[0], shared.Id);
+            await using var prober = await RawPeer.JoinedAsync(node.Peers.Listening[0], shared.Id);
             transcripts.Add(string.Join('\n', await Probe(prober, shared.Id.ToString(), topic.ToString())));
-            await using var original = await RawPeer.AsOriginalAsync(node.Listening[0]);
+            await using var original = await RawPeer.AsOriginalAsync(node.Peers.Listening[0]);
             await original.SendMuxAsync(new MuxFrame.Interest(topic.ToString()));
             Assert.Equal(new MuxFrame.Reject(topic.ToString()), await original.NextMuxAsync());
             await original.IsClosedAsync();

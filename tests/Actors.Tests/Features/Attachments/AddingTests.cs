@@ -76,7 +76,8 @@ public sealed class AddingTests : IDisposable
         content.Write(Bytes(3 * PieceCodec.Bytes));
         content.Position = 0;
         var writer = new AttachmentWriter(node, SystemRandom.Instance) { PiecesPerCommit = 1 };
-        var failure = await Record.ExceptionAsync(() => writer.AddAsync(content, "a.wav", null, null, new Told(AfterFirstPieceIsStored), cancel.Token));
+        var failure = await Record.ExceptionAsync(
+            () => writer.AddAsync(content, "a.wav", type: null, preview: null, new Told(AfterFirstPieceIsStored), cancel.Token));
         if (code is null) Assert.IsAssignableFrom<OperationCanceledException>(failure);
         else Assert.Equal(code, Assert.IsType<HhsException>(failure).Why.Code);
         Assert.Empty(disk.Objects);
@@ -109,7 +110,7 @@ public sealed class AddingTests : IDisposable
         await Assert.ThrowsAsync<IOException>(() => node.Attachments.AddAsync(_store.Beside("")));
         var missing = await Assert.ThrowsAnyAsync<IOException>(() => node.Attachments.AddAsync("~/no such file of a test"));
         Assert.Contains(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), missing.Message, StringComparison.Ordinal);
-        Assert.Empty(await node.ObjectsAsync());
+        Assert.Empty(await node.Objects.ListAsync());
     }
 
     [Fact]

@@ -90,11 +90,12 @@ public sealed partial class ReferenceTests
         await plants.UpdateAsync("fern", fern => fern with { Photo = Photo });
         Assert.Equal((Photo, Photo), ((await plants.GetAsync("fern"))!.Photo, (await plants.GetAsync("fern"))!.More![0]));
         var (map, list) = (await node.MapAsync<Attachment>("map"), await node.ListAsync<Attachment>("list"));
-        var space = await node.CreateSpaceAsync();
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         var member = await space.AddMapAsync<Attachment>("map");
         foreach (var write in (Func<Task>[])[() => map.PutAsync("a", Photo), () => list.AddAsync(Photo), () => space.TransactAsync(tx => tx.Put(member, "a", Photo))])
             Assert.Contains("make it a property", (await Assert.ThrowsAnyAsync<HhsException>(write)).Message, StringComparison.Ordinal);
     }
 
-    private static Attachment Named(string name, string? type = null) => Attachment.Create(ContentHash.Of([1]), new byte[32], name, 1, type, null);
+    private static Attachment Named(string name, string? type = null) =>
+        Attachment.Create(ContentHash.Of([1]), new byte[32], name, size: 1, type, preview: null);
 }

@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Tests.Counters;
 using Hhs.Actors.Tests.Patches;
 using Hhs.Model.Json;
@@ -96,7 +97,7 @@ public sealed class AddedAgainTests : TwoNodes
     [Fact(Timeout = Hang.Test)]
     public async Task In_a_space_a_new_item_lacks_what_another_class_wrote_into_the_removed_one()
     {
-        var shop = await (await StartAsync()).CreateSpaceAsync();
+        var shop = await (await StartAsync()).Objects.CreateAsync<SpaceHandle>();
         var products = await shop.AddMapAsync<Product>("products");
         var names = await shop.MapAsync<Named>("products");
         await shop.TransactAsync(tx => tx.Put(products, "pen", new("Pen", 15)));

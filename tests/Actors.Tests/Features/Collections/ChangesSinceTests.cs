@@ -23,9 +23,9 @@ public sealed class ChangesSinceTests : TwoNodes
                 var map = await node.MapAsync<string>("todos", isPrivate);
                 await map.PutAsync("a", "bread");
                 await using var batches = map.ChangesSinceAsync(null, Cancel).GetAsyncEnumerator(Cancel);
-                Assert.Equal([new("a", "bread", false)], await NextAsync(batches));
+                Assert.Equal([new("a", "bread", IsRemoved: false)], await NextAsync(batches));
                 await map.PutAsync("b", "milk");
-                Assert.Equal([new("b", "milk", false)], await NextAsync(batches));
+                Assert.Equal([new("b", "milk", IsRemoved: false)], await NextAsync(batches));
                 version = batches.Current.Version;
                 await map.RemoveAsync("a");
             }
@@ -33,11 +33,11 @@ public sealed class ChangesSinceTests : TwoNodes
             {
                 var map = await node.MapAsync<string>("todos", isPrivate);
                 await using var batches = map.ChangesSinceAsync(version, Cancel).GetAsyncEnumerator(Cancel);
-                Assert.Equal([new("a", null, true)], await NextAsync(batches));
+                Assert.Equal([new("a", Item: null, IsRemoved: true)], await NextAsync(batches));
                 await using var later = map.ChangesSinceAsync(batches.Current.Version, Cancel).GetAsyncEnumerator(Cancel);
                 var next = NextAsync(later);
                 await map.PutAsync("c", "eggs");
-                Assert.Equal([new("c", "eggs", false)], await next);
+                Assert.Equal([new("c", "eggs", IsRemoved: false)], await next);
             }
         }
         finally

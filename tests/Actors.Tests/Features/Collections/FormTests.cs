@@ -17,7 +17,7 @@ public sealed partial class FormTests : TwoNodes
     public async Task Two_forms_of_one_version_merge_and_disagree_only_about_a_property_that_both_changed(bool isPrivate)
     {
         var node = await StartAsync();
-        var products = isPrivate ? await node.PrivateMapAsync<Product>("products") : await node.MapAsync<Product>("products");
+        var products = await node.MapAsync<Product>("products", isPrivate);
         var form = await products.SaveAsync("pen", new("Pen", 1));
         await products.SaveAsync("pen", form with { Name = "Blue pen" });
         var saved = await products.SaveAsync("pen", form with { Price = 2 });
@@ -125,7 +125,7 @@ public sealed partial class FormTests : TwoNodes
             await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder }))
             {
                 var first = await before.MapAsync<Wide>("rows");
-                form = await first.SaveAsync("1", Wide.Of(0, null));
+                form = await first.SaveAsync("1", Wide.Of(0, version: null));
                 await first.UpdateAsync("1", row => row with { Cells = new(row.Cells) { ["99"] = 7, ["new"] = 7 } });
             }
             await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder });
@@ -208,7 +208,7 @@ public sealed partial class FormTests : TwoNodes
     public async Task A_member_who_came_after_the_items_last_write_saves_a_stale_form_in_a_private_map()
     {
         var (anns, bobs) = (await StartAsync(), await StartAsync());
-        var (ann, bob) = (await anns.PrivateMapAsync<Product>("products"), await bobs.PrivateMapAsync<Product>("products"));
+        var (ann, bob) = (await anns.MapAsync<Product>("products", isPrivate: true), await bobs.MapAsync<Product>("products", isPrivate: true));
         var form = await ann.SaveAsync("pen", new("Pen", 1));
         await bob.JoinAsync(await (await ann.RecordAsync()).Object.InviteAsync(MemberRight.Write));
         Assert.Equal(form, (await bob.ChangesAsync(withAll: true).FirstAsync()).Item);
@@ -296,7 +296,7 @@ public sealed partial class FormTests : TwoNodes
     {
         var format = new ItemSerializer<Product>();
         Assert.False(format.TryRead(new StoredItem("pen", true, (Literal.Map)ItemJson.Null).WithVersion("v"), out _, out _));
-        Assert.Equal(ItemJson.Null, format.Versioned(new LogRecord(default, null, ItemJson.Null)));
+        Assert.Equal(ItemJson.Null, format.Versioned(new LogRecord(Entry: default, Author: null, ItemJson.Null)));
     }
 
     [Fact]

@@ -14,7 +14,8 @@ public sealed class ItemSerializerTests
         var item = new Everything(
             long.MaxValue, ulong.MaxValue, 1.10m, 79228162514264337593543950335m, 0.1f, double.Epsilon, -0.0, double.NaN, Guid.Parse("5f0c8a8e-0d8b-4a57-9a9e-0f5bb7d3a001"),
             new(2026, 12, 18, 10, 0, 0, 123, TimeSpan.FromHours(2)), new DateTime(2026, 12, 18, 10, 0, 0, DateTimeKind.Utc).AddTicks(1), new(2026, 12, 18), new(23, 59, 59), TimeSpan.FromTicks(1),
-            Colour.Red | Colour.Blue, null, 7, new("inner", [1, 2], null), ["a", null!, "c"], new() { ["x"] = null, ["y"] = 1.50m }, [1, 2, 255], 'é', new("https://example.example/?a=b"), Int128.MaxValue, (3, "three"));
+            Colour.Red | Colour.Blue, None: null, Some: 7, new("inner", [1, 2], Nothing: null),
+            ["a", null!, "c"], new() { ["x"] = null, ["y"] = 1.50m }, [1, 2, 255], 'é', new("https://example.example/?a=b"), Int128.MaxValue, (3, "three"));
         var format = new ItemSerializer<Everything>();
         var back = format.Read(format.Write("k", item));
         Assert.Equal(System.Text.Json.JsonSerializer.Serialize(item, Plain), System.Text.Json.JsonSerializer.Serialize(back, Plain));
@@ -40,7 +41,7 @@ public sealed class ItemSerializerTests
     public void A_context_of_the_source_generator_is_used()
     {
         var format = new ItemSerializer<Generated>(GeneratedJson.Default.Generated);
-        var item = new Generated(long.MaxValue, 1.10m, null);
+        var item = new Generated(long.MaxValue, 1.10m, Note: null);
         Assert.Equal(item, format.Read(format.Write("k", item)));
     }
 
@@ -98,7 +99,7 @@ public sealed class ItemSerializerTests
             TypeInfoResolver = new System.Text.Json.Serialization.Metadata.DefaultJsonTypeInfoResolver(),
         };
         var format = new ItemSerializer<Generated>((System.Text.Json.Serialization.Metadata.JsonTypeInfo<Generated>)options.GetTypeInfo(typeof(Generated)));
-        Assert.Equal(ItemJson.Absent, format.Write("k", new(1, 1, null)).Properties["note"]);
+        Assert.Equal(ItemJson.Absent, format.Write("k", new(Id: 1, Price: 1, Note: null)).Properties["note"]);
         Assert.Equal(["id"], format.Property(item => item.Id).Names);
     }
 

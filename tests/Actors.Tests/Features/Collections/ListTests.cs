@@ -84,7 +84,7 @@ public sealed class ListTests : TwoNodes
         await steps.UpdateAsync(bake, step => step with { Minutes = 40 });
         Assert.Equal(new(bake, 0, new Step("bake", 40)), await Next());
         await steps.RemoveAsync(bake);
-        Assert.Equal(new(bake, -1, null), await Next());
+        Assert.Equal(new(bake, Index: -1, Item: null), await Next());
 
         async Task<ListChange<Step>> Next()
         {

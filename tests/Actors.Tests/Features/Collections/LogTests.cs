@@ -12,7 +12,7 @@ public sealed class LogTests : TwoNodes
         var first = await events.AppendAsync(new("opened", 1.10m));
         await events.AppendRangeAsync(Enumerable.Range(0, 2_000).Select(i => new Event($"{i}", i)));
         Assert.Equal(2_001, await events.CountAsync());
-        Assert.Equal(new(first, 0, new("opened", 1.10m), null), (await events.ReadAsync(take: 1)).Single());
+        Assert.Equal(new(first, Index: 0, new("opened", 1.10m), Author: null), (await events.ReadAsync(take: 1)).Single());
         Assert.Equal(Enumerable.Range(0, 2_000).Select(i => $"{i}"), (await events.ReadAsync(1)).Select(each => each.Item!.What));
         Assert.Equal((2_000, "1999"), (await events.ReadAsync(2_000)).Select(each => (each.Index, each.Item!.What)).Single());
         var refusal = await Assert.ThrowsAsync<HhsException>(() => events.AppendAsync(new Event(new('x', 70_000), 0)));

@@ -111,10 +111,10 @@ public sealed class MapTests : TwoNodes
         await bob.CountAsync();   // the answer comes after he has subscribed
         await ann.PutAsync("1", new("bread", false));
         Assert.True(await next);
-        Assert.Equal(new("1", new Todo("bread", false), false), changes.Current);
+        Assert.Equal(new("1", new Todo("bread", Done: false), IsRemoved: false), changes.Current);
         await bob.RemoveAsync("1");
         Assert.True(await changes.MoveNextAsync());
-        Assert.Equal(new("1", null, true), changes.Current);
+        Assert.Equal(new("1", Item: null, IsRemoved: true), changes.Current);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -127,7 +127,7 @@ public sealed class MapTests : TwoNodes
         var next = changes.MoveNextAsync();
         await bob.JoinAsync(await ann.InviteAsync());
         Assert.True(await next);
-        Assert.Equal(new("1", new Todo("bread", false), false), changes.Current);
+        Assert.Equal(new("1", new Todo("bread", Done: false), IsRemoved: false), changes.Current);
         await using var anew = bob.ChangesAsync(true, TestContext.Current.CancellationToken).GetAsyncEnumerator();
         Assert.True(await anew.MoveNextAsync());
         Assert.Equal("1", anew.Current.Key);
@@ -144,7 +144,7 @@ public sealed class MapTests : TwoNodes
         var heard = other.ChangesAsync(true, TestContext.Current.CancellationToken).FirstAsync(TestContext.Current.CancellationToken);
         await bob.JoinAsync(await ann.InviteAsync());
         Assert.Equal((await ann.RecordAsync()).Id, (await other.RecordAsync()).Id);
-        Assert.Equal(new("1", new Todo("bread", false), false), await heard);
+        Assert.Equal(new("1", new Todo("bread", Done: false), IsRemoved: false), await heard);
         Assert.Equal(1, await other.CountAsync());
     }
 
@@ -181,7 +181,7 @@ public sealed class MapTests : TwoNodes
     {
         var sales = await (await StartAsync()).MapAsync<Sale>("sales");
         var noon = new DateTimeOffset(2026, 12, 18, 12, 0, 0, TimeSpan.Zero);
-        await sales.PutAsync("1", new(1.50m, noon, Kind.Gift, ["a"], null));
+        await sales.PutAsync("1", new(1.50m, noon, Kind.Gift, ["a"], Table: null));
         await sales.PutAsync("2", new(2m, noon.AddDays(1), Kind.Order, ["a", "b"], 7));
         Assert.Equal("1", (await sales.WhereAsync(sale => sale.Price, 1.5m)).Single().Key);
         Assert.Equal("1", (await sales.WhereAsync(sale => sale.When, noon.ToOffset(TimeSpan.FromHours(2)))).Single().Key);

@@ -20,7 +20,7 @@ public sealed partial class QueryTests : TwoNodes
     public async Task The_manuals_queries_answer(bool isPrivate)
     {
         var node = await StartAsync();
-        var todos = isPrivate ? await node.PrivateMapAsync<Todo>("todos") : await node.MapAsync<Todo>("todos");
+        var todos = await node.MapAsync<Todo>("todos", isPrivate);
         await todos.PutAsync(Enumerable.Range(0, 90).Select(i => KeyValuePair.Create($"{i}", new Todo($"todo {i}", i % 2 == 0 ? "ann" : "bob", i % 3 == 0, Day(-i)))));
         var shown = new List<string>();
 

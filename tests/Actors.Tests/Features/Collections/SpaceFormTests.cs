@@ -11,7 +11,7 @@ public sealed class SpaceFormTests
     public async Task A_transaction_requires_that_all_properties_are_as_in_a_form()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.Objects.CreateAsync<SpaceHandle>();
         var articles = await shop.AddMapAsync<Article>("articles");
         await shop.TransactAsync(tx => tx.Put(articles, "pen", new("Pen", 1.10m)));
         var form = (await shop.ReadAsync()).ItemOf(articles, "pen")!;
@@ -35,7 +35,7 @@ public sealed class SpaceFormTests
     public async Task An_item_that_another_program_wrote_is_as_the_form_that_was_read_of_it()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.Objects.CreateAsync<SpaceHandle>();
         var articles = await shop.AddMapAsync<Article>("articles");
         await shop.TransactAsync(tx => tx.Set(articles.Record, "pen/", true).Set(articles.Record, "pen/Title", "Pen").Set(articles.Record, "pen/price", 1)
             .Set(articles.Record, "ink/", Literal.Map.Of(("name", "Ink"), ("IsNew", true))));
@@ -51,7 +51,7 @@ public sealed class SpaceFormTests
     public async Task Versions_are_filled_in_maps_of_spaces_and_in_logs_and_refused_in_lists_of_spaces()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.Objects.CreateAsync<SpaceHandle>();
         var (articles, sold) = (await shop.AddMapAsync<Article>("articles"), await shop.AddLogAsync<Article>("sold"));
         await shop.TransactAsync(tx => tx.Put(articles, "pen", new("Pen", 1)).Put(articles, "ink", new("Ink", 1)).Append(sold, new("Cap", 1, Version: "x")));
         var before = (await shop.ReadAsync()).ItemsOf(articles);

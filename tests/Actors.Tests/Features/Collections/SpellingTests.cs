@@ -24,8 +24,8 @@ public sealed class SpellingTests : TwoNodes
         Assert.Equal(new("bread", 1, new("rye")), await second.GetAsync("1"));
         await second.UpdateAsync("1", todo => todo with { N = 2 });
         Assert.Equal(2, (await first.GetAsync("1"))!.N);
-        await first.PutAsync("1", new("milk", 3, null));
-        Assert.Equal(new("milk", 3, null), await second.GetAsync("1"));
+        await first.PutAsync("1", new("milk", N: 3, Kind: null));
+        Assert.Equal(new("milk", N: 3, Kind: null), await second.GetAsync("1"));
         Assert.Equal("1", (await second.WhereAsync(todo => todo.N, 3)).Single().Key);
         Assert.Empty(await second.WhereAsync(todo => todo.N, 2));
         Assert.Equal(3, (await ItemOf(first, "1")).Count);
@@ -86,14 +86,14 @@ public sealed class SpellingTests : TwoNodes
     [Fact(Timeout = Hang.Test)]
     public async Task Transactions_write_a_property_as_the_space_has_it_spelled()
     {
-        var space = await (await StartAsync()).CreateSpaceAsync();
+        var space = await (await StartAsync()).Objects.CreateAsync<SpaceHandle>();
         var typed = await space.AddMapAsync<Todo>("todos");
         var web = await space.MapAsync("todos", Web);
-        await space.TransactAsync(tx => tx.Put(typed, "1", new("bread", 1, null)));
+        await space.TransactAsync(tx => tx.Put(typed, "1", new("bread", N: 1, Kind: null)));
         await space.TransactAsync(tx => tx.Set(web, "1", todo => todo.N, 2));
         Assert.Equal(2, (await space.ReadAsync()).ItemOf(typed, "1")!.N);
-        await space.TransactAsync(tx => tx.Put(web, "1", new("milk", 3, null)));
-        Assert.Equal(new("milk", 3, null), (await space.ReadAsync()).ItemOf(typed, "1"));
+        await space.TransactAsync(tx => tx.Put(web, "1", new("milk", N: 3, Kind: null)));
+        Assert.Equal(new("milk", N: 3, Kind: null), (await space.ReadAsync()).ItemOf(typed, "1"));
     }
 
     private static async Task<Dictionary<string, JsonElement>> ItemOf(IReplicatedMap<Todo> map, string key) =>

@@ -8,11 +8,13 @@ public sealed class StrictFormTests : TwoNodes
     private sealed record Product(string Name, decimal Price, [Version] string? Version = null);
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    [InlineData(/* isPrivate */ false, /* isAddedAgain */ false)]
+    [InlineData(/* isPrivate */ true, /* isAddedAgain */ false)]
+    [InlineData(/* isPrivate */ false, /* isAddedAgain */ true)]
     public async Task A_change_between_the_comparison_and_the_write_is_noticed(bool isPrivate, bool isAddedAgain)
     {
         var node = await StartAsync();
-        Task<IReplicatedMap<Product>> OpenAsync() => isPrivate ? node.PrivateMapAsync<Product>("products") : node.MapAsync<Product>("products");
+        Task<IReplicatedMap<Product>> OpenAsync() => node.MapAsync<Product>("products", isPrivate);
         var (ann, bob) = (await OpenAsync(), await OpenAsync());
         var form = await ann.SaveAsync("ink", new("Ink", 1));
         var compared = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

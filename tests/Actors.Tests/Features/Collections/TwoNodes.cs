@@ -25,11 +25,11 @@ public abstract class TwoNodes : IAsyncLifetime
     // A block takes a moment, in which a write can still get through.
     protected async Task PartAsync()
     {
-        _nodes[0].Block(_nodes[1].KeyId);
+        _nodes[0].Peers.Block(_nodes[1].KeyId);
         foreach (var node in _nodes[..2]) await MeshNet.PeerCount(node, 0);
     }
 
-    protected void Meet() => _nodes[0].Unblock(_nodes[1].KeyId);
+    protected void Meet() => _nodes[0].Peers.Unblock(_nodes[1].KeyId);
 
     // Nothing may be here yet.
     protected static async Task<bool> IsThere(Func<Task<bool>> question)

@@ -10,7 +10,7 @@ public sealed class TypedMemberTests
     public async Task Items_of_several_members_change_together_or_not_at_all()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.Objects.CreateAsync<SpaceHandle>();
         var products = await shop.AddMapAsync<Product>("products");
         var sales = await shop.AddLogAsync<Sale>("sales");
         var queue = await shop.AddListAsync<string>("queue");
@@ -37,7 +37,7 @@ public sealed class TypedMemberTests
     public async Task A_put_writes_what_differs_and_takes_out_of_a_dictionary_what_it_lacks()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var space = await node.CreateSpaceAsync();
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         var notes = await space.AddMapAsync<Dictionary<string, int>>("notes");
         await space.TransactAsync(tx => tx.Put(notes, "1", new() { ["a"] = 1, ["b"] = 1 }).Put(notes, "1/2", new() { ["c"] = 1 }));
         await space.TransactAsync(tx => tx.Put(notes, "1", Enumerable.Range(0, 100).ToDictionary(i => $"{i}", i => i)));
@@ -51,7 +51,7 @@ public sealed class TypedMemberTests
     public async Task Conditions_compare_decimals_and_moments_by_value_and_texts_as_they_are()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var bank = await node.CreateSpaceAsync();
+        var bank = await node.Objects.CreateAsync<SpaceHandle>();
         var (accounts, queue, done) = (await bank.AddMapAsync<Account>("accounts"), await bank.AddListAsync<Sale>("queue"), await bank.AddCounterAsync("done"));
         await bank.TransactAsync(tx => tx.Put(accounts, "ann", Ann).Insert(queue, 0, Ann.Last));
         Requirement[] holding =

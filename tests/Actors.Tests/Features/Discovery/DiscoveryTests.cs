@@ -25,9 +25,9 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var set = await MeshNet.NewSet(one, "s");
         await directory.Carries(one, set.Id);
         var other = await Start("other", directory);
-        var copy = await other.OpenSetAsync(set.Id);
+        var copy = await other.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "found");
-        Assert.Single(await one.PeersAsync());
+        Assert.Single(await one.Peers.ListAsync());
     }
 
     [Fact]
@@ -39,10 +39,10 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var second = await MeshNet.NewSet(one, "second");
         await directory.Carries(one, first.Id, second.Id);
         var other = await Start("other", directory);
-        await MeshNet.Syncs(first, await other.OpenSetAsync(first.Id), "first");
-        await MeshNet.Syncs(second, await other.OpenSetAsync(second.Id), "second");
-        Assert.Single(await one.PeersAsync());
-        Assert.Single(await other.PeersAsync());
+        await MeshNet.Syncs(first, await other.OpenAsync<SetHandle>(first.Id), "first");
+        await MeshNet.Syncs(second, await other.OpenAsync<SetHandle>(second.Id), "second");
+        Assert.Single(await one.Peers.ListAsync());
+        Assert.Single(await other.Peers.ListAsync());
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         directory.Add(set.Id, MeshNet.NewKey().KeyId, "mem://nobody", "xyz://unknown.scheme", "no address", "mem://one");
         directory.Add(set.Id, one);
         var other = await Start("other", directory);
-        var copy = await other.OpenSetAsync(set.Id);
+        var copy = await other.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "among wrong ones");
     }
 
@@ -87,8 +87,8 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var set = await MeshNet.NewSet(one, "s");
         far.Add(set.Id, one);
         var other = await Start("other", near);
-        other.AddDiscovery(far.Source(other), 7);
-        var copy = await other.OpenSetAsync(set.Id);
+        other.Peers.AddDiscovery(far.Source(other), 7);
+        var copy = await other.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "found by the second source");
         Assert.Contains(set.Id, near.Asked);
     }
@@ -102,11 +102,11 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var sets = await Task.WhenAll(many.Select(n => MeshNet.NewSet(n, "s")));
         foreach (var node in many) directory.Add(sets[0].Id, node);
         var seeker = await Start("seeker", directory, s => s with { Discovery = s.Discovery with { Swarm = s.Discovery.Swarm with { TargetPeers = 2 } } });
-        var copy = await seeker.OpenSetAsync(sets[0].Id);
+        var copy = await seeker.OpenAsync<SetHandle>(sets[0].Id);
         await MeshNet.PeerCount(seeker, 2);
         await copy.AddAsync("x");
         await Eventually.Holds(async () => (await Task.WhenAll(sets.Select(s => s.ContainsAsync("x")))).Count(has => has) == 2, "two have it");
-        Assert.Equal(2, (await seeker.PeersAsync()).Count);
+        Assert.Equal(2, (await seeker.Peers.ListAsync()).Count);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var set = await MeshNet.NewSet(first, "s");
         directory.Add(set.Id, first);
         var seeker = await Start("seeker", directory);
-        var copy = await seeker.OpenSetAsync(set.Id);
+        var copy = await seeker.OpenAsync<SetHandle>(set.Id);
         await MeshNet.PeerCount(seeker, 1);
         await first.DisposeAsync();
         var second = await Start("second", new Directory());
@@ -134,12 +134,12 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var set = await MeshNet.NewSet(one, "s");
         directory.Add(set.Id, one);
         var shy = await Start("shy", directory);
-        shy.SetMode(set.Id, TopicMode.Passive);
+        shy.Peers.SetMode(set.Id, TopicMode.Passive);
         var copy = await MeshNet.NewSet(shy, "s");
         var marker = await MeshNet.NewSet(shy, "marker");
         await Eventually.Holds(() => directory.Asked.Contains(marker.Id), "the active object is looked for");
         Assert.DoesNotContain(set.Id, directory.Asked);
-        one.AddPeer(shy.Address());
+        one.Peers.Add(shy.Address());
         await MeshNet.Syncs(set, copy, "let in");
         Assert.DoesNotContain(set.Id, directory.Asked);
     }
@@ -153,8 +153,8 @@ public sealed class DiscoveryTests : IAsyncLifetime
         directory.Add(first.Id, hub);   // and nothing is known of the second
         var second = await MeshNet.NewSet(hub, "second");
         var node = await Start("node", directory, s => s with { Discovery = s.Discovery with { PoolReuse = true } });
-        await MeshNet.Syncs(first, await node.OpenSetAsync(first.Id), "first");
-        await MeshNet.Syncs(second, await node.OpenSetAsync(second.Id), "second");
+        await MeshNet.Syncs(first, await node.OpenAsync<SetHandle>(first.Id), "first");
+        await MeshNet.Syncs(second, await node.OpenAsync<SetHandle>(second.Id), "second");
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var sets = new List<SetHandle>();
         for (int i = 0; i < 50; i++) sets.Add(await MeshNet.NewSet(node, $"{i}"));
         await directory.Carries(node, [.. sets.Select(s => s.Id)]);
-        node.SetMode(sets[7].Id, TopicMode.Dormant);
+        node.Peers.SetMode(sets[7].Id, TopicMode.Dormant);
         await Eventually.Holds(() => directory.Carried.TryGetValue(node, out var carried) && carried.Count == 49 && !carried.Contains(sets[7].Id), "what is dormant is not announced");
     }
 
@@ -181,7 +181,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         };
         await using var node = await HhsNode.StartAsync(settings, LogProbe.Config);
         var candidates = Enumerable.Range(0, 10_000).Select(i => new SwarmCandidate(MeshNet.NewKey().KeyId, $"nobody://peer{i}")).ToList();
-        node.AddDiscovery(node.System.ActorOf(Props.Create(() => new SaysItOnce(candidates))), 0);
+        node.Peers.AddDiscovery(node.System.ActorOf(Props.Create(() => new SaysItOnce(candidates))), 0);
         await MeshNet.NewSet(node, "s");
         await Eventually.Holds(() => transport.Dials.CountBy(d => d.To).Count(d => d.Value > 2) >= 5, "all that were taken have been dialled again and again");
         Assert.Equal(candidates.Take(5).Select(c => new Uri(c.Address)).ToHashSet(), transport.Dials.Select(d => d.To).ToHashSet());
@@ -211,7 +211,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
             },
         };
         var node = await _net.StartAsync(name, change?.Invoke(settings) ?? settings);
-        node.AddDiscovery(directory.Source(node), 0);
+        node.Peers.AddDiscovery(directory.Source(node), 0);
         return node;
     }
 

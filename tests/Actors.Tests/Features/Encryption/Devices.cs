@@ -23,7 +23,7 @@ internal sealed class Devices : IAsyncDisposable
     {
         var device = await NewAsync();
         await CarryAsync(from, device);
-        await device.AddDeviceAsync(words, Cancel);
+        await device.Devices.AddAsync(words, Cancel);
         await CarryAsync(device, from);
         return device;
     }
@@ -32,7 +32,7 @@ internal sealed class Devices : IAsyncDisposable
     public async Task<HhsNode> MemberAsync(HhsNode owner, ContentHash id, MemberRight right = MemberRight.Write)
     {
         var member = await NewAsync();
-        await (await owner.OpenAsync(id, Cancel)).AddMemberAsync(await member.CardAsync(Cancel), right, Cancel);
+        await (await owner.OpenAsync(id, Cancel)).AddMemberAsync(await member.Devices.CardAsync(Cancel), right, Cancel);
         await CarryAsync(owner, member, id);
         return member;
     }
@@ -47,23 +47,23 @@ internal sealed class Devices : IAsyncDisposable
 
     public static async Task<ContentHash> TextAsync(HhsNode node, string name, string text)
     {
-        var made = await node.CreatePrivateTextAsync(Cancel);
+        var made = await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await made.InsertAsync(0, text);
         new LocalNames(node.Journal).Assign(name, made.Id);
         return made.Id;
     }
 
-    public static async Task WriteAsync(HhsNode node, ContentHash id, string text) => await (await node.OpenTextAsync(id, Cancel)).InsertAsync(0, text);
+    public static async Task WriteAsync(HhsNode node, ContentHash id, string text) => await (await node.OpenAsync<TextHandle>(id, Cancel)).InsertAsync(0, text);
 
-    public static async Task<string> ReadAsync(HhsNode node, ContentHash id) => await (await node.OpenTextAsync(id, Cancel)).TextAsync();
+    public static async Task<string> ReadAsync(HhsNode node, ContentHash id) => await (await node.OpenAsync<TextHandle>(id, Cancel)).TextAsync();
 
     public static async Task<MemberAccess> AccessAsync(HhsNode node, ContentHash id) => (await (await node.OpenAsync(id, Cancel)).StatusAsync(Cancel)).Access;
 
     /// <summary>The recovery phrase, which is on paper alone from now on.</summary>
     public static async Task<string> WriteDownAsync(HhsNode node)
     {
-        string words = (await node.WordsAsync(Cancel))!;
-        await node.ForgetWordsAsync(Cancel);
+        string words = (await node.Devices.WordsAsync(Cancel))!;
+        await node.Devices.ForgetWordsAsync(Cancel);
         return words;
     }
 

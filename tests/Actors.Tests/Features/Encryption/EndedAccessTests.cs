@@ -141,9 +141,9 @@ public sealed class EndedAccessTests
         var cancel = TestContext.Current.CancellationToken;
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new());
-        var diary = await ann.CreatePrivateTextAsync(cancel);
+        var diary = await ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: cancel);
         await diary.InsertAsync(0, "zebras");
-        await diary.Object.AddMemberAsync(await bob.CardAsync(cancel), MemberRight.Write, cancel);
+        await diary.Object.AddMemberAsync(await bob.Devices.CardAsync(cancel), MemberRight.Write, cancel);
         var copy = await bob.JoinAsync(await diary.Object.InviteAsync(cancel), cancel);
         await Eventually.Holds(async () => (await copy.StatusAsync(cancel)).Entries == (await diary.Object.StatusAsync(cancel)).Entries, "Bob has all");
         await using var access = copy.AccessChangesAsync(cancel).GetAsyncEnumerator(cancel);

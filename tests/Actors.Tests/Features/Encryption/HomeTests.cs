@@ -44,14 +44,14 @@ public sealed class HomeTests
         await Devices.CarryAsync(owner, tablet, diary);
         // With these entries, the diary takes longer to download than the user's list of objects.
         for (int i = 0; i < 4000; i++) await Devices.WriteAsync(owner, diary, "x");
-        await (await owner.OpenAsync(diary, Cancel)).AddMemberAsync(await laptop.CardAsync(Cancel), MemberRight.Write, Cancel);
+        await (await owner.OpenAsync(diary, Cancel)).AddMemberAsync(await laptop.Devices.CardAsync(Cancel), MemberRight.Write, Cancel);
         await Devices.CarryAsync(owner, laptop, diary);
         new LocalNames(laptop.Journal).Assign("diary", diary);
         await laptop.PrivateIndex.UpdateAsync();
         string words = await Devices.WriteDownAsync(laptop);
 
-        tablet.AddPeer(laptop.Address());
-        Assert.Equal([diary], await tablet.AddDeviceAsync(words, Cancel));
+        tablet.Peers.Add(laptop.Address());
+        Assert.Equal([diary], await tablet.Devices.AddAsync(words, Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -64,12 +64,12 @@ public sealed class HomeTests
         await using (var laptop = await HhsNode.StartAsync(connected))
         {
             (diary, notes) = (await MakeAsync(laptop, "diary", "zebras"), await MakeAsync(laptop, "notes", "lions"));
-            words = (await laptop.WordsAsync(Cancel))!;
-            await laptop.ForgetWordsAsync(Cancel);
+            words = (await laptop.Devices.WordsAsync(Cancel))!;
+            await laptop.Devices.ForgetWordsAsync(Cancel);
             await laptop.FlushToPeersAsync([diary, notes]);
             // Another device has given the same name to another object.
             await using var tablet = await HhsNode.StartAsync(connected);
-            Assert.Equal(Sorted(diary, notes), Sorted([.. await tablet.AddDeviceAsync(words, Cancel)]));
+            Assert.Equal(Sorted(diary, notes), Sorted([.. await tablet.Devices.AddAsync(words, Cancel)]));
             Assert.Equal(["diary", "notes"], NamesAt(tablet));
             others = await MakeAsync(tablet, "notes 2", "tigers");
             var names = new LocalNames(tablet.Journal);
@@ -79,13 +79,13 @@ public sealed class HomeTests
         }
 
         await using var phone = await HhsNode.StartAsync(connected);
-        Assert.Equal(Sorted(diary, notes, others), Sorted([.. await phone.AddDeviceAsync(words, Cancel)]));
+        Assert.Equal(Sorted(diary, notes, others), Sorted([.. await phone.Devices.AddAsync(words, Cancel)]));
         Assert.Equal(["diary", "notes", "notes-2"], NamesAt(phone));
         foreach (var (id, text) in new[] { (diary, "zebras"), (notes, "lions"), (others, "tigers") })
-            Assert.Equal(text, await (await phone.OpenTextAsync(id, Cancel)).TextAsync());
+            Assert.Equal(text, await (await phone.OpenAsync<TextHandle>(id, Cancel)).TextAsync());
 
         // Once more does no harm. A device that is gone had something that nobody else has.
-        var home = await phone.OpenRecordAsync(phone.PrivateIndex.Home.Id!.Value, Cancel);
+        var home = await phone.OpenAsync<RecordHandle>(phone.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{relay.KeyId} {relay.KeyId}", Literal.Map.Of(("name", "draft")), Cancel);
         var impatient = new Impatient(phone);
         var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.ParsePhrase(words)).ToListAsync(Cancel);
@@ -101,26 +101,26 @@ public sealed class HomeTests
         var connected = new HhsSettings { Peers = [laptop.Address()] };
         await using HhsNode stolen = await HhsNode.StartAsync(connected), phone = await HhsNode.StartAsync(connected);
         var diary = await MakeAsync(laptop, "diary", "zebras");
-        string words = (await laptop.WordsAsync(Cancel))!;
-        await stolen.AddDeviceAsync(words, Cancel);
-        await phone.AddDeviceAsync(words, Cancel);
-        await phone.DropAsync(diary, Cancel);
+        string words = (await laptop.Devices.WordsAsync(Cancel))!;
+        await stolen.Devices.AddAsync(words, Cancel);
+        await phone.Devices.AddAsync(words, Cancel);
+        await phone.Objects.DropAsync(diary, Cancel);
         // Whoever has it writes into home that the laptop knows all there is to know.
-        var home = await stolen.OpenRecordAsync(stolen.PrivateIndex.Home.Id!.Value, Cancel);
+        var home = await stolen.OpenAsync<RecordHandle>(stolen.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{diary} {laptop.KeyId}", Literal.Map.Of(("name", "diary"), ("devices", 99)), Cancel);
         await stolen.FlushToPeersAsync([]);
 
-        Assert.Empty(await phone.RemoveDeviceAsync(words, stolen.KeyId, Cancel));
-        Assert.Empty(await phone.RemoveDeviceAsync(words, stolen.KeyId, Cancel));   // twice does no harm
+        Assert.Empty(await phone.Devices.RemoveAsync(words, stolen.KeyId, Cancel));
+        Assert.Empty(await phone.Devices.RemoveAsync(words, stolen.KeyId, Cancel));   // twice does no harm
         await phone.FlushToPeersAsync([]);
-        var hers = await laptop.OpenTextAsync(diary, Cancel);
+        var hers = await laptop.OpenAsync<TextHandle>(diary, Cancel);
         await Eventually.Holds(async () =>
         {
             await laptop.PrivateIndex.UpdateAsync();
             return !(await hers.Object.MembersAsync(Cancel))[0].Devices.Contains(stolen.KeyId);
         }, "the laptop has heard of it, and said it in the diary");
         await hers.InsertAsync(0, "no ");
-        var his = await stolen.OpenTextAsync(diary, Cancel);
+        var his = await stolen.OpenAsync<TextHandle>(diary, Cancel);
         await Eventually.Holds(async () => (await his.Object.StatusAsync(Cancel)).Entries == (await hers.Object.StatusAsync(Cancel)).Entries, "the thief has all entries");
         Assert.Equal("zebras", await his.TextAsync());
     }
@@ -129,13 +129,13 @@ public sealed class HomeTests
     public async Task Who_has_nothing_private_has_no_home()
     {
         await using var node = await HhsNode.StartAsync(new());
-        await node.CreateTextAsync();
-        await node.CardAsync(Cancel);
+        await node.Objects.CreateAsync<TextHandle>();
+        await node.Devices.CardAsync(Cancel);
         await node.PrivateIndex.UpdateAsync();
-        Assert.Single(await node.ObjectsAsync(Cancel));
-        await node.CreatePrivateTextAsync(Cancel);
+        Assert.Single(await node.Objects.ListAsync(Cancel));
+        await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await node.PrivateIndex.UpdateAsync();
-        Assert.Equal(3, (await node.ObjectsAsync(Cancel)).Count);
+        Assert.Equal(3, (await node.Objects.ListAsync(Cancel)).Count);
     }
 
     private sealed class Impatient(IPersonHost node) : IPersonHost
@@ -167,7 +167,7 @@ public sealed class HomeTests
 
     private static async Task<ContentHash> MakeAsync(HhsNode node, string name, string text)
     {
-        var made = await node.CreatePrivateTextAsync(Cancel);
+        var made = await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await made.InsertAsync(0, text);
         new LocalNames(node.Journal).Assign(name, made.Id);
         return made.Id;

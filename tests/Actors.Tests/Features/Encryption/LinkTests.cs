@@ -17,14 +17,14 @@ public sealed class LinkTests
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
         await using var eve = await HhsNode.StartAsync(new());
-        var hers = await ann.CreatePrivateSetAsync(Cancel);
+        var hers = await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel);
         await hers.AddAsync("bread");
         string invitation = await hers.Object.InviteAsync(MemberRight.Write, cancel: Cancel);
         Assert.Equal((MemberRight.Write, 1, 0), (await hers.Object.LinksAsync(Cancel)) is [var link] ? (link.Right, link.Uses, link.Used) : default);
 
         var joined = await bob.JoinAsync(invitation, Cancel);
         Assert.Equal(hers.Object.TypeId, joined.TypeId);
-        var his = await bob.FollowSetAsync(joined.Id, Cancel);
+        var his = await bob.FollowAsync<SetHandle>(joined.Id, Cancel);
         Assert.True(await his.ContainsAsync("bread"));
         await his.AddAsync("milk");
         await Eventually.Holds(() => hers.ContainsAsync("milk"), "she reads what he wrote");
@@ -44,14 +44,14 @@ public sealed class LinkTests
         string invitation;
         await using (var ann = await HhsNode.StartAsync(Listening with { Peers = [relay.Address()] }))
         {
-            var diary = await ann.CreatePrivateTextAsync(Cancel);
+            var diary = await ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
             await diary.InsertAsync(0, "zebras");
             invitation = await diary.Object.InviteAsync(MemberRight.Read, uses: 2, cancel: Cancel);
             await relay.FollowAsync(diary.Id, Cancel);
             await Eventually.Holds(async () => await diary.Object.ProgressAsync(Cancel) is { IsSynced: true, Untaken: 0 }, "the relay has it");
         }
         await using var bob = await HhsNode.StartAsync(new() { Peers = [relay.Address()] });
-        var copy = await bob.FollowTextAsync((await bob.JoinAsync(invitation, Cancel)).Id, Cancel);
+        var copy = await bob.FollowAsync<TextHandle>((await bob.JoinAsync(invitation, Cancel)).Id, Cancel);
         Assert.Equal("zebras", await copy.TextAsync());
         Assert.Contains("may not write", (await Assert.ThrowsAsync<HhsException>(() => copy.InsertAsync(0, "no "))).Message, StringComparison.Ordinal);
         Assert.Equal(1, Assert.Single(await copy.Object.LinksAsync(Cancel)).Used);
@@ -62,11 +62,11 @@ public sealed class LinkTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(Listening);
-        var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
+        var hers = (await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel)).Object;
         var his = await bob.JoinAsync(await hers.InviteAsync(MemberRight.Write, uses: 5, cancel: Cancel), Cancel);
         await hers.InviteAsync(MemberRight.Read, cancel: Cancel);
         await Eventually.Holds(async () => (await hers.MembersAsync(Cancel)).Count == 2, "she has heard of him");
-        await hers.AddMemberAsync(await bob.CardAsync(Cancel), MemberRight.Manage, Cancel);
+        await hers.AddMemberAsync(await bob.Devices.CardAsync(Cancel), MemberRight.Manage, Cancel);
         await Eventually.Holds(async () => (await his.MembersAsync(Cancel)).Any(member => member.Right == MemberRight.Manage), "he manages");
         await his.InviteAsync(MemberRight.Write, cancel: Cancel);
         await Eventually.Holds(async () => (await hers.LinksAsync(Cancel)).Count == 3, "she knows of his link");
@@ -85,19 +85,19 @@ public sealed class LinkTests
         await using var relay = await HhsNode.StartAsync(Listening);
         await using var ann = await HhsNode.StartAsync(Listening with { Peers = [relay.Address()] });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [relay.Address()] });
-        var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
+        var hers = (await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel)).Object;
         string invitation = await hers.InviteAsync(MemberRight.Write, cancel: Cancel);
         await relay.FollowAsync(hers.Id, Cancel);
         await Eventually.Holds(async () => await hers.ProgressAsync(Cancel) is { IsSynced: true, Untaken: 0 }, "the relay has it");
         var link = Assert.Single(await hers.LinksAsync(Cancel)).Link;
-        ann.Block(relay.KeyId);
-        await Eventually.Holds(async () => (await ann.PeersAsync(Cancel)).Count == 0, "she is apart");
+        ann.Peers.Block(relay.KeyId);
+        await Eventually.Holds(async () => (await ann.Peers.ListAsync(Cancel)).Count == 0, "she is apart");
 
-        bob.Block(ann.KeyId);
+        bob.Peers.Block(ann.KeyId);
         var his = await bob.JoinAsync(invitation, Cancel);
         await hers.CloseLinkAsync(link, Cancel);
-        ann.Unblock(relay.KeyId);
-        ann.AddPeer(relay.Address());
+        ann.Peers.Unblock(relay.KeyId);
+        ann.Peers.Add(relay.Address());
         await Eventually.Holds(async () => (await his.MembersAsync(Cancel)).Count == 1, "he has heard of the closing");
         Assert.Contains("not open any more", (await Assert.ThrowsAsync<HhsException>(() => bob.JoinAsync(invitation, Cancel))).Message, StringComparison.Ordinal);
     }
@@ -107,9 +107,9 @@ public sealed class LinkTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
-        var hers = await ann.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var hers = await ann.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         await hers.PutAsync("a", "bread", Cancel);
-        var his = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var his = await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         await his.JoinAsync(await (await hers.RecordAsync(Cancel)).Object.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
         await foreach (var change in his.ChangesAsync(withAll: true, Cancel))
         {
@@ -126,10 +126,10 @@ public sealed class LinkTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
-        var shared = (await (await ann.PrivateMapAsync<string>("notes", cancel: Cancel)).RecordAsync(Cancel)).Object;
+        var shared = (await (await ann.MapAsync<string>("notes", isPrivate: true, cancel: Cancel)).RecordAsync(Cancel)).Object;
         string closed = await shared.InviteAsync(MemberRight.Write, cancel: Cancel);
         await shared.CloseLinkAsync(KeyId.Parse((await shared.AllInvitationsAsync(Cancel)).Links.Single().Link), Cancel);
-        var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var notes = await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         await notes.JoinAsync(closed, Cancel);
         await Eventually.Holds(() => bob.Device.Entrance.Pending.Count == 0, "the link is refused");
         Assert.Contains("used up or revoked", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
@@ -142,7 +142,7 @@ public sealed class LinkTests
     public async Task A_link_is_closed_when_its_time_is_over_and_a_peer_is_there()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
-        var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
+        var hers = (await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel)).Object;
         await hers.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7), cancel: Cancel);
         var times = new AccessInvitationTimes(ann.Journal);
         var ends = new AccessInvitationExpiry(ann.Journal, hers.Host, ann.KeyUpkeep.Notes);
@@ -159,6 +159,7 @@ public sealed class LinkTests
         Assert.Empty(await hers.LinksAsync(Cancel));
         Assert.Null(times.Of(hers.Id, link));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => hers.InviteAsync(MemberRight.Manage, cancel: Cancel));
-        await Assert.ThrowsAsync<HhsException>(async () => await (await ann.CreateSetAsync()).Object.InviteAsync(MemberRight.Read, cancel: Cancel));
+        await Assert.ThrowsAsync<HhsException>(async () =>
+            await (await ann.Objects.CreateAsync<SetHandle>()).Object.InviteAsync(MemberRight.Read, cancel: Cancel));
     }
 }

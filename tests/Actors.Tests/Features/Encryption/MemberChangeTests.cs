@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Private;
 /// <summary>Adding, removing, closing, undoing and naming: what a call answers is what the object shows.</summary>
 public sealed class MemberChangeTests : IAsyncLifetime
 {
-    private static readonly AccessInvitationTerms ForOne = new(MemberRight.Read, 1, null, null);
+    private static readonly AccessInvitationTerms ForOne = new(MemberRight.Read, Uses: 1, Expires: null, For: null);
     private readonly List<OfflineDevice> _devices = [];
     private OfflineDevice _ann = null!, _bob = null!;
     private ObjectHandle _diary = null!;
@@ -22,7 +22,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         (_ann, _bob) = (await StartAsync(), await StartAsync());
-        _diary = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        _diary = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
     }
 
     public async ValueTask DisposeAsync()
@@ -42,7 +42,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
         await RefusedAsync($"is a device of the owner {_ann.Person}", _diary.RemoveMemberAsync(_ann.KeyId, Cancel));
         await RefusedAsync($"is a device of {_bob.Person}", _diary.CloseLinkAsync(_bob.KeyId, Cancel));
         await RefusedAsync("is an invitation", _diary.AddKnownMemberAsync(link, cancel: Cancel));
-        await RefusedAsync("is no person, device or invitation", _ann.Node.UndoAsync(Id, nobody, Cancel));
+        await RefusedAsync("is no person, device or invitation", _ann.Node.Members.UndoAsync(Id, nobody, Cancel));
         Assert.Equal(entries, _ann.Entries(Id));
 
         await _diary.RemoveMemberAsync(_bob.KeyId, Cancel);
@@ -59,14 +59,14 @@ public sealed class MemberChangeTests : IAsyncLifetime
     public async Task A_phone_that_was_removed_in_another_object_stays_out_when_its_person_comes_back(string by)
     {
         var phone = await StartAsync(_bob);
-        var other = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        var other = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         foreach (var device in (OfflineDevice[])[_bob, phone])
             foreach (var obj in (ObjectHandle[])[_diary, other]) await obj.AddMemberAsync(device.CardText, cancel: Cancel);
         var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
-        var words = new MemberSecret(OwnDevices.ParsePhrase((await _bob.Node.WordsAsync(Cancel))!));
+        var words = new MemberSecret(OwnDevices.ParsePhrase((await _bob.Node.Devices.WordsAsync(Cancel))!));
         await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(words, phone.KeyId.ToString()))), Cancel);
 
-        var third = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        var third = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await RefusedAsync("has removed. Ask for a new card", third.AddMemberAsync(phone.CardText, cancel: Cancel));
         Assert.Single(await third.MembersAsync(Cancel));
 
@@ -90,23 +90,23 @@ public sealed class MemberChangeTests : IAsyncLifetime
         await _bob.WriteAsync(Id, "late");
         var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
         await _ann.WriteAsync(Id, "secret");
-        Assert.Null((await _ann.Node.RestoreTextsAsync(Id, removal, Cancel)).Entry);   // none is here yet
+        Assert.Null((await _ann.Node.Members.RestoreTextsAsync(Id, removal, Cancel)).Entry);   // none is here yet
 
         await _ann.HearAsync(Id, _bob);
-        var preview = await _ann.Node.PreviewRestoreTextsAsync(Id, removal, Cancel);
+        var preview = await _ann.Node.Members.PreviewRestoreTextsAsync(Id, removal, Cancel);
         Assert.Equal((_bob.Person, null, "secret"), (Assert.Single(preview.Writers), preview.Entry, await _ann.ReadAsync(Id)));
-        var done = await _ann.Node.RestoreTextsAsync(Id, removal, Cancel);
+        var done = await _ann.Node.Members.RestoreTextsAsync(Id, removal, Cancel);
         Assert.Equal((1, 0, 1), (done.Back.Count, done.Gone.Count, done.After.Count));
         Assert.Contains("late", await _ann.ReadAsync(Id), StringComparison.Ordinal);
 
         await _bob.WriteAsync(Id, "much ");
         await _ann.HearAsync(Id, _bob);
-        await RefusedAsync("undone already", _ann.Node.RestoreTextsAsync(Id, removal, Cancel));
-        await _ann.Node.RestoreTextsAsync(Id, done.Entry!.Value, Cancel);
+        await RefusedAsync("undone already", _ann.Node.Members.RestoreTextsAsync(Id, removal, Cancel));
+        await _ann.Node.Members.RestoreTextsAsync(Id, done.Entry!.Value, Cancel);
         Assert.Contains("much late", await _ann.ReadAsync(Id), StringComparison.Ordinal);
         await _bob.HearAsync(Id, _ann);
         Assert.DoesNotContain("secret", await _bob.ReadAsync(Id), StringComparison.Ordinal);
-        await RefusedAsync("only an owner", _bob.Node.RestoreTextsAsync(Id, removal, Cancel));
+        await RefusedAsync("only an owner", _bob.Node.Members.RestoreTextsAsync(Id, removal, Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -152,12 +152,12 @@ public sealed class MemberChangeTests : IAsyncLifetime
         await _ann.Node.KeyUpkeep.CloseLinksAsync(TimeSpan.Zero, Cancel);
         Assert.Empty(await _ann.Node.KeyUpkeep.Notes.LinksAsync());
 
-        var other = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        var other = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await other.AddMemberAsync(_bob.CardText, cancel: Cancel);
         Assert.Contains(await other.MembersAsync(Cancel), one => one.Name == "Bob");
-        await RefusedAsync("already", _ann.Node.NamePersonAsync(_ann.Person, "bob", Cancel));
-        await RefusedAsync("control characters", _ann.Node.NamePersonAsync(_bob.Person, "B\aob", Cancel));
-        await _ann.Node.NamePersonAsync(_bob.Person, "Robert", Cancel);
+        await RefusedAsync("already", _ann.Node.Members.NameAsync(_ann.Person, "bob", Cancel));
+        await RefusedAsync("control characters", _ann.Node.Members.NameAsync(_bob.Person, "B\aob", Cancel));
+        await _ann.Node.Members.NameAsync(_bob.Person, "Robert", Cancel);
         Assert.Equal("Robert", (await GuestsAsync()).Single().Name);
         Assert.All(await (await _bob.HearAsync(Id, _ann)).MembersAsync(Cancel), one => Assert.Null(one.Name));
     }

@@ -26,13 +26,13 @@ public sealed class NewWordsTests : IAsyncDisposable
         HhsNode ann = await _devices.NewAsync(), bob = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
         ContentHash club = await TextAsync(bob, "club", "rules"), chat = await TextAsync(bob, "chat", "hello");
-        await (await bob.OpenAsync(club, Cancel)).AddMemberAsync(await ann.CardAsync(Cancel), MemberRight.Manage, Cancel);
-        await (await bob.OpenAsync(chat, Cancel)).AddMemberAsync(await ann.CardAsync(Cancel), MemberRight.Write, Cancel);
+        await (await bob.OpenAsync(club, Cancel)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Manage, Cancel);
+        await (await bob.OpenAsync(chat, Cancel)).AddMemberAsync(await ann.Devices.CardAsync(Cancel), MemberRight.Write, Cancel);
         await CarryAsync(bob, ann, club, chat);
         await WriteDownAsync(ann);
 
-        string words = await ann.NewWordsAsync(Cancel);
-        var outcomes = (await ann.UseNewWordsAsync(words, cancel: Cancel)).ToDictionary(one => one.Id);
+        string words = await ann.Devices.NewWordsAsync(Cancel);
+        var outcomes = (await ann.Devices.UseNewWordsAsync(words, cancel: Cancel)).ToDictionary(one => one.Id);
         Assert.Equal([true, true, false], [outcomes[diary].NewWordsOpen, outcomes[club].NewWordsOpen, outcomes[chat].NewWordsOpen]);
         Assert.Contains("Ask a manager", outcomes[chat].Problem, StringComparison.Ordinal);
         await WriteAsync(ann, chat, "still ");
@@ -57,10 +57,11 @@ public sealed class NewWordsTests : IAsyncDisposable
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
         HhsNode bob = await _devices.MemberAsync(ann, diary), eve = await _devices.MemberAsync(ann, diary, MemberRight.Read);
-        await (await ann.OpenAsync(diary, Cancel)).OpenInvitationAsync(SecretKey.Generate(SystemRandom.Instance), new(MemberRight.Read, 5, null, null), Cancel);
-        string old = await WriteDownAsync(ann), words = await ann.NewWordsAsync(Cancel);
+        await (await ann.OpenAsync(diary, Cancel)).OpenInvitationAsync(
+            SecretKey.Generate(SystemRandom.Instance), new(MemberRight.Read, Uses: 5, Expires: null, For: null), Cancel);
+        string old = await WriteDownAsync(ann), words = await ann.Devices.NewWordsAsync(Cancel);
 
-        var moved = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
+        var moved = Assert.Single(await ann.Devices.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
         var copy = moved.MovedTo!.Value;
         Assert.Equal(("diary", true, false, null), (moved.Name, moved.NewWordsOpen, moved.OldWordsOpen, moved.Problem));
         Assert.Equal([PersonOf(eve)], moved.LeftOut);
@@ -84,7 +85,7 @@ public sealed class NewWordsTests : IAsyncDisposable
 
         // Once more lets in Eve, makes no second copy, and does not bring back Bob, who was removed since.
         await (await ann.OpenAsync(copy, Cancel)).RemoveMemberAsync(PersonOf(bob), Cancel);
-        var again = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob), PersonOf(eve)], Cancel));
+        var again = Assert.Single(await ann.Devices.UseNewWordsAsync(words, move: true, [PersonOf(bob), PersonOf(eve)], Cancel));
         Assert.Equal(copy, again.MovedTo);
         var members = await (await ann.OpenAsync(copy, Cancel)).MembersAsync(Cancel);
         Assert.Equal([(PersonOf(eve), MemberRight.Read)], members.Where(one => one.Right != MemberRight.Own).Select(one => (one.Person, one.Right)));
@@ -98,18 +99,18 @@ public sealed class NewWordsTests : IAsyncDisposable
         var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
         await WriteAsync(phone, diary, "unsent ");
         var draft = await TextAsync(phone, "draft", "only on the phone");
-        string words = await laptop.NewWordsAsync(Cancel);
-        var copy = Assert.Single(await laptop.UseNewWordsAsync(words, move: true, cancel: Cancel)).MovedTo!.Value;
+        string words = await laptop.Devices.NewWordsAsync(Cancel);
+        var copy = Assert.Single(await laptop.Devices.UseNewWordsAsync(words, move: true, cancel: Cancel)).MovedTo!.Value;
         await CarryAsync(laptop, phone);
         Assert.True(Assert.Single(await new PhraseChange(phone, phone.PrivateIndex.Home).AnnouncedAsync()).Moves);
 
-        var outcomes = (await phone.UseNewWordsAsync(words, move: true, cancel: Cancel)).ToDictionary(one => one.Id);
+        var outcomes = (await phone.Devices.UseNewWordsAsync(words, move: true, cancel: Cancel)).ToDictionary(one => one.Id);
         Assert.Equal((copy, 1), (outcomes[diary].MovedTo, outcomes[diary].LateChanges));
         Assert.Equal(["zebras", "unsent zebras"], [await ReadAsync(phone, Named(phone, "diary")), await ReadAsync(phone, Named(phone, "diary-old"))]);
         Assert.Equal(outcomes[draft].MovedTo, Named(phone, "draft"));
         await CarryAsync(phone, laptop);
         Assert.Equal("only on the phone", await ReadAsync(laptop, Named(phone, "draft")));
-        Assert.Equal(2, (await laptop.DevicesAsync(Cancel)).Count);
+        Assert.Equal(2, (await laptop.Devices.ListAsync(Cancel)).Count);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -122,7 +123,8 @@ public sealed class NewWordsTests : IAsyncDisposable
         var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
         phone.PrivateIndex.FetchAll();
         await CarryAsync(laptop, ann, diary);
-        var copy = Assert.Single(await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, [PersonOf(laptop)], Cancel)).MovedTo!.Value;
+        var copy =
+            Assert.Single(await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, [PersonOf(laptop)], Cancel)).MovedTo!.Value;
         await CarryAsync(ann, laptop, diary, copy);
         await laptop.PrivateIndex.Home.Fetch.FollowMoveAsync(diary, copy);
 
@@ -145,10 +147,10 @@ public sealed class NewWordsTests : IAsyncDisposable
         var at = (await (await thief.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Frontier;
         await thief.PrivateIndex.Home.WriteAsync([new HomeMove(bait, at).FieldFor(diary)]);
         await (await thief.OpenAsync(diary, Cancel)).ApplyAsync(new MoveMessages.Move(bait), Cancel);
-        await thief.RemoveDeviceAsync(old, ann.KeyId, Cancel);
+        await thief.Devices.RemoveAsync(old, ann.KeyId, Cancel);
         await CarryAsync(thief, ann);
 
-        var moved = (await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, cancel: Cancel)).Single(one => one.Id == diary);
+        var moved = (await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, cancel: Cancel)).Single(one => one.Id == diary);
         Assert.Contains("Tell its members yourself", moved.Problem, StringComparison.Ordinal);
         Assert.Equal(moved.MovedTo, Named(ann, "diary"));
         Assert.Equal("zebras", await ReadAsync(ann, moved.MovedTo!.Value));
@@ -172,7 +174,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         await (await stolen.OpenAsync(diary, Cancel)).ApplyAsync(elsewhere, Cancel);
         await CarryAsync(stolen, ann);
         await Assert.ThrowsAsync<HhsException>(() => WriteAsync(ann, diary, "x"));
-        await ann.RemoveDeviceAsync(words, stolen.KeyId, Cancel);
+        await ann.Devices.RemoveAsync(words, stolen.KeyId, Cancel);
         await WriteAsync(ann, diary, "my ");
         Assert.Equal("my two zebras", await ReadAsync(ann, diary));
     }
@@ -181,29 +183,30 @@ public sealed class NewWordsTests : IAsyncDisposable
     public async Task An_apps_collections_go_on_in_their_copies_with_keys_and_order()
     {
         var ann = await _devices.NewAsync();
-        var map = await ann.PrivateMapAsync<Note>("notes", cancel: Cancel);
-        var list = await ann.PrivateListAsync<Note>("steps", cancel: Cancel);
+        var map = await ann.MapAsync<Note>("notes", isPrivate: true, cancel: Cancel);
+        var list = await ann.ListAsync<Note>("steps", isPrivate: true, cancel: Cancel);
         await map.PutAsync("a", new("milk"), Cancel);
         foreach (string text in (string[])["c", "b", "a"]) await list.InsertAsync(0, new(text), Cancel);
-        var counter = await ann.CreatePrivateCounterAsync(5, Cancel);
+        var counter = await ann.CounterAsync("counter", 5, isPrivate: true, cancel: Cancel);
         await counter.IncrementAsync(2, Cancel);
 
-        var outcomes = await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, cancel: Cancel);
+        var outcomes = await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, cancel: Cancel);
         Assert.All(outcomes, one => Assert.Equal((false, null), (one.OldWordsOpen, one.Problem)));
         await map.PutAsync("b", new("tea"), Cancel);
         await list.InsertAsync(1, new("between"), Cancel);
         Assert.Equal(new("milk"), await map.GetAsync("a", Cancel));
         Assert.Equal(["a", "between", "b", "c"], (await list.ToListAsync(Cancel)).Select(one => one.Item.Text));
-        Assert.Equal(7, await (await ann.OpenCounterAsync(outcomes.Single(one => one.Id == counter.Id).MovedTo!.Value, Cancel)).ValueAsync(null, Cancel));
+        Assert.Equal(7,
+            await (await ann.OpenAsync<CounterHandle>(outcomes.Single(one => one.Id == counter.Id).MovedTo!.Value, Cancel)).ValueAsync(null, Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task An_object_that_cannot_be_copied_is_named_as_one_that_the_old_phrase_still_reads()
     {
         var ann = await _devices.NewAsync();
-        var record = await ann.CreatePrivateRecordAsync(cancel: Cancel);
+        var record = await ann.Objects.CreateAsync<RecordHandle>(isPrivate: true, cancel: Cancel);
         await record.AddNestedAsync("text", Model.Types.Text.TextPayloads.Create("t"), Cancel);
-        var outcome = Assert.Single(await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, cancel: Cancel));
+        var outcome = Assert.Single(await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, cancel: Cancel));
         Assert.Equal((true, true, null), (outcome.NewWordsOpen, outcome.OldWordsOpen, outcome.MovedTo));
         Assert.Contains("cannot be copied", outcome.Problem, StringComparison.Ordinal);
     }
@@ -214,17 +217,17 @@ public sealed class NewWordsTests : IAsyncDisposable
         await using HhsNode laptop = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] }), phone = await HhsNode.StartAsync(new());
         await TextAsync(laptop, "diary", "zebras");
         await CarryAsync(laptop, phone);
-        await phone.AddDeviceAsync(await WriteDownAsync(laptop), Cancel);
+        await phone.Devices.AddAsync(await WriteDownAsync(laptop), Cancel);
         await CarryAsync(phone, laptop);
         var oldHome = laptop.PrivateIndex.Home.Id!.Value;
-        string second = await laptop.NewWordsAsync(Cancel), third = await laptop.NewWordsAsync(Cancel);
-        await laptop.UseNewWordsAsync(second, cancel: Cancel);
-        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(second, phone.KeyId, Cancel));
+        string second = await laptop.Devices.NewWordsAsync(Cancel), third = await laptop.Devices.NewWordsAsync(Cancel);
+        await laptop.Devices.UseNewWordsAsync(second, cancel: Cancel);
+        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.RemoveAsync(second, phone.KeyId, Cancel));
         Assert.Contains("move your objects to a new recovery phrase", refused.Message, StringComparison.Ordinal);
-        var copy = Assert.Single(await laptop.UseNewWordsAsync(third, move: true, cancel: Cancel)).MovedTo;
+        var copy = Assert.Single(await laptop.Devices.UseNewWordsAsync(third, move: true, cancel: Cancel)).MovedTo;
 
         await CarryAsync(laptop, phone, oldHome);
-        phone.AddPeer(laptop.Address());
+        phone.Peers.Add(laptop.Address());
         await (await phone.OpenAsync(oldHome, Cancel)).WhenSyncedAsync(Cancel);
         var patient = new Failing(phone, int.MaxValue);
         Assert.Equal(copy, Assert.Single(await new PhraseChange(patient, new(patient)).RunAsync(OwnDevices.ParsePhrase(third), move: true, Cancel)).MovedTo);
@@ -235,13 +238,13 @@ public sealed class NewWordsTests : IAsyncDisposable
     {
         var ann = await _devices.NewAsync();
         await TextAsync(ann, "diary", "zebras");
-        string first = await WriteDownAsync(ann), second = await ann.NewWordsAsync(Cancel);
-        await Assert.ThrowsAsync<HhsException>(() => ann.UseNewWordsAsync(first, move: true, cancel: Cancel));
-        await ann.UseNewWordsAsync(second, cancel: Cancel);
-        await Assert.ThrowsAsync<HhsException>(() => ann.UseNewWordsAsync(first, move: true, cancel: Cancel));
+        string first = await WriteDownAsync(ann), second = await ann.Devices.NewWordsAsync(Cancel);
+        await Assert.ThrowsAsync<HhsException>(() => ann.Devices.UseNewWordsAsync(first, move: true, cancel: Cancel));
+        await ann.Devices.UseNewWordsAsync(second, cancel: Cancel);
+        await Assert.ThrowsAsync<HhsException>(() => ann.Devices.UseNewWordsAsync(first, move: true, cancel: Cancel));
 
         // A third one moves what the first owns, too.
-        Assert.NotNull(Assert.Single(await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, cancel: Cancel)).MovedTo);
+        Assert.NotNull(Assert.Single(await ann.Devices.UseNewWordsAsync(await ann.Devices.NewWordsAsync(Cancel), move: true, cancel: Cancel)).MovedTo);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -255,13 +258,13 @@ public sealed class NewWordsTests : IAsyncDisposable
             var ann = await devices.NewAsync();
             var diary = await TextAsync(ann, "diary", "zebras");
             var bob = await devices.MemberAsync(ann, diary);
-            string words = await ann.NewWordsAsync(Cancel);
+            string words = await ann.Devices.NewWordsAsync(Cancel);
             var failing = new Failing(ann, steps);
             var run = new PhraseChange(failing, new(failing)) { ShouldAddMember = (_, _) => true }.RunAsync(OwnDevices.ParsePhrase(words), move: true, Cancel);
             isCut = await Record.ExceptionAsync(() => run) is IOException;
             if (!isCut) await run;
 
-            var moved = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
+            var moved = Assert.Single(await ann.Devices.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
             Assert.Equal((moved.MovedTo, diary), (Named(ann, "diary"), Named(ann, "diary-old")));
             Assert.Equal(2, ann.PrivateIndex.Home.Objects.Count);
             await CarryAsync(ann, bob);

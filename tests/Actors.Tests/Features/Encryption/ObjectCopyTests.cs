@@ -28,7 +28,7 @@ public sealed class ObjectCopyTests
         foreach (var (name, operations) in all)
         {
             var type = TypeRegistry.BuiltIn.Descriptions.Single(one => one.Name == name);
-            var source = await node.CreateAsync(type.Create(new(name)));
+            var source = await node.Objects.CreateAsync(type.Create(new(name)));
             foreach (var (word, with) in operations) await source.ApplyAsync(new ObjectMessages.Do(word, with));
             var copy = await CopyAsync(node, source, type.Create(new("copy")));
             Assert.Equal((name, await ValueAsync(source)), (name, await ValueAsync(copy)));
@@ -41,7 +41,7 @@ public sealed class ObjectCopyTests
     public async Task A_record_keeps_its_schema_and_what_cannot_be_copied_is_refused()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var record = await node.CreateRecordAsync("page", RecordPayloads.Create("", Literal.Map.Of(("title", "Home")))["initial"] as Literal.Map,
+        var record = await node.RecordAsync("page", RecordPayloads.Create("", Literal.Map.Of(("title", "Home")))["initial"] as Literal.Map,
             new Dictionary<string, FieldRule> { ["title"] = new("string", IsRequired: true) });
         var copy = await CopyAsync(node, record.Object, RecordPayloads.Create("copy"));
         Assert.Equal(await ValueAsync(record.Object), await ValueAsync(copy));
@@ -54,7 +54,7 @@ public sealed class ObjectCopyTests
     private static async Task<ObjectHandle> CopyAsync(HhsNode node, ObjectHandle source, Literal.Map empty)
     {
         var copy = await source.AskAsync<ObjectCopy>(new ObjectCopy.Get(empty));
-        var made = await node.CreatePrivateAsync(copy.Create);
+        var made = await node.Objects.CreateAsync(copy.Create, isPrivate: true);
         if (copy.Operations.Count > 0) await made.ApplyAllAsync(copy.Operations);
         return made;
     }

@@ -34,7 +34,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public static async Task<OfflineDevice> StartAsync(OfflineDevice? of = null)
     {
         var device = new OfflineDevice();
-        if (of is not null) new DeviceUser(device.Store, device._identity).SwitchTo(OwnDevices.ParsePhrase((await of.Node.WordsAsync(Cancel))!));
+        if (of is not null) new DeviceUser(device.Store, device._identity).SwitchTo(OwnDevices.ParsePhrase((await of.Node.Devices.WordsAsync(Cancel))!));
         await device.RestartAsync(new() { IsOffline = true });
         return device;
     }
@@ -75,7 +75,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     {
         try
         {
-            return await (await Node.OpenTextAsync(id, Cancel)).TextAsync();
+            return await (await Node.OpenAsync<TextHandle>(id, Cancel)).TextAsync();
         }
         catch (HhsException refused) when (refused.Why.Code == Model.RejectCode.Declined)
         {
@@ -84,7 +84,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     }
 
     /// <summary>Types at the beginning of a text.</summary>
-    public async Task WriteAsync(ContentHash id, string text) => await (await Node.OpenTextAsync(id, Cancel)).InsertAsync(0, text);
+    public async Task WriteAsync(ContentHash id, string text) => await (await Node.OpenAsync<TextHandle>(id, Cancel)).InsertAsync(0, text);
 
     /// <summary>How many entries of an object its store has. It wakes nothing.</summary>
     public long Entries(ContentHash id) => Store.Objects.Single(one => one.ObjectId == id).EntryCount;
@@ -93,7 +93,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public async Task<ContentHash> OweKeyAsync(OfflineDevice carol)
     {
         await using OfflineDevice bob = await StartAsync(), gone = await StartAsync();
-        var diary = (await Node.CreatePrivateTextAsync(Cancel)).Object;
+        var diary = (await Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await diary.AddMemberAsync(bob.CardText, MemberRight.Manage, Cancel);
         await diary.AddMemberAsync(gone.CardText, cancel: Cancel);
         await (await bob.HearAsync(diary.Id, this)).AddMemberAsync(carol.CardText, cancel: Cancel);

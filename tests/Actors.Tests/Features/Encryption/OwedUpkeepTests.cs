@@ -36,7 +36,7 @@ public sealed class OwedUpkeepTests
         Assert.False(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
         Assert.True(await ann.Node.KeyUpkeep.MaintainAsync(Cancel));
         Assert.True(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
-        await ann.Node.DropAsync(id, Cancel);
+        await ann.Node.Objects.DropAsync(id, Cancel);
         await ann.Node.KeyUpkeep.MaintainAsync(Cancel);
         Assert.False(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
         Assert.False(ann.Store.Contains(id, id));
@@ -47,8 +47,8 @@ public sealed class OwedUpkeepTests
     public async Task An_invitation_that_let_in_two_is_closed_after_a_restart_and_the_log_names_both()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), bob = await OfflineDevice.StartAsync(), eve = await OfflineDevice.StartAsync();
-        var id = (await ann.Node.CreatePrivateTextAsync(Cancel)).Id;
-        var link = await ann.OpenLinkAsync(id, new(MemberRight.Write, 1, null, null));
+        var id = (await ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Id;
+        var link = await ann.OpenLinkAsync(id, new(MemberRight.Write, Uses: 1, Expires: null, For: null));
         foreach (var guest in (OfflineDevice[])[bob, eve]) await guest.ComeInAsync(id, link, ann);
         await ann.HearAsync(id, bob, eve);
         ann.MarkAsTended(id);   // nothing happens before somebody listens
@@ -68,9 +68,9 @@ public sealed class OwedUpkeepTests
     {
         await using OfflineDevice laptop = await OfflineDevice.StartAsync(), peer = await OfflineDevice.StartAsync();
         await using var phone = await OfflineDevice.StartAsync(laptop);
-        var diary = (await laptop.Node.CreatePrivateTextAsync(Cancel)).Object;
+        var diary = (await laptop.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await diary.AddMemberAsync(phone.CardText, cancel: Cancel);
-        var link = await laptop.OpenLinkAsync(diary.Id, new(MemberRight.Write, 1, TimeSpan.FromDays(7), null));
+        var link = await laptop.OpenLinkAsync(diary.Id, new(MemberRight.Write, Uses: 1, Expires: TimeSpan.FromDays(7), For: null));
         await (await laptop.Node.OpenAsync(laptop.Node.PrivateIndex.Home.Id!.Value, Cancel)).AddMemberAsync(phone.CardText, cancel: Cancel);
         await phone.HearAsync(laptop.Node.PrivateIndex.Home.Id!.Value, laptop);
         foreach (var device in (OfflineDevice[])[phone, peer]) await device.HearAsync(diary.Id, laptop);

@@ -34,7 +34,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
 
         async Task RefusedAsync(string phrase, KeyId key, string why)
         {
-            var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(phrase, key, Cancel));
+            var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.RemoveAsync(phrase, key, Cancel));
             Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         }
     }
@@ -46,7 +46,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var diary = await TextAsync(laptop, "diary", "zebras");
         string words = await WriteDownAsync(laptop);
         var link = SecretKey.Generate(SystemRandom.Instance);
-        await (await laptop.OpenAsync(diary, Cancel)).OpenInvitationAsync(link, new(MemberRight.Write, 1, null, null), Cancel);
+        await (await laptop.OpenAsync(diary, Cancel)).OpenInvitationAsync(link, new(MemberRight.Write, Uses: 1, Expires: null, For: null), Cancel);
         await CarryAsync(laptop, phone);
         var seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
@@ -54,11 +54,11 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
         await phone.PrivateIndex.UpdateAsync();   // makes the guest's own home, which the laptop gets, too
         await WriteDownAsync(phone);
-        await phone.AddDeviceAsync(words, Cancel);
+        await phone.Devices.AddAsync(words, Cancel);
         Assert.Equal(MemberAccess.Own, await AccessAsync(phone, diary));
         await CarryAsync(phone, laptop);
 
-        Assert.Equal([diary], await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel));
+        Assert.Equal([diary], await laptop.Devices.RemoveAsync(words, phone.KeyId, Cancel));
         Assert.Equal([laptop.KeyId], Assert.Single(await (await laptop.OpenAsync(diary, Cancel)).MembersAsync(Cancel)).Devices);
         await WriteAsync(laptop, diary, "no ");
         await CarryAsync(laptop, phone);
@@ -74,7 +74,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var bob = await _devices.MemberAsync(lost, diary);
         string words = await WriteDownAsync(lost);
         await CarryAsync(lost, phone);
-        await phone.AddDeviceAsync(words, Cancel);
+        await phone.Devices.AddAsync(words, Cancel);
 
         // The lost device never hears of the phone, so the key that it makes now is for itself and the phrase.
         await (await lost.OpenAsync(diary, Cancel)).RemoveMemberAsync(PersonOf(bob), Cancel);
@@ -82,7 +82,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await CarryAsync(lost, phone, diary);
         Assert.Equal(("zebras", 1), (await ReadAsync(phone, diary), await WaitingAsync()));
 
-        await phone.AddDeviceAsync(words, Cancel);
+        await phone.Devices.AddAsync(words, Cancel);
         Assert.Equal(("no zebras", 0), (await ReadAsync(phone, diary), await WaitingAsync()));
 
         async Task<int> WaitingAsync() => (await (await phone.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).WaitingForKey;
@@ -98,12 +98,12 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var phone = await _devices.MemberAsync(bob, chat);   // as a person of its own
         await WriteDownAsync(phone);
         await CarryAsync(laptop, phone);
-        await phone.AddDeviceAsync(words, Cancel);
+        await phone.Devices.AddAsync(words, Cancel);
         await CarryAsync(phone, laptop);
 
-        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel));
+        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.RemoveAsync(words, phone.KeyId, Cancel));
         Assert.Contains("A manager has to remove that member", refused.Message, StringComparison.Ordinal);
-        Assert.Single((await laptop.DevicesAsync(Cancel)), device => device.IsRemoved);
+        Assert.Single((await laptop.Devices.ListAsync(Cancel)), device => device.IsRemoved);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -117,7 +117,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await stolen.PrivateIndex.Home.WriteAsync([($"{SameDevice.Kind} {laptop.KeyId}", said.With("member", laptop.PublicKey.ToBase64()))]);
         await CarryAsync(stolen, laptop);
 
-        await laptop.RemoveDeviceAsync(words, stolen.KeyId, Cancel);
+        await laptop.Devices.RemoveAsync(words, stolen.KeyId, Cancel);
         Assert.Equal(MemberAccess.Own, await AccessAsync(laptop, diary));
     }
 
@@ -128,25 +128,25 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var diary = await TextAsync(laptop, "diary", "zebras");
         string words = await WriteDownAsync(laptop);
         var phone = await _devices.NewAsync(laptop, words);
-        await laptop.NameDeviceAsync(phone.KeyId, "phone", Cancel);
+        await laptop.Devices.NameAsync(phone.KeyId, "phone", Cancel);
         await using var copy = await HhsNode.StartAsync(new() { IsOffline = true, Identity = phone.Identity });
-        await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel);
+        await laptop.Devices.RemoveAsync(words, phone.KeyId, Cancel);
         await WriteAsync(laptop, diary, "two ");
         await CarryAsync(laptop, phone);
         Assert.Equal(MemberAccess.Ended, await AccessAsync(phone, diary));
 
-        Assert.Equal([diary], await phone.AddDeviceAsync(words, Cancel));
+        Assert.Equal([diary], await phone.Devices.AddAsync(words, Cancel));
         await WriteAsync(phone, diary, "found: ");
         await CarryAsync(phone, laptop);
         await CarryAsync(phone, copy);
         Assert.Equal("found: two zebras", await ReadAsync(laptop, diary));
         Assert.Equal("zebras", await ReadAsync(copy, diary));
-        var back = Assert.Single(await laptop.DevicesAsync(Cancel), device => device is { IsThis: false, IsRemoved: false });
+        var back = Assert.Single(await laptop.Devices.ListAsync(Cancel), device => device is { IsThis: false, IsRemoved: false });
         Assert.Equal("phone", back.Name);
         Assert.NotEqual(phone.KeyId, back.Key);
 
         // It is lost again, and its owner has the key of the first time at hand.
-        await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel);
+        await laptop.Devices.RemoveAsync(words, phone.KeyId, Cancel);
         await CarryAsync(laptop, phone);
         Assert.Equal(MemberAccess.Ended, await AccessAsync(phone, diary));
     }
@@ -157,14 +157,14 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var laptop = await _devices.NewAsync();
         await TextAsync(laptop, "diary", "zebras");
         var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
-        Assert.Equal(2, (await laptop.DevicesAsync(Cancel)).Select(device => device.Name).OfType<string>().Distinct().Count());
+        Assert.Equal(2, (await laptop.Devices.ListAsync(Cancel)).Select(device => device.Name).OfType<string>().Distinct().Count());
 
-        await laptop.NameDeviceAsync(phone.KeyId, " Ann's\u00a0phone ", Cancel);
+        await laptop.Devices.NameAsync(phone.KeyId, " Ann's\u00a0phone ", Cancel);
         await CarryAsync(laptop, phone);
-        Assert.Equal(new(phone.KeyId, "Ann's phone", IsThis: true, IsRemoved: false), (await phone.DevicesAsync(Cancel))[0]);
+        Assert.Equal(new(phone.KeyId, "Ann's phone", IsThis: true, IsRemoved: false), (await phone.Devices.ListAsync(Cancel))[0]);
         foreach (string name in (string[])["ANN'S PHONE", "", new('x', HomeNames.LengthMax + 1), "a\u0007b", "a\u061cb", phone.KeyId.ToString()])
-            await Assert.ThrowsAsync<HhsException>(() => laptop.NameDeviceAsync(laptop.KeyId, name, Cancel));
-        await Assert.ThrowsAsync<HhsException>(() => laptop.NameDeviceAsync(PersonOf(laptop), "me", Cancel));
+            await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.NameAsync(laptop.KeyId, name, Cancel));
+        await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.NameAsync(PersonOf(laptop), "me", Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -176,9 +176,9 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         string words = await WriteDownAsync(phone);
         var stolen = await _devices.NewAsync(phone, words);
         await CarryAsync(phone, laptop);
-        await laptop.AddDeviceAsync(words, Cancel);
+        await laptop.Devices.AddAsync(words, Cancel);
         await CarryAsync(laptop, phone);
-        await laptop.DropAsync(diary, Cancel);
+        await laptop.Objects.DropAsync(diary, Cancel);
         // The thief writes the field in the phone's name.
         var bait = await TextAsync(stolen, "bait", "write here");
         await stolen.PrivateIndex.Home.WriteAsync([($"{bait} {phone.KeyId}", Literal.Map.Of(("name", "bait")))]);
@@ -190,8 +190,8 @@ public sealed class OwnDeviceTests : IAsyncDisposable
 
         var presents = await TextAsync(phone, "presents", "scarf");
         laptop.PrivateIndex.Home.FetchesAll = true;
-        laptop.AddPeer(holder.Address());
-        laptop.AddPeer(phone.Address());
+        laptop.Peers.Add(holder.Address());
+        laptop.Peers.Add(phone.Address());
         await Eventually.Holds(async () =>
         {
             await phone.PrivateIndex.UpdateAsync();
@@ -215,10 +215,10 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var phone = await _devices.NewAsync();
         await TextAsync(phone, "diary", "zebras");
         var laptop = await _devices.NewAsync(phone, await WriteDownAsync(phone));
-        await (await phone.PrivateMapAsync<Note>("notes", cancel: Cancel)).PutAsync("a", new("milk"), Cancel);
+        await (await phone.MapAsync<Note>("notes", isPrivate: true, cancel: Cancel)).PutAsync("a", new("milk"), Cancel);
         await CarryAsync(phone, laptop, phone.PrivateIndex.Home.Id!.Value);
 
-        var notes = await laptop.PrivateMapAsync<Note>("notes", cancel: Cancel);
+        var notes = await laptop.MapAsync<Note>("notes", isPrivate: true, cancel: Cancel);
         Assert.Equal(Named(phone, "notes"), Named(laptop, "notes"));
         await CarryAsync(phone, laptop);
         Assert.Equal(new("milk"), await notes.GetAsync("a", Cancel));

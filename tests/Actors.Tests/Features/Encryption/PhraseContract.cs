@@ -49,10 +49,10 @@ public abstract class PhraseContract : IDisposable
     }
 
     [Theory]
-    [InlineData(false, true)]
-    [InlineData(true, true)]
-    [InlineData(false, false)]
-    [InlineData(true, false)]
+    [InlineData(/* wasForgotten */ false, /* hasKeyFile */ true)]
+    [InlineData(/* wasForgotten */ true, /* hasKeyFile */ true)]
+    [InlineData(/* wasForgotten */ false, /* hasKeyFile */ false)]
+    [InlineData(/* wasForgotten */ true, /* hasKeyFile */ false)]
     public void A_phrase_that_an_older_release_stored_is_gone_wherever_opening_and_forgetting_are_stopped(bool wasForgotten, bool hasKeyFile)
     {
         Store.RecoveryKey = hasKeyFile ? _key : null;
@@ -187,7 +187,7 @@ public abstract class PhraseContract : IDisposable
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
             if (targetMethod!.Name is nameof(Store.PutSetting) or nameof(Store.TryReplaceSetting) or nameof(Store.EraseOldValues)) BeforeWrite!();
-            return targetMethod.Invoke(Store, BindingFlags.DoNotWrapExceptions, null, args, null);
+            return targetMethod.Invoke(Store, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
         }
     }
 

@@ -55,10 +55,10 @@ public sealed class PostgresPhraseTests(SharedPostgres shared) : PhraseContract
             Journal = new() { Provider = JournalProvider.PostgreSql, PostgreSql = shared.Settings(_schema) },
         };
         string? words;
-        await using (var first = await HhsNode.StartAsync(settings)) words = await first.WordsAsync(TestContext.Current.CancellationToken);
+        await using (var first = await HhsNode.StartAsync(settings)) words = await first.Devices.WordsAsync(TestContext.Current.CancellationToken);
         await using var second = await HhsNode.StartAsync(settings);
         Assert.NotNull(words);
-        Assert.Equal(words, await second.WordsAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(words, await second.Devices.WordsAsync(TestContext.Current.CancellationToken));
         Assert.Equal(hasFolder, File.Exists(scratch.Beside("node/recovery.key")));
     }
 }

@@ -21,28 +21,28 @@ public sealed class PrivateHandlesTests
     public async Task Each_type_is_written_and_read_and_nobody_else_opens_it()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var set = await node.CreatePrivateSetAsync(Cancel);
+        var set = await node.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel);
         await set.AddAsync("zebra");
         Assert.True(await set.ContainsAsync("zebra"));
-        var counter = await node.CreatePrivateCounterAsync(5, Cancel);
+        var counter = await node.CounterAsync("counter", 5, isPrivate: true, cancel: Cancel);
         await counter.IncrementAsync(2);
         Assert.Equal(7, await counter.ValueAsync());
-        var register = await node.CreatePrivateRegisterAsync("zebra", Cancel);
+        var register = await node.RegisterAsync("register", "zebra", isPrivate: true, cancel: Cancel);
         Assert.Equal((Literal)"zebra", await register.ValueAsync());
-        var record = await node.CreatePrivateRecordAsync(Literal.Map.Of(("animal", "zebra")), cancel: Cancel);
+        var record = await node.RecordAsync("record", Literal.Map.Of(("animal", "zebra")), isPrivate: true, cancel: Cancel);
         await record.SetAsync("legs", 4);
         Assert.Equal(2, (await record.FieldsAsync()).Count);
-        var list = await node.CreatePrivateSequenceAsync(Cancel);
+        var list = await node.Objects.CreateAsync<SequenceHandle>(isPrivate: true, cancel: Cancel);
         await list.InsertAsync(0, "zebra", "lion");
         await list.MoveAsync(0, 2);
         Assert.Equal<Literal>(["lion", "zebra"], await list.ItemsAsync());
-        var text = await node.CreatePrivateTextAsync(Cancel);
+        var text = await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await text.InsertAsync(0, "zebra");
         Assert.Equal("zebra", await text.TextAsync());
-        var log = await node.CreatePrivateLogAsync(Cancel);
+        var log = await node.Objects.CreateAsync<LogHandle>(isPrivate: true, cancel: Cancel);
         await log.AppendAsync("zebra");
         Assert.Equal(1, await log.CountAsync());
-        var grow = await node.CreatePrivateGrowSetAsync(["zebra"], Cancel);
+        var grow = await node.GrowSetAsync("growset", ["zebra"], isPrivate: true, cancel: Cancel);
         Assert.True(await grow.ContainsAsync("zebra"));
         foreach (var made in (ObjectHandle[])[set.Object, counter.Object, register.Object, record.Object, list.Object, text.Object, log.Object, grow.Object])
         {
@@ -57,15 +57,15 @@ public sealed class PrivateHandlesTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
-        var hers = await ann.CreatePrivateSetAsync(Cancel);
+        var hers = await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel);
         await hers.AddAsync("bread");
-        var his = await bob.FollowSetAsync(hers.Id, Cancel);
+        var his = await bob.FollowAsync<SetHandle>(hers.Id, Cancel);
         await his.WhenHereAsync(Cancel);
         Assert.Contains("no member", (await Assert.ThrowsAsync<HhsException>(() => his.ContentsAsync())).Message, StringComparison.Ordinal);
         await using var changes = his.ChangesAsync(Cancel).GetAsyncEnumerator(Cancel);
         var first = changes.MoveNextAsync();
 
-        string card = await bob.CardAsync(Cancel);
+        string card = await bob.Devices.CardAsync(Cancel);
         await hers.Object.AddMemberAsync(card, MemberRight.Read, Cancel);
         Assert.True(await first);
         Assert.Equal<Literal>(["bread"], changes.Current.Added);
@@ -93,10 +93,10 @@ public sealed class PrivateHandlesTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
-        var hers = await ann.CreatePrivateTextAsync(Cancel);
+        var hers = await ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await hers.InsertAsync(0, "Dear diary");
-        await hers.Object.AddMemberAsync(await bob.CardAsync(Cancel), cancel: Cancel);
-        var his = await bob.FollowTextAsync(hers.Id, Cancel);
+        await hers.Object.AddMemberAsync(await bob.Devices.CardAsync(Cancel), cancel: Cancel);
+        var his = await bob.FollowAsync<TextHandle>(hers.Id, Cancel);
         await his.WhenHereAsync(Cancel);
         await Eventually.Holds(async () => (await his.Object.StatusAsync(Cancel)).TypeId == hers.Object.TypeId && await his.TextAsync() == "Dear diary", "he reads it");
         var (shown, toHim) = (hers.At((await hers.Object.StatusAsync(Cancel)).Frontier), his.At((await his.Object.StatusAsync(Cancel)).Frontier));
@@ -116,22 +116,22 @@ public sealed class PrivateHandlesTests
     {
         await using var laptop = await HhsNode.StartAsync(Listening);
         await using var phone = await HhsNode.StartAsync(new() { Peers = [laptop.Address()] });
-        var diary = await laptop.CreatePrivateTextAsync(Cancel);
+        var diary = await laptop.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
         await diary.InsertAsync(0, "zebras");
-        string words = (await laptop.WordsAsync(Cancel))!;
-        await laptop.ForgetWordsAsync(Cancel);
-        Assert.Null(await laptop.WordsAsync(Cancel));
+        string words = (await laptop.Devices.WordsAsync(Cancel))!;
+        await laptop.Devices.ForgetWordsAsync(Cancel);
+        Assert.Null(await laptop.Devices.WordsAsync(Cancel));
 
-        var copy = await phone.FollowTextAsync(diary.Id, Cancel);
+        var copy = await phone.FollowAsync<TextHandle>(diary.Id, Cancel);
         await copy.Object.WhenSyncedAsync(Cancel);
-        await Assert.ThrowsAsync<HhsException>(() => phone.AddDeviceAsync(words[..^1], Cancel));
-        Assert.Equal([diary.Id], await phone.AddDeviceAsync(words, Cancel));
-        Assert.Equal([diary.Id], await phone.AddDeviceAsync(words, Cancel));   // once more, for what has come since
+        await Assert.ThrowsAsync<HhsException>(() => phone.Devices.AddAsync(words[..^1], Cancel));
+        Assert.Equal([diary.Id], await phone.Devices.AddAsync(words, Cancel));
+        Assert.Equal([diary.Id], await phone.Devices.AddAsync(words, Cancel));   // once more, for what has come since
         Assert.Equal("zebras", await copy.TextAsync());
-        Assert.Null(await phone.WordsAsync(Cancel));
+        Assert.Null(await phone.Devices.WordsAsync(Cancel));
 
         await Eventually.Holds(async () => Assert.Single(await diary.Object.MembersAsync(Cancel)).Devices.Contains(phone.KeyId), "the laptop knows the phone");
-        Assert.Equal([diary.Id], await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel));
+        Assert.Equal([diary.Id], await laptop.Devices.RemoveAsync(words, phone.KeyId, Cancel));
         await diary.InsertAsync(0, "no ");
         await Eventually.Holds(async () => (await copy.Object.StatusAsync(Cancel)).Entries == (await diary.Object.StatusAsync(Cancel)).Entries, "the phone has all entries");
         Assert.Equal("zebras", await copy.TextAsync());
@@ -142,13 +142,14 @@ public sealed class PrivateHandlesTests
     {
         await using var node = await HhsNode.StartAsync(new());
         string other = string.Join(' ', Actors.Private.RecoveryPhraseWords.Write(SecretKey.Generate(SystemRandom.Instance)));
-        await node.CardAsync(Cancel);
-        Assert.Empty(await node.AddDeviceAsync(other, Cancel));   // nothing is lost with the first person
+        await node.Devices.CardAsync(Cancel);
+        Assert.Empty(await node.Devices.AddAsync(other, Cancel));   // nothing is lost with the first person
         await using var second = await HhsNode.StartAsync(new());
-        await second.CreatePrivateTextAsync(Cancel);
-        Assert.Contains("written down", (await Assert.ThrowsAsync<HhsException>(() => second.AddDeviceAsync(other, Cancel))).Message, StringComparison.Ordinal);
-        await second.ForgetWordsAsync(Cancel);
-        Assert.Empty(await second.AddDeviceAsync(other, Cancel));
+        await second.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel);
+        Assert.Contains("written down", (await Assert.ThrowsAsync<HhsException>(() => second.Devices.AddAsync(other, Cancel))).Message,
+            StringComparison.Ordinal);
+        await second.Devices.ForgetWordsAsync(Cancel);
+        Assert.Empty(await second.Devices.AddAsync(other, Cancel));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -156,19 +157,21 @@ public sealed class PrivateHandlesTests
     {
         await using var node = await HhsNode.StartAsync(new());
         foreach (var create in (Literal.Map[])[SpacePayloads.Create(new() { Seed = "s", Creators = [node.PublicKey] }), SetPayloads.Create(new SetOptions { Seed = "s" })])
-            Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(() => node.CreatePrivateAsync(create, Cancel))).Why.Code);
-        var caps = await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        await Assert.ThrowsAsync<HhsException>(() => node.CreatePrivateAsync(caps.Require(("set", "write")).WriteTo(RecordPayloads.Create("r")), Cancel));
-        Assert.Equal([caps.Id], (await node.ObjectsAsync(Cancel)).Select(one => one.Id));
+            Assert.Equal(RejectCode.Unsupported,
+                (await Assert.ThrowsAsync<HhsException>(() => node.Objects.CreateAsync(create, isPrivate: true, cancel: Cancel))).Why.Code);
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        await Assert.ThrowsAsync<HhsException>(() =>
+            node.Objects.CreateAsync(caps.Require(("set", "write")).WriteTo(RecordPayloads.Create("r")), isPrivate: true, cancel: Cancel));
+        Assert.Equal([caps.Id], (await node.Objects.ListAsync(Cancel)).Select(one => one.Id));
 
-        var open = (await node.CreateTextAsync()).Object;
+        var open = (await node.Objects.CreateAsync<TextHandle>()).Object;
         Assert.Contains("anybody with its id can read it", (await Assert.ThrowsAsync<HhsException>(() => open.MembersAsync(Cancel))).Message, StringComparison.Ordinal);
-        string card = await node.CardAsync(Cancel);
+        string card = await node.Devices.CardAsync(Cancel);
         await Assert.ThrowsAsync<HhsException>(() => open.AddMemberAsync(card, cancel: Cancel));
         await Assert.ThrowsAsync<HhsException>(() => open.AddMemberAsync("hhs-card:nothing", cancel: Cancel));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => open.AddMemberAsync(card, MemberRight.Own, Cancel));
         await Assert.ThrowsAsync<HhsException>(() => open.RemoveMemberAsync(node.KeyId, Cancel));
-        var mine = (await node.CreatePrivateTextAsync(Cancel)).Object;
+        var mine = (await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         Assert.Contains("owner", (await Assert.ThrowsAsync<HhsException>(async () => await mine.RemoveMemberAsync((await mine.MembersAsync(Cancel))[0].Person, Cancel))).Message, StringComparison.Ordinal);
     }
 
@@ -177,16 +180,17 @@ public sealed class PrivateHandlesTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
-        var hers = await ann.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var hers = await ann.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         await hers.PutAsync("a", "bread", Cancel);
-        var his = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var his = await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         Assert.NotEqual((await hers.RecordAsync(Cancel)).Id, (await his.RecordAsync(Cancel)).Id);
         await his.JoinAsync(await hers.InviteAsync(Cancel), Cancel);
         var record = await his.RecordAsync(Cancel);
         await record.WhenHereAsync(Cancel);
         await Assert.ThrowsAsync<HhsException>(() => his.CountAsync(Cancel));
-        Assert.Equal((await hers.RecordAsync(Cancel)).Id, (await (await bob.PrivateMapAsync<string>("notes", cancel: Cancel)).RecordAsync(Cancel)).Id);   // before he is let in, too
-        await (await hers.RecordAsync(Cancel)).Object.AddMemberAsync(await bob.CardAsync(Cancel), cancel: Cancel);
+        Assert.Equal((await hers.RecordAsync(Cancel)).Id,
+            (await (await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel)).RecordAsync(Cancel)).Id);   // before he is let in, too
+        await (await hers.RecordAsync(Cancel)).Object.AddMemberAsync(await bob.Devices.CardAsync(Cancel), cancel: Cancel);
         await foreach (var change in his.ChangesAsync(withAll: true, Cancel))
         {
             Assert.Equal(("a", "bread"), (change.Key, change.Item));
@@ -194,8 +198,8 @@ public sealed class PrivateHandlesTests
         }
         await his.PutAsync("b", "milk", Cancel);
         await Eventually.Holds(async () => await hers.GetAsync("b", Cancel) == "milk", "she has his item");
-        Assert.Single(await (await ann.PrivateListAsync<string>("steps", cancel: Cancel)).AddRangeAsync(["one"], Cancel));
-        await (await ann.PrivateLogAsync<string>("events", cancel: Cancel)).AppendAsync("one", Cancel);
+        Assert.Single(await (await ann.ListAsync<string>("steps", isPrivate: true, cancel: Cancel)).AddRangeAsync(["one"], Cancel));
+        await (await ann.LogAsync<string>("events", isPrivate: true, cancel: Cancel)).AppendAsync("one", Cancel);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -204,10 +208,11 @@ public sealed class PrivateHandlesTests
         await using var ann = await HhsNode.StartAsync(Listening);
         var open = await ann.MapAsync<string>("open", cancel: Cancel);
         await open.PutAsync("a", "bread", Cancel);
-        Assert.Contains("not private", (await Assert.ThrowsAsync<HhsException>(() => ann.PrivateMapAsync<string>("open", cancel: Cancel))).Message, StringComparison.Ordinal);
+        Assert.Contains("not private", (await Assert.ThrowsAsync<HhsException>(() => ann.MapAsync<string>("open", isPrivate: true, cancel: Cancel))).Message,
+            StringComparison.Ordinal);
 
         await using var bob = await HhsNode.StartAsync(new());
-        var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
+        var notes = await bob.MapAsync<string>("notes", isPrivate: true, cancel: Cancel);
         await notes.JoinAsync(await open.InviteAsync(Cancel), Cancel);
         var record = await notes.RecordAsync(Cancel);
         await Assert.ThrowsAsync<HhsException>(() => record.WhenHereAsync(Cancel));

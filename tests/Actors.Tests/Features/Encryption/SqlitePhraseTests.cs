@@ -36,12 +36,12 @@ public sealed class SqlitePhraseTests : PhraseContract
         var settings = new HhsSettings { DataDirectory = Folder, Identity = Identity, Store = isOpenedByTheHost ? Open() : null };
         await using var node = await HhsNode.StartAsync(settings);
         Assert.Empty(traces.In(Files()));
-        Assert.Equal(string.Join(' ', RecoveryPhraseWords.Write(_person)), await node.WordsAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(string.Join(' ', RecoveryPhraseWords.Write(_person)), await node.Devices.WordsAsync(TestContext.Current.CancellationToken));
         if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Key));
 
         using (var blocks = new FileStream(Key, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete))
         {
-            await node.ForgetWordsAsync(TestContext.Current.CancellationToken);
+            await node.Devices.ForgetWordsAsync(TestContext.Current.CancellationToken);
             byte[] left = new byte[32];
             blocks.ReadExactly(left);
             Assert.Equal(new byte[32], left);

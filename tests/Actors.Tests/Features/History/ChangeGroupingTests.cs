@@ -26,7 +26,10 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData("Bob", false, false), InlineData("Ann", false, false), InlineData("Ann", true, false), InlineData("Ann", false, true)]
+    [InlineData("Bob", /* isPrivate */ false, /* isNested */ false)]
+    [InlineData("Ann", /* isPrivate */ false, /* isNested */ false)]
+    [InlineData("Ann", /* isPrivate */ true, /* isNested */ false)]
+    [InlineData("Ann", /* isPrivate */ false, /* isNested */ true)]
     public async Task A_large_removal_is_a_change_of_its_own_and_so_is_its_undo(string by, bool isPrivate, bool isNested)
     {
         var text = await TextAsync(isPrivate, isNested);
@@ -136,7 +139,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     public async Task Without_times_another_writer_and_a_large_removal_begin_a_change()
     {
         await using var node = await HhsNode.StartAsync(new() { Times = false });
-        var text = await node.CreateTextAsync();
+        var text = await node.Objects.CreateAsync<TextHandle>();
         foreach (string name in (string[])["Ann", "Ann", "Bob"]) await TypeAsync(text, 0, name, Sentence);
         await AsAsync(0, "Bob", () => text.DeleteAsync(0, 3 * Sentence.Length));
         Assert.Equal(["Ann 2", "Bob 1", "Bob 1"], await ToldAsync(text.Object));
@@ -157,7 +160,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     public async Task A_removal_of_more_entries_than_a_page_has_is_undone_whole()
     {
         const int Count = 10_050;
-        var record = await _node.CreateRecordAsync();
+        var record = await _node.Objects.CreateAsync<RecordHandle>();
         var fields = Enumerable.Range(0, Count).Select(i => $"{i}").ToArray();
         var sets = fields.Chunk(RecordPayloads.FieldsMax).Select(some => RecordPayloads.Set([.. some.Select(field => (field, (Literal)1))]));
         var removes = fields.Select(field => RecordPayloads.Remove(field));
@@ -181,7 +184,9 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(false, false), InlineData(false, true), InlineData(true, false)]
+    [InlineData(/* isRestore */ false, /* isNested */ false)]
+    [InlineData(/* isRestore */ false, /* isNested */ true)]
+    [InlineData(/* isRestore */ true, /* isNested */ false)]
     public async Task Two_who_take_back_a_deletion_on_one_version_have_it_once_and_the_history_names_both(bool isRestore, bool isNested)
     {
         var text = await TextAsync(isPrivate: false, isNested);
@@ -199,7 +204,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
         }
         Assert.Equal("🍞 cut, mix, bake", await text.TextAsync());
         Assert.Equal(["Ann 3", "Bob 1"], (await ToldAsync(text.Object))[2..]);
-        Assert.Equal(new(8, "Ann", null, Start.AddMinutes(20)), (await text.AuthorsAsync())[0]);
+        Assert.Equal(new(Length: 8, "Ann", KeyId: null, Start.AddMinutes(20)), (await text.AuthorsAsync())[0]);
         await text.Object.RevertAsync((await text.Object.HistoryAsync())[1]);
         Assert.Equal("mix, ", await text.TextAsync());
     }
@@ -233,15 +238,15 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
                 var map = await _node.MapAsync<Note>("notes");
                 return ((await map.RecordAsync()).Object, key => map.PutAsync(key, new(key)), key => map.RemoveAsync(key));
             case "items":
-                var record = await _node.CreateRecordAsync();
-                await _node.NameAsync(record.Id, "notes");
+                var record = await _node.Objects.CreateAsync<RecordHandle>();
+                await _node.Objects.NameAsync(record.Id, "notes");
                 var (items, keys) = (await _node.ListAsync<Note>("notes"), new Dictionary<string, string>());
                 return (record.Object, async title => keys[title] = await items.AddAsync(new(title)), title => items.RemoveAsync(keys[title]));
             case "list":
-                var list = new SequenceHandle(await _node.CreateAsync(SequencePayloads.Create("l")));
+                var list = new SequenceHandle(await _node.Objects.CreateAsync(SequencePayloads.Create("l")));
                 return (list.Object, async key => await list.InsertAsync((await list.ItemsAsync()).Count, key), _ => list.DeleteAsync(0, 1));
             default:
-                var set = await _node.CreateSetAsync();
+                var set = await _node.Objects.CreateAsync<SetHandle>();
                 return (set.Object, key => set.AddAsync(key), key => set.RemoveAsync(key));
         }
     }

@@ -31,9 +31,9 @@ public sealed class HistoryTests : IAsyncLifetime
     {
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate));
         Assert.Empty(await text.Object.HistoryAsync());
-        await TypeAsync(text, minute: 0, null, 0, "one");
+        await TypeAsync(text, minute: 0, name: null, index: 0, "one");
         await TypeAsync(text, minute: 4, "Bob", 3, " two");
-        var last = await TypeAsync(text, minute: 9, null, 7, " three");
+        var last = await TypeAsync(text, minute: 9, name: null, index: 7, " three");
 
         var history = await text.Object.HistoryAsync();
         Assert.Equal(["9-9 Ann 1", "0-4 Ann,Bob 2"], history.Select(Told));
@@ -51,20 +51,20 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_change_lasts_an_hour_at_most()
     {
-        var text = await _node.CreateTextAsync();
-        for (int minute = 0; minute <= 64; minute += 4) await TypeAsync(text, minute, null, 0, "x");
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        for (int minute = 0; minute <= 64; minute += 4) await TypeAsync(text, minute, name: null, index: 0, "x");
         Assert.Equal(["60-64 Ann 2", "0-56 Ann 15"], (await text.Object.HistoryAsync()).Select(Told));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_write_is_never_before_what_it_stands_on_and_one_without_a_true_time_borrows_none()
     {
-        var text = await _node.CreateTextAsync();
-        await TypeAsync(text, minute: 20, null, 0, "a");
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        await TypeAsync(text, minute: 20, name: null, index: 0, "a");
         await text.Object.ApplyAsync(new ObjectMessages.Marked("of an earlier release", new TextMessages.Insert(0, "b")));
         await TypeAsync(text, minute: 0, "Slow", 0, "c");
         await TypeAsync(text, minute: int.MaxValue, "Liar", 0, "d");
-        await TypeAsync(text, minute: 40, null, 0, "e");
+        await TypeAsync(text, minute: 40, name: null, index: 0, "e");
         Assert.Equal(["40-40 Ann 1", "- Liar 1", "0-0 Slow 1", "-  1", "20-20 Ann 1"], (await text.Object.HistoryAsync()).Select(Told));
         Assert.Equal([At(40), null, At(0), null, At(20)], (await text.AuthorsAsync()).Select(part => part.Time));
     }
@@ -72,9 +72,9 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_write_that_comes_late_has_its_place_by_its_time()
     {
-        var text = await _node.CreateTextAsync();
-        var first = await TypeAsync(text, minute: 0, null, 0, "a");
-        await TypeAsync(text, minute: 20, null, 1, "c");
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        var first = await TypeAsync(text, minute: 0, name: null, index: 0, "a");
+        await TypeAsync(text, minute: 20, name: null, index: 1, "c");
         await TypeAsync(text.At([first]), minute: 10, "Bob", 0, "b");
         var history = await text.Object.HistoryAsync();
         Assert.Equal(["20-20 Ann 1", "10-10 Bob 1", "0-0 Ann 1"], history.Select(Told));
@@ -84,9 +84,9 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_change_that_is_named_by_an_entry_leaves_out_what_was_added_to_it_since()
     {
-        var text = await _node.CreateTextAsync();
-        await TypeAsync(text, minute: 0, null, 0, "a");
-        var listed = await TypeAsync(text, minute: 1, null, 1, "b");
+        var text = await _node.Objects.CreateAsync<TextHandle>();
+        await TypeAsync(text, minute: 0, name: null, index: 0, "a");
+        var listed = await TypeAsync(text, minute: 1, name: null, index: 1, "b");
         await TypeAsync(text, minute: 2, "Bob", 2, "c");
         await TypeAsync(text, minute: 30, "Bob", 3, "d");
         Assert.Equal("0-1 Ann 2", Told(await text.Object.FindChangeAsync(listed.Short)));
@@ -99,10 +99,10 @@ public sealed class HistoryTests : IAsyncLifetime
     {
         await using var bob = await HhsNode.StartAsync(new());
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate: true));
-        await text.Object.AddMemberAsync(await bob.CardAsync());
-        await TypeAsync(text, minute: 0, null, 0, "a");
+        await text.Object.AddMemberAsync(await bob.Devices.CardAsync());
+        await TypeAsync(text, minute: 0, name: null, index: 0, "a");
         await text.Object.RemoveMemberAsync((await text.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person);
-        await TypeAsync(text, minute: 10, null, 1, "b");
+        await TypeAsync(text, minute: 10, name: null, index: 1, "b");
         var history = await text.Object.HistoryAsync();
         Assert.Equal(["10-10 Ann 1", "0-0 Ann 1"], history.Select(Told));
         Assert.Equal(("", "a"), (await text.TextAsync(history[1].Before), await text.TextAsync(history[0].Before)));
@@ -111,7 +111,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Items_of_lists_and_maps_have_authors()
     {
-        var list = await _node.CreateSequenceAsync();
+        var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await list.InsertAsync(0, "a", "b");
         _clock.Minute = 1;
         await list.Object.ApplyAsync(new SequenceMessages.Insert(2, "c"), new Byline("Bob"));
@@ -129,7 +129,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task The_outermost_operation_of_ours_has_the_one_stamp()
     {
-        var record = await _node.CreateRecordAsync();
+        var record = await _node.Objects.CreateAsync<RecordHandle>();
         var inRecord = await record.AddNestedAsync("n", CounterPayloads.Create("n"));
         var set = await CreateAsync(SetPayloads.Create(new() { Seed = "s", ContentType = CounterType.Id }), isPrivate: false);
         var inSet = await set.NestedAsync(await set.ApplyAsync(new SetMessages.Add(CounterPayloads.Create("n"))));
@@ -144,7 +144,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_run_of_writes_shares_a_mark_and_equal_writes_on_one_version_in_one_millisecond_all_count()
     {
-        var counter = await _node.CreateCounterAsync();
+        var counter = await _node.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 3; i++) await counter.Object.ApplyAsync(new CounterMessages.Increment(1));
         Assert.Single(await counter.Object.LogAsync().Skip(1).Select(entry => ((Literal.Map)entry.Payload).Text("nonce")).Distinct().ToListAsync());
         foreach (var version in await counter.Object.LogAsync().Select(entry => entry.Hash).Reverse().ToListAsync())
@@ -157,10 +157,10 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_key_is_told_where_writes_are_signed()
     {
-        var space = await _node.CreateSpaceAsync();
+        var space = await _node.Objects.CreateAsync<SpaceHandle>();
         await space.AddCounterAsync("stock");
         Assert.Equal([new("Ann", _node.KeyId)], Assert.Single(await space.Object.HistoryAsync()).By);
-        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         await caps.Object.ApplyAsync(new CapabilityMessages.AddIdentity(Model.Identity.SecretKey.Generate(SystemRandom.Instance).PublicKey));
         var change = Assert.Single(await caps.Object.HistoryAsync());
         Assert.Equal((null, new ChangeAuthor(null, _node.KeyId)), (change.Ended, Assert.Single(change.By)));
@@ -170,7 +170,7 @@ public sealed class HistoryTests : IAsyncLifetime
     public async Task Settings_give_a_name_and_keep_times_back()
     {
         await using var node = await HhsNode.StartAsync(HhsSettings.FromConfig("hhs { name = \"J. Doe\\u001b[2J\", times = off }"));
-        var counter = await node.CreateCounterAsync();
+        var counter = await node.Objects.CreateAsync<CounterHandle>();
         await counter.Object.ApplyAsync(new CounterMessages.Increment(1));
         Assert.Matches("^AAAAAAAA.{8}~J. Doe.2J$", ((Literal.Map)(await counter.Object.LogAsync().LastAsync()).Payload).Text("nonce"));
         Assert.Equal(["- J. Doe[2J 1"], (await counter.Object.HistoryAsync()).Select(Told));
@@ -178,14 +178,21 @@ public sealed class HistoryTests : IAsyncLifetime
         Assert.Empty((await counter.Object.AskAsync<Actors.Collections.TableMessages.Names>(new Actors.Collections.TableMessages.NamedSince([]))).Entries!);
     }
 
-    [Theory(Timeout = Hang.Test), InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(/* isPrivate */ false, /* isNested */ false)]
+    [InlineData(/* isPrivate */ false, /* isNested */ true)]
+    [InlineData(/* isPrivate */ true, /* isNested */ false)]
+    [InlineData(/* isPrivate */ true, /* isNested */ true)]
     public async Task The_changes_of_a_random_history_lead_from_nothing_to_the_text_in_pages_of_any_size(bool isPrivate, bool isNested)
     {
         for (int seed = 0; seed < 2; seed++) await CheckRandomAsync(seed, isPrivate, isNested);
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    [InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    [InlineData(/* isPrivate */ false, /* isNested */ false)]
+    [InlineData(/* isPrivate */ false, /* isNested */ true)]
+    [InlineData(/* isPrivate */ true, /* isNested */ false)]
+    [InlineData(/* isPrivate */ true, /* isNested */ true)]
     public async Task So_do_those_of_many_seeds(bool isPrivate, bool isNested)
     {
         for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 10); seed++) await CheckRandomAsync(seed, isPrivate, isNested);
@@ -194,7 +201,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_answer_is_bounded_where_many_wrote_side_by_side()
     {
-        var counter = (await _node.CreateCounterAsync()).Object;
+        var counter = (await _node.Objects.CreateAsync<CounterHandle>()).Object;
         var writes = Enumerable.Range(0, 500).Select(i => new ObjectMessages.At([counter.Id], new ObjectMessages.Marked(
             new Stamp(At(10 * i).ToUnixTimeMilliseconds(), "00000000", null).ToNonce(), new CounterMessages.Increment(1))));
         await Task.WhenAll(writes.Select(write => counter.ApplyAsync(write)));

@@ -14,10 +14,10 @@ public sealed class RejectedHistoryTests : TwoNodes
     public async Task A_write_beside_the_loss_of_the_permission_is_left_out()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
-        var caps = await ann.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await ann.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         await caps.AddIdentityAsync(tina.PublicKey);
         await caps.GrantAsync(tina.KeyId, "write");
-        var jobs = (await ann.CreateRecordAsync(authority: caps.Require(("set", "write")))).Object;
+        var jobs = (await ann.Objects.CreateAsync<RecordHandle>(authority: caps.Require(("set", "write")))).Object;
         await jobs.AdvanceReferenceAsync();
         await CheckAsync(jobs, ann, tina, async () =>
         {
@@ -31,7 +31,7 @@ public sealed class RejectedHistoryTests : TwoNodes
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
         var jobs = (await ann.Objects.CreateAsync<RecordHandle>(isPrivate: true)).Object;
-        string card = await tina.CardAsync();
+        string card = await tina.Devices.CardAsync();
         await jobs.AddMemberAsync(card);
         await CheckAsync(jobs, ann, tina, async () =>
         {
@@ -44,10 +44,10 @@ public sealed class RejectedHistoryTests : TwoNodes
     public async Task A_transaction_that_was_rolled_back_is_left_out()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
-        var space = await ann.CreateSpaceAsync();
+        var space = await ann.Objects.CreateAsync<SpaceHandle>();
         var seats = await space.AddRecordAsync("seats");
         await SeparateWhenSyncedAsync(space.Object, ann, tina);
-        var copy = await tina.OpenSpaceAsync(space.Id);
+        var copy = await tina.OpenAsync<SpaceHandle>(space.Id);
         await space.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, "ann"));
         var hers = await copy.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, "tina"));
         Meet();
@@ -70,7 +70,8 @@ public sealed class RejectedHistoryTests : TwoNodes
         Assert.Equal(["Ann"], await NamesAsync(jobs, null));
         // A later page of the history is asked for at a version that may lack the loss of the right.
         Assert.Equal(["Ann"], await NamesAsync(jobs, Position.Of(hers)));
-        var authors = await jobs.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), null, default);
+        var authors = await jobs.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(
+            now => new HistoryMessages.MapAuthors(now), at: null, cancel: default);
         Assert.Equal([("job", "Ann")], authors.Select(item => (item.Key, item.Value.Name)));
     }
 

@@ -20,7 +20,8 @@ public sealed class FalseStateTests : IDisposable
     public async Task Own_changes_stand_on_the_true_log_or_are_kept_beside_it(string written, string standing, string setAside)
     {
         await using var whole = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] }, LogProbe.Config);
-        var set = new SetHandle(await whole.CreateAsync(SetPayloads.Create(new() { Seed = "shopping", AcceptRedundantAdd = false }, forOriginals: false)));
+        var set =
+            new SetHandle(await whole.Objects.CreateAsync(SetPayloads.Create(new() { Seed = "shopping", AcceptRedundantAdd = false }, forOriginals: false)));
         await set.AddAsync("bread");
         await TakeStateWithoutAsync("eggs", set, whole);
         await using (var offline = await HhsNode.StartAsync(new() { DataDirectory = _folder }, LogProbe.Config))
@@ -31,21 +32,21 @@ public sealed class FalseStateTests : IDisposable
 
         await using (var phone = await HhsNode.StartAsync(new() { DataDirectory = _folder, Peers = [whole.Address()] }, LogProbe.Config))
         {
-            await Eventually.Holds(async () => (await phone.PartsAsync()).Count == 0, "the whole object has taken over");
-            var copy = await phone.OpenSetAsync(set.Id);
+            await Eventually.Holds(async () => (await phone.Parts.ListAsync()).Count == 0, "the whole object has taken over");
+            var copy = await phone.OpenAsync<SetHandle>(set.Id);
             Assert.Equal(Words($"bread eggs {standing}").Order(), (await copy.ContentsAsync()).Elements.Select(e => ((Literal.String)e.Element).Value).Order());
         }
         await using var later = await HhsNode.StartAsync(new() { DataDirectory = _folder }, LogProbe.Config);
-        Assert.Equal(Words(setAside), later.ChangesSetAside(set.Id).Select(change => ((Literal.Map)change).Text("element")));
-        await later.DropAsync(set.Id);
-        Assert.Empty(later.ChangesSetAside(set.Id));
+        Assert.Equal(Words(setAside), later.Parts.ChangesSetAside(set.Id).Select(change => ((Literal.Map)change).Text("element")));
+        await later.Objects.DropAsync(set.Id);
+        Assert.Empty(later.Parts.ChangesSetAside(set.Id));
     }
 
     // The folder gets what the set holds now, as the state of the version that has one more element.
     private async Task TakeStateWithoutAsync(string element, SetHandle set, HhsNode whole)
     {
         await using (var phone = await HhsNode.StartAsync(new() { DataDirectory = _folder, Peers = [whole.Address()] }, LogProbe.Config))
-            await phone.TakePartAsync(set.Id, "all", [whole.KeyId]);
+            await phone.Parts.TakeAsync(set.Id, "all", [whole.KeyId]);
         await set.AddAsync(element);
         var status = await set.Object.StatusAsync();
         await using var offline = await HhsNode.StartAsync(new() { DataDirectory = _folder }, LogProbe.Config);

@@ -12,11 +12,11 @@ public sealed class PartChangesTests
     public async Task Who_watches_a_part_hears_what_a_new_base_has_changed_also_where_few_may_write()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var team = await whole.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [] });
-        var text = await whole.CreateTextAsync(team.Require(("insert", "write"), ("delete", "write")));
+        var team = await whole.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
+        var text = await whole.Objects.CreateAsync<TextHandle>(authority: team.Require(("insert", "write"), ("delete", "write")));
         await text.InsertAsync(0, "abc");
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
-        var part = new TextHandle(await phone.TakePartAsync(text.Object.Id, "all", [whole.KeyId]));
+        var part = new TextHandle(await phone.Parts.TakeAsync(text.Object.Id, "all", [whole.KeyId]));
         Assert.Equal("abc", await part.TextAsync());
         Assert.Contains("only a part", (await Assert.ThrowsAsync<HhsException>(() => part.Object.RestoreAsync([text.Id]))).Message, StringComparison.Ordinal);
 
@@ -37,10 +37,10 @@ public sealed class PartChangesTests
     public async Task A_change_of_a_text_that_is_longer_than_one_insert_is_reported()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var text = await whole.CreateTextAsync();
+        var text = await whole.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, string.Concat(Enumerable.Range(0, 14_000).Select(number => $"{number:D5}")));
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
-        var part = new TextHandle(await phone.TakePartAsync(text.Object.Id, "all", [whole.KeyId]));
+        var part = new TextHandle(await phone.Parts.TakeAsync(text.Object.Id, "all", [whole.KeyId]));
 
         // Both ends change in one batch, so the edit spans the whole text.
         await using var changes = part.ChangesAsync().GetAsyncEnumerator();
@@ -60,18 +60,18 @@ public sealed class PartChangesTests
     public async Task A_node_at_its_limit_of_partial_copies_still_opens_those_that_it_has()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var log = await whole.CreateLogAsync();
+        var log = await whole.Objects.CreateAsync<LogHandle>();
         await log.AppendAsync("record");
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
-        await phone.TakePartAsync(log.Id, "last 1", [whole.KeyId]);
+        await phone.Parts.TakeAsync(log.Id, "last 1", [whole.KeyId]);
 
         // No peer has these objects, so only the one beyond the limit gets an answer.
         using var cancel = new CancellationTokenSource();
-        var others = Enumerable.Range(0, 1024).Select(number => phone.TakePartAsync(CanonicalJson.Hash(number), "all", [whole.KeyId], cancel.Token)).ToList();
+        var others = Enumerable.Range(0, 1024).Select(number => phone.Parts.TakeAsync(CanonicalJson.Hash(number), "all", [whole.KeyId], cancel.Token)).ToList();
         var refusal = await Assert.ThrowsAsync<HhsException>(async () => await await Task.WhenAny(others));
         Assert.Equal(RejectCode.OverLimit, refusal.Why.Code);
 
-        Assert.Equal(1, await new LogHandle(await phone.TakePartAsync(log.Id, "last 1", [whole.KeyId])).CountAsync());
+        Assert.Equal(1, await new LogHandle(await phone.Parts.TakeAsync(log.Id, "last 1", [whole.KeyId])).CountAsync());
         await cancel.CancelAsync();
     }
 }

@@ -13,11 +13,11 @@ public sealed class PartTests
     public async Task A_part_of_a_log_is_read_written_and_kept_up()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var log = await whole.CreateLogAsync();
+        var log = await whole.Objects.CreateAsync<LogHandle>();
         for (int i = 0; i < 50; i++) await log.AppendAsync($"record {i}");
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
 
-        var part = new LogHandle(await phone.TakePartAsync(log.Id, "last 10", [whole.KeyId]));
+        var part = new LogHandle(await phone.Parts.TakeAsync(log.Id, "last 10", [whole.KeyId]));
         Assert.Equal(50, await part.CountAsync());
         Assert.Equal((Literal)"record 49", (await part.RecordsAsync(skip: 45)).Last().Value);
         var refusal = await Assert.ThrowsAsync<HhsException>(() => part.RecordsAsync(skip: 0));
@@ -60,14 +60,14 @@ public sealed class PartTests
     public async Task A_set_is_shared_out_by_the_hashes_of_its_elements()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var set = await whole.CreateSetAsync();
+        var set = await whole.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 60; i++) await set.AddAsync(i);
         int[] lower = [.. Enumerable.Range(0, 60).Where(i => CanonicalJson.Hash(i).ToBytes()[0] < 0x80)];
         await using var one = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
         await using var other = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
 
-        var first = new SetHandle(await one.TakePartAsync(set.Id, "hashes ..7f", [whole.KeyId]));
-        var second = new SetHandle(await other.TakePartAsync(set.Id, "hashes 80..ff", [whole.KeyId]));
+        var first = new SetHandle(await one.Parts.TakeAsync(set.Id, "hashes ..7f", [whole.KeyId]));
+        var second = new SetHandle(await other.Parts.TakeAsync(set.Id, "hashes 80..ff", [whole.KeyId]));
         foreach (int i in Enumerable.Range(0, 60))
         {
             Assert.True(await (lower.Contains(i) ? first : second).ContainsAsync(i));
@@ -79,16 +79,16 @@ public sealed class PartTests
     public async Task An_object_that_is_opened_by_its_state_comes_to_be_whole()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var counter = await whole.CreateCounterAsync();
+        var counter = await whole.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 300; i++) await counter.IncrementAsync();
         await using var other = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
 
-        var opened = new CounterHandle(await other.OpenByStateAsync(counter.Object.Id, [whole.KeyId]));
+        var opened = new CounterHandle(await other.Parts.OpenByStateAsync(counter.Object.Id, [whole.KeyId]));
         Assert.Equal(300, (long)await opened.ValueAsync());
         for (int i = 0; i < 200; i++) await opened.IncrementAsync();
         await Eventually.Holds(async () => (await opened.Object.StatusAsync()).Part is null, "the whole object is here");
         Assert.Equal(501, (await opened.Object.StatusAsync()).Entries);
-        Assert.Empty(await other.PartsAsync());
+        Assert.Empty(await other.Parts.ListAsync());
         await Eventually.Holds(async () => await counter.ValueAsync() == 500, "what was written first has arrived");
     }
 
@@ -96,12 +96,12 @@ public sealed class PartTests
     public async Task Another_part_of_the_same_object_is_here_when_it_was_taken()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var record = await whole.CreateRecordAsync();
+        var record = await whole.Objects.CreateAsync<RecordHandle>();
         for (int i = 0; i < 5; i++) await record.SetAsync($"{(char)('a' + i)}", i);
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
 
-        await phone.TakePartAsync(record.Id, "field a", [whole.KeyId]);
-        var part = new RecordHandle(await phone.TakePartAsync(record.Id, "fields b..d", [whole.KeyId]));
+        await phone.Parts.TakeAsync(record.Id, "field a", [whole.KeyId]);
+        var part = new RecordHandle(await phone.Parts.TakeAsync(record.Id, "fields b..d", [whole.KeyId]));
         Assert.Equal(["b", "c", "d"], (await part.FieldsAsync()).Select(field => field.Name));
     }
 
@@ -115,7 +115,7 @@ public sealed class PartTests
         var record = await pages.RecordAsync();
         await using (var phone = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Peers = [whole.Address()] }))
         {
-            var taken = new RecordHandle(await phone.TakePartAsync(record.Object.Id, "items a..c", [whole.KeyId]));
+            var taken = new RecordHandle(await phone.Parts.TakeAsync(record.Object.Id, "items a..c", [whole.KeyId]));
             Assert.Equal(36, (await taken.FieldsAsync()).Count);
         }
         await using (var phone = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder }))
@@ -127,7 +127,7 @@ public sealed class PartTests
         await using (var phone = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Peers = [whole.Address()] }))
         {
             await Eventually.Holds(async () => (await pages.GetAsync("a0"))!.Title == "changed offline", "the change has arrived");
-            Assert.Equal([new PartSummary(record.Object.Id, "items a..c")], await phone.PartsAsync());
+            Assert.Equal([new PartSummary(record.Object.Id, "items a..c")], await phone.Parts.ListAsync());
         }
         Directory.Delete(folder, recursive: true);
     }
@@ -138,17 +138,17 @@ public sealed class PartTests
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
-        var log = await whole.CreateLogAsync();
+        var log = await whole.Objects.CreateAsync<LogHandle>();
         var lines = new Literal.Array([.. Enumerable.Range(0, 12).Select(i => (Literal)$"line {i}\n")]);
         await log.AppendAsync(lines);
-        var records = new LogHandle(await phone.TakePartAsync(log.Id, "last 1", [whole.KeyId]));
+        var records = new LogHandle(await phone.Parts.TakeAsync(log.Id, "last 1", [whole.KeyId]));
         Assert.Equal(lines, (await records.RecordsAsync(skip: 0))[0].Value);
 
         // More than one operation may insert.
-        var list = await whole.CreateSequenceAsync();
+        var list = await whole.Objects.CreateAsync<SequenceHandle>();
         Literal[] items = [.. Enumerable.Range(0, 40).Select(i => (Literal)$"{i}{new string('\n', 60_000)}")];
         foreach (var some in items.Chunk(2)) await list.InsertAsync((await list.ItemsAsync()).Count, some);
-        Assert.Equal(items, await new SequenceHandle(await phone.TakePartAsync(list.Object.Id, "all", [whole.KeyId])).ItemsAsync());
+        Assert.Equal(items, await new SequenceHandle(await phone.Parts.TakeAsync(list.Object.Id, "all", [whole.KeyId])).ItemsAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -156,8 +156,8 @@ public sealed class PartTests
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
-        var counter = await whole.CreateCounterAsync();
+        var counter = await whole.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 300; i++) await counter.IncrementAsync(long.MaxValue);
-        Assert.Equal(await counter.ValueAsync(), await new CounterHandle(await phone.TakePartAsync(counter.Object.Id, "all", [whole.KeyId])).ValueAsync());
+        Assert.Equal(await counter.ValueAsync(), await new CounterHandle(await phone.Parts.TakeAsync(counter.Object.Id, "all", [whole.KeyId])).ValueAsync());
     }
 }

@@ -30,14 +30,14 @@ public sealed class SleepingObjectTests
         Model.Hashing.ContentHash id;
         await using (var before = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder }))
         {
-            var written = await before.CreateLogAsync();
+            var written = await before.Objects.CreateAsync<LogHandle>();
             id = written.Id;
             for (int i = 0; i < 20; i++) await written.AppendAsync($"record {i}");
         }
         await using (var whole = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Listen = [new Uri("ws://127.0.0.1:0")] }))
         await using (var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] }))
         {
-            var part = new LogHandle(await phone.TakePartAsync(id, "last 5", [whole.KeyId]));
+            var part = new LogHandle(await phone.Parts.TakeAsync(id, "last 5", [whole.KeyId]));
             Assert.Equal(20, await part.CountAsync());
             await part.AppendAsync("from the phone");
             await Eventually.Holds(async () => await new LogHandle(await whole.OpenAsync(id)).CountAsync() == 21, "the record has arrived");

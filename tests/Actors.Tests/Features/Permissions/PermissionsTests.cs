@@ -24,12 +24,12 @@ public sealed class PermissionsTests
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var caps = await alice.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var set = await alice.CreateSetAsync(Guarded(caps));
+        var caps = await alice.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var set = await alice.Objects.CreateTypeScriptSetAsync(Guarded(caps));
         await set.AddAsync("by alice");
 
         // The set alone is asked for: its capability object comes along, since nothing in the set can be judged without it.
-        var copy = await bob.OpenSetAsync(set.Id);
+        var copy = await bob.OpenAsync<SetHandle>(set.Id);
         await Until(() => copy.ContainsAsync("by alice"));
         await Assert.ThrowsAsync<HhsException>(() => copy.AddAsync("too early"));
 
@@ -50,11 +50,11 @@ public sealed class PermissionsTests
     public async Task The_reserved_name_of_the_creators_is_refused_for_a_capability()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var caps = await node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var refused = await Assert.ThrowsAsync<HhsException>(() => caps.CreateCapabilityAsync("creator", "creator"));
         Assert.Contains("'creator' is reserved", refused.Message, StringComparison.Ordinal);
         Assert.Equal(Model.RejectCode.InvalidOperation, refused.Why.Code);
-        await Assert.ThrowsAsync<ArgumentException>(() => node.CreateCapabilitiesAsync("others", new Dictionary<string, string[]> { ["creator"] = [] }));
+        await Assert.ThrowsAsync<ArgumentException>(() => node.CapabilitiesAsync("others", new Dictionary<string, string[]> { ["creator"] = [] }));
         await caps.CreateCapabilityAsync("creators", "creator");
     }
 
@@ -67,15 +67,15 @@ public sealed class PermissionsTests
             Model.Hashing.ContentHash id, contents;
             await using (var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder }))
             {
-                var caps = await node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-                var set = await node.CreateSetAsync(Guarded(caps));
+                var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+                var set = await node.Objects.CreateTypeScriptSetAsync(Guarded(caps));
                 await set.AddAsync("a");
                 await set.AddAsync("b");
                 await set.RemoveAsync("a");
                 (id, contents) = (set.Id, (await set.ContentsAsync()).Hash);
             }
             await using var again = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder });
-            var reopened = await again.OpenSetAsync(id);
+            var reopened = await again.OpenAsync<SetHandle>(id);
             Assert.Equal(contents, (await reopened.ContentsAsync()).Hash);
             await reopened.AddAsync("c");
         }
@@ -91,16 +91,16 @@ public sealed class PermissionsTests
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
-        var caps = await alice.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var set = await alice.CreateSetAsync(Guarded(caps));
-        alice.SetMode(caps.Id, TopicMode.Dormant);
-        var copy = await bob.OpenSetAsync(set.Id);
+        var caps = await alice.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var set = await alice.Objects.CreateTypeScriptSetAsync(Guarded(caps));
+        alice.Peers.SetMode(caps.Id, TopicMode.Dormant);
+        var copy = await bob.OpenAsync<SetHandle>(set.Id);
         var asked = copy.ContainsAsync("anything");
         // Who has less patience is told at the next look for it. So that has been, and the other still waits.
         var impatient = ObjectProtocol.Awaited.For(new ObjectProtocol.Ask(new SetMessages.Contains(set.Id)), TimeSpan.FromSeconds(9));
         Assert.IsType<ObjectProtocol.Refused>(await bob.System.ActorSelection("/user/hhs").Ask<object>(new ObjectsProtocol.ToObject(set.Id, impatient), Hang.Wait));
         Assert.False(asked.IsCompleted);
-        alice.SetMode(caps.Id, TopicMode.Active);
+        alice.Peers.SetMode(caps.Id, TopicMode.Active);
         Assert.False(await asked);
     }
 
@@ -108,8 +108,8 @@ public sealed class PermissionsTests
     public async Task Whoever_listens_hears_of_nested_sets_that_have_permissions()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var caps = await node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var set = await node.CreateSetAsync(new SetOptions { Seed = "lists", ContentType = SetType.Id });
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "lists", ContentType = SetType.Id });
         await using var changes = set.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
         var change = changes.MoveNextAsync().AsTask();
         for (int i = 0; !change.IsCompleted; i++) await set.AddAsync(SetPayloads.Create(Guarded(caps) with { Seed = $"list {i}" }));
@@ -121,9 +121,9 @@ public sealed class PermissionsTests
     public async Task Whoever_asks_a_set_whose_capability_object_nobody_has_is_told_so()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = TimeSpan.FromSeconds(1) } });
-        var caps = await node.CreateCapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var nowhere = Guarded(caps) with { Authority = Guarded(caps).Authority! with { CapabilityRef = Model.Json.CanonicalJson.Hash("nobody has it").ToString() } };
-        var set = await node.CreateSetAsync(nowhere);
+        var set = await node.Objects.CreateTypeScriptSetAsync(nowhere);
         var told = await Assert.ThrowsAsync<HhsException>(() => set.ContainsAsync("anything"));
         Assert.Contains("is not here yet", told.Message, StringComparison.Ordinal);
     }

@@ -27,7 +27,7 @@ public sealed class PresenceTests : IDisposable
             Relay = new() { Enabled = true }, DataDirectory = _folder.FullName, Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
         };
         await using HhsNode ann = await HhsNode.StartAsync(Patient with { Name = "Ann" }), bob = await HhsNode.StartAsync(Patient);
-        var notes = await ann.CreateTextAsync();
+        var notes = await ann.Objects.CreateAsync<TextHandle>();
         var (anns, bobs) = (notes.Object, await bob.FollowAsync(notes.Id, Cancel));
         await using (var before = await StartRelayAsync()) await bobs.WhenHereAsync(Cancel);
         Assert.All((HhsNode[])[ann, bob], node => Assert.Null(node.Actors("mesh/presence")));
@@ -64,7 +64,7 @@ public sealed class PresenceTests : IDisposable
         async Task<HhsNode> StartRelayAsync()
         {
             var started = await HhsNode.StartAsync(relaying);
-            foreach (var node in (HhsNode[])[ann, bob]) node.AddPeer(started.Address());
+            foreach (var node in (HhsNode[])[ann, bob]) node.Peers.Add(started.Address());
             return started;
         }
     }
@@ -75,7 +75,7 @@ public sealed class PresenceTests : IDisposable
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         var guest = Patient with { Peers = [relay.Address()] };
         await using HhsNode ann = await HhsNode.StartAsync(guest), bob = await HhsNode.StartAsync(guest), eve = await HhsNode.StartAsync(guest);
-        var anns = (await ann.CreatePrivateTextAsync(Cancel)).Object;
+        var anns = (await ann.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         await anns.Presence.SetAsync(Named("Ann"), Cancel);
         var bobs = await bob.JoinAsync(await anns.InviteAsync(MemberRight.Read, cancel: Cancel), Cancel);
         var (eves, relays) = (await eve.FollowAsync(anns.Id, Cancel), await relay.FollowAsync(anns.Id, Cancel));
@@ -92,7 +92,7 @@ public sealed class PresenceTests : IDisposable
         Assert.Empty(await relays.Presence.ChangesAsync(Cancel).FirstAsync(Cancel));
         Assert.True(Assert.Single(await eves.Presence.ChangesAsync(Cancel).FirstAsync(Cancel)).IsMe);
 
-        await anns.AddMemberAsync(await eve.CardAsync(Cancel), MemberRight.Read, Cancel);
+        await anns.AddMemberAsync(await eve.Devices.CardAsync(Cancel), MemberRight.Read, Cancel);
         await SeesAsync(eves, "Ann Bob Eve");
         await SeesAsync(bobs, "Ann Bob Eve");
 
@@ -112,19 +112,19 @@ public sealed class PresenceTests : IDisposable
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(Patient with { Peers = [ann.Address()] });
-        var (notes, other) = ((await ann.CreateTextAsync()).Object, (await ann.CreateSetAsync()).Object);
+        var (notes, other) = ((await ann.Objects.CreateAsync<TextHandle>()).Object, (await ann.Objects.CreateAsync<SetHandle>()).Object);
         var (bobsNotes, bobsOther) = (await bob.FollowAsync(notes.Id, Cancel), await bob.FollowAsync(other.Id, Cancel));
         await notes.Presence.SetAsync(Named("Ann"), Cancel);
         await SeesAsync(bobsNotes, "Ann");
 
-        await ann.OfferToAsync(notes.Id, new Audience.Keys([ann.KeyId]), Cancel);
+        await ann.Peers.OfferToAsync(notes.Id, new Audience.Keys([ann.KeyId]), Cancel);
         await Eventually.Holds(async () => (await bobsNotes.ProgressAsync(Cancel)).Peers == 0, "Bob takes part no more");
         await (await ann.OpenAsync(notes.Id, Cancel)).Presence.SetAsync(Named("Secret"), Cancel);
         await other.Presence.SetAsync(Named("Later"), Cancel);
         await SeesAsync(bobsOther, "Later");
         Assert.DoesNotContain(await bobsNotes.Presence.ChangesAsync(Cancel).FirstAsync(Cancel), one => one.Name == "Secret");
 
-        await ann.OfferToAsync(notes.Id, new Audience.Everyone(), Cancel);
+        await ann.Peers.OfferToAsync(notes.Id, new Audience.Everyone(), Cancel);
         await SeesAsync(bobsNotes, "Ann Secret");
     }
 
@@ -132,7 +132,7 @@ public sealed class PresenceTests : IDisposable
     public async Task Unawaited_calls_count_in_their_order_a_refused_one_changes_nothing_and_watching_ends_with_the_node()
     {
         var node = await HhsNode.StartAsync(new() { IsOffline = true });
-        var diary = (await node.CreatePrivateTextAsync(Cancel)).Object;
+        var diary = (await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
         var values = Enumerable.Range(0, 50).Select(i => i == 25 ? null : Literal.Map.Of(("name", $"{i}"), ($"f{i / 10}", i)));
         await Task.WhenAll(values.Select(value => diary.Presence.SetAsync(value, Cancel)));
         var tooLong = await Assert.ThrowsAsync<HhsException>(() => diary.Presence.SetAsync(Named(new string('a', 1000)), Cancel));

@@ -16,7 +16,7 @@ public sealed class InvitationByRelayTests
             var list = await phone.MapAsync<string>("list");
             await list.PutAsync("1", "bread");
             toList = await list.InviteAsync();
-            var diary = await phone.CreatePrivateTextAsync();
+            var diary = await phone.Objects.CreateAsync<TextHandle>(isPrivate: true);
             await diary.InsertAsync(0, "zebras");
             toDiary = await diary.Object.InviteAsync(MemberRight.Write);
             var entries = (await diary.Object.StatusAsync()).Frontier;
@@ -35,14 +35,14 @@ public sealed class InvitationByRelayTests
     {
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new() { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(200) } }, "akka.loglevel = OFF");
-        phone.AddPeer(other.Address());
-        await Eventually.Holds(async () => (await phone.PeersAsync()).Count > 0, "they are connected");
-        var set = await phone.CreateSetAsync();
+        phone.Peers.Add(other.Address());
+        await Eventually.Holds(async () => (await phone.Peers.ListAsync()).Count > 0, "they are connected");
+        var set = await phone.Objects.CreateAsync<SetHandle>();
 
         var refused = await Assert.ThrowsAsync<HhsException>(() => set.Object.InviteAsync());
 
         Assert.Contains("no peer of this node has the object", refused.Message, StringComparison.Ordinal);
-        await (await other.FollowSetAsync(set.Id)).WhenHereAsync();
+        await (await other.FollowAsync<SetHandle>(set.Id)).WhenHereAsync();
         await Eventually.Holds(async () => (await set.Object.ProgressAsync()).Peers > 0, "the peer takes part");
         Assert.True(ObjectInvitations.TryRead(await set.Object.InviteAsync(), out var invitation, out _));
         Assert.Equal([other.Address()], ObjectInvitations.PeersOf(invitation));

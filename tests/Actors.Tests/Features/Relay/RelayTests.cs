@@ -59,13 +59,13 @@ public sealed class RelayTests : IAsyncLifetime
         }
         await using (var bob = await Client(relay, "bob"))
         {
-            var copy = await bob.OpenSetAsync(id);
+            var copy = await bob.OpenAsync<SetHandle>(id);
             await Eventually.Holds(() => copy.ContainsAsync("from alice"), "bob has what alice wrote");
             await copy.AddAsync("from bob");
             await HasAll(relay, id, 3);
         }
         await using var again = await Client(relay, "alice");
-        var hers = await again.OpenSetAsync(id);
+        var hers = await again.OpenAsync<SetHandle>(id);
         await Eventually.Holds(() => hers.ContainsAsync("from bob"), "alice has what bob wrote");
     }
 
@@ -79,9 +79,10 @@ public sealed class RelayTests : IAsyncLifetime
             id = (await MeshNet.NewSet(alice, "s")).Id;
             await HasAll(relay, id, 1);
         }
-        await relay.DropAsync(id);
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Count == 0 && relay.Journal.Settings("relay/").Count == 0, "nothing of it is left");
-        Assert.Empty(await relay.ObjectsAsync());
+        await relay.Objects.DropAsync(id);
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count == 0 && relay.Journal.Settings("relay/").Count == 0,
+            "nothing of it is left");
+        Assert.Empty(await relay.Objects.ListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -117,17 +118,17 @@ public sealed class RelayTests : IAsyncLifetime
             await log.Says("is not hosted for");
             var set = await MeshNet.NewSet(await Client(relay, key: bob), "of bob");
             await HasAll(relay, set.Id, 1);
-            var objects = await relay.HostedAsync();
+            var objects = await relay.Peers.HostedAsync();
             Assert.Equal(2, objects.Count(o => o.Owner == alice.KeyId));
             Assert.All(objects, o => Assert.Equal(relay.Journal.BytesOf(o.Id), o.Bytes));
             hosted = objects.Select(o => o.Id);
         }
         await using var again = await Start(settings, folder: folder);
         var later = new LogProbe(again.System);
-        Assert.Equal(hosted, (await again.HostedAsync()).Select(o => o.Id));
+        Assert.Equal(hosted, (await again.Peers.HostedAsync()).Select(o => o.Id));
         await MeshNet.NewSet(await Client(again, key: alice), "of alice, later");
         await later.Says("is not hosted for");
-        Assert.Equal(hosted, (await again.HostedAsync()).Select(o => o.Id));
+        Assert.Equal(hosted, (await again.Peers.HostedAsync()).Select(o => o.Id));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -151,7 +152,7 @@ public sealed class RelayTests : IAsyncLifetime
         }
         Assert.Contains("Reject", transcripts[0], StringComparison.Ordinal);
         Assert.Single(transcripts.Distinct());
-        Assert.Equal([hosted.Id], (await relay.HostedAsync()).Select(o => o.Id));
+        Assert.Equal([hosted.Id], (await relay.Peers.HostedAsync()).Select(o => o.Id));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -169,11 +170,11 @@ public sealed class RelayTests : IAsyncLifetime
             {
                 if (await peer.NextMuxAsync() is not MuxFrame.Reject(var topic)) continue;
                 rejected.Add(topic);
-                if (rejected.Count % 10 == 0) most = Math.Max(most, (await relay.HostedAsync()).Count);
+                if (rejected.Count % 10 == 0) most = Math.Max(most, (await relay.Peers.HostedAsync()).Count);
             }
             Assert.InRange(most, 0, 40);
         }));
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Count == 0, "what could not be fetched takes no place");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count == 0, "what could not be fetched takes no place");
         Assert.Empty(relay.Journal.Settings("relay/"));
         var set = await MeshNet.NewSet(await Client(relay), "honest");
         await HasAll(relay, set.Id, 1);
@@ -192,14 +193,14 @@ public sealed class RelayTests : IAsyncLifetime
             await HasAll(relay, unused, 1);
             await HasAll(relay, used.Id, 1);
         }
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Count(o => o.Users > 0) == 1, "Bob has gone");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count(o => o.Users > 0) == 1, "Bob has gone");
         _clock.Pass(89);
         Assert.True(await MeshNet.Has(relay, unused));
         _clock.Pass(2);
         await Eventually.Holds(async () => !await MeshNet.Has(relay, unused), "it is dropped");
         await Eventually.Holds(() => relay.Journal.Settings("relay/").Count == 1, "and its record");
-        Assert.Equal([used.Id], (await relay.HostedAsync()).Select(o => o.Id));
-        await MeshNet.Syncs(used, await alice.OpenSetAsync(used.Id), "the other is not");
+        Assert.Equal([used.Id], (await relay.Peers.HostedAsync()).Select(o => o.Id));
+        await MeshNet.Syncs(used, await alice.OpenAsync<SetHandle>(used.Id), "the other is not");
         await using var again = await Client(relay, "bob");
         await HasAll(relay, unused, 1);
     }
@@ -211,18 +212,18 @@ public sealed class RelayTests : IAsyncLifetime
         ContentHash diary, home;
         await using (var lost = await Client(relay, "lost"))
         {
-            diary = (await lost.CreatePrivateTextAsync()).Id;
+            diary = (await lost.Objects.CreateAsync<TextHandle>(isPrivate: true)).Id;
             await lost.PrivateIndex.UpdateAsync();
             home = lost.PrivateIndex.Home.Id!.Value;
             await Eventually.Holds(async () => await MeshNet.Has(relay, diary) && await MeshNet.Has(relay, home), "both are hosted");
         }
-        await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Users == 0), "the device has gone");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).All(o => o.Users == 0), "the device has gone");
         await Eventually.Holds(async () =>
         {
             _clock.Pass(91);   // again, should news of a last use come late
-            return (await relay.HostedAsync()).All(o => o.Id != diary);
+            return (await relay.Peers.HostedAsync()).All(o => o.Id != diary);
         }, "the diary is dropped");
-        Assert.Equal([home], (await relay.HostedAsync()).Select(o => o.Id));
+        Assert.Equal([home], (await relay.Peers.HostedAsync()).Select(o => o.Id));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -235,9 +236,9 @@ public sealed class RelayTests : IAsyncLifetime
         {
             Relay = new() { Enabled = true, Quotas = new() { Retain = TimeSpan.FromDays(100_000) } }, Store = journal, Clock = _clock, Objects = new() { FetchTimeout = TimeSpan.FromSeconds(2) },
         });
-        Assert.Equal((id, owner, 1), (await relay.HostedAsync()).Select(o => (o.Id, o.Owner, o.Users)).Single());
+        Assert.Equal((id, owner, 1), (await relay.Peers.HostedAsync()).Select(o => (o.Id, o.Owner, o.Users)).Single());
         Assert.Single(journal.Settings("relay/"));
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Count == 0, "it takes no place any more");
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Count == 0, "it takes no place any more");
         Assert.Empty(journal.Settings("relay/"));
     }
 
@@ -257,7 +258,7 @@ public sealed class RelayTests : IAsyncLifetime
         await small.AddAsync("more");
         await HasAll(relay, small.Id, 2);
         await HasAll(relay, large.Id, 2);
-        Assert.Equal(RelayStop.ObjectBytes, (await relay.HostedAsync()).Single(o => o.Id == large.Id).Stopped);
+        Assert.Equal(RelayStop.ObjectBytes, (await relay.Peers.HostedAsync()).Single(o => o.Id == large.Id).Stopped);
         await Eventually.Holds(async () => (await NoRoom(alice)).SequenceEqual([new(large.Id, RelayLimit.Growth)]), "Alice is told why");
     }
 
@@ -268,7 +269,7 @@ public sealed class RelayTests : IAsyncLifetime
         ContentHash diary, home;
         await using (var offline = await _net.StartAsync("offline", new HhsSettings { DataDirectory = Path.Combine(_folders, "phone") }))
         {
-            var text = await offline.CreatePrivateTextAsync();
+            var text = await offline.Objects.CreateAsync<TextHandle>(isPrivate: true);
             for (int i = 0; i < 8; i++) await text.InsertAsync(0, "a");
             await offline.PrivateIndex.UpdateAsync();
             (diary, home) = (text.Id, offline.PrivateIndex.Home.Id!.Value);
@@ -282,21 +283,22 @@ public sealed class RelayTests : IAsyncLifetime
         var relay = await Start(new() { Quotas = new() { ObjectsPerKeyMax = 3 } });
         var phone = await Client(relay, "phone");
         await Eventually.Holds(async () => (await NoRoom(phone)).Count == 5, "five objects are refused");
-        Assert.Equal(new[] { home, sets[2], sets[4] }.Order(), (await relay.HostedAsync()).Select(o => o.Id));
+        Assert.Equal(new[] { home, sets[2], sets[4] }.Order(), (await relay.Peers.HostedAsync()).Select(o => o.Id));
         Assert.Equal(new[] { diary, sets[0], sets[1], sets[3], sets[5] }.Order(), (await NoRoom(phone)).Select(refused => refused.Id).Order());
         Assert.All(await NoRoom(phone), refused => Assert.Equal(RelayLimit.ObjectsPerKey, refused.Limit));
         Assert.Equal((phone.KeyId, RelayLimit.ObjectsPerKey), (await relay.HostingAsync()).Refused.Select(one => (one.Key, one.Limit)).Single());
 
-        await phone.DropAsync(sets[0]);
+        await phone.Objects.DropAsync(sets[0]);
         await Eventually.Holds(async () => (await NoRoom(phone)).Count == 4, "a dropped object is missed no more");
         await HasAll(relay, sets[2], 1);
-        await phone.DropAsync(sets[2]);
-        await Eventually.Holds(async () => (await relay.HostedAsync()).Single(o => o.Id == sets[2]).Users == 0, "the relay is done with it");
-        await relay.DropAsync(sets[2]);
+        await phone.Objects.DropAsync(sets[2]);
+        await Eventually.Holds(async () => (await relay.Peers.HostedAsync()).Single(o => o.Id == sets[2]).Users == 0, "the relay is done with it");
+        await relay.Objects.DropAsync(sets[2]);
         await Eventually.Holds(async () => (await NoRoom(phone)).Count == 3, "the free place is taken");
     }
 
-    private static async Task<IReadOnlyList<MeshProtocol.RefusedObject>> NoRoom(HhsNode node) => [.. (await node.PeersAsync()).SelectMany(peer => peer.NoRoomFor)];
+    private static async Task<IReadOnlyList<MeshProtocol.RefusedObject>> NoRoom(HhsNode node) =>
+        [.. (await node.Peers.ListAsync()).SelectMany(peer => peer.NoRoomFor)];
 
     [Fact(Timeout = Hang.Test)]
     public async Task What_a_hosted_object_is_judged_by_counts_for_the_same_key()
@@ -304,20 +306,20 @@ public sealed class RelayTests : IAsyncLifetime
         var relay = await Start(new() { Quotas = new() { ObjectsPerKeyMax = 1 } });
         var log = new LogProbe(relay.System);
         var (node, roomy) = (await _net.StartAsync("client", new() { Mesh = MeshNet.Quick with { OfferAgainEvery = TimeSpan.FromMilliseconds(100) } }), await Start(name: "roomy"));
-        var caps = await node.CreateCapabilitiesAsync("caps", new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        await node.OfferToAsync(caps.Id, new Audience.Keys([]));
-        var notes = await node.CreateLogAsync("notes", caps.Require(("append", "write")));
-        node.AddPeer(relay.Address());   // not before it is settled what is offered
-        node.AddPeer(roomy.Address());
+        var caps = await node.CapabilitiesAsync("caps", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        await node.Peers.OfferToAsync(caps.Id, new Audience.Keys([]));
+        var notes = await node.Objects.CreateAsync<LogHandle>("notes", authority: caps.Require(("append", "write")));
+        node.Peers.Add(relay.Address());   // not before it is settled what is offered
+        node.Peers.Add(roomy.Address());
         await log.Says($"{caps.Id} is not hosted for");
         Assert.False(await MeshNet.Has(relay, caps.Id));
 
         // The other has room. It asks whoever has the log for what the log is judged by, and takes the log's entries then.
         await notes.Object.AdvanceReferenceAsync();
-        await node.OfferToAsync(caps.Id, new Audience.Keys([roomy.KeyId]));
+        await node.Peers.OfferToAsync(caps.Id, new Audience.Keys([roomy.KeyId]));
         await HasAll(roomy, notes.Id, 2);
-        Assert.All(await roomy.HostedAsync(), o => Assert.Equal(node.KeyId, o.Owner));
-        Assert.Equal(2, (await roomy.HostedAsync()).Count);
+        Assert.All(await roomy.Peers.HostedAsync(), o => Assert.Equal(node.KeyId, o.Owner));
+        Assert.Equal(2, (await roomy.Peers.HostedAsync()).Count);
     }
 
     /// <summary>Clients of different relays meet, and go on when the one relay is gone.</summary>
@@ -325,15 +327,15 @@ public sealed class RelayTests : IAsyncLifetime
     public async Task Relays_that_name_one_another_host_the_same_objects()
     {
         var (one, other) = (await Start(), await Start(name: "other"));
-        one.AddPeer(other.Address());
-        other.AddPeer(one.Address());
+        one.Peers.Add(other.Address());
+        other.Peers.Add(one.Address());
         var alice = await Client(one);
         var set = await MeshNet.NewSet(alice, "s");
         await HasAll(other, set.Id, 1);
-        Assert.Equal(alice.KeyId, (await one.HostedAsync()).Single().Owner);
-        Assert.Equal(one.KeyId, (await other.HostedAsync()).Single().Owner);   // it hosts for whoever asked it
+        Assert.Equal(alice.KeyId, (await one.Peers.HostedAsync()).Single().Owner);
+        Assert.Equal(one.KeyId, (await other.Peers.HostedAsync()).Single().Owner);   // it hosts for whoever asked it
         var bob = await Client(other);
-        var copy = await bob.OpenSetAsync(set.Id);
+        var copy = await bob.OpenAsync<SetHandle>(set.Id);
         await MeshNet.Syncs(set, copy, "over two relays");
         await one.DisposeAsync();
         await copy.AddAsync("later");
@@ -368,7 +370,7 @@ public sealed class RelayTests : IAsyncLifetime
         new SyncMessage.InitResponse(id, create).Write(answer);
         await original.SendMuxAsync(new MuxFrame.TopicData(id.ToString(), answer.Written.ToArray()));
         await HasAll(relay, id, 1);
-        Assert.Equal(original.Identity.KeyId, (await relay.HostedAsync()).Single().Owner);
+        Assert.Equal(original.Identity.KeyId, (await relay.Peers.HostedAsync()).Single().Owner);
     }
 
     private Task<HhsNode> Start(RelaySettings? relay = null, TypeRegistry? types = null, string? folder = null, string? listen = null, TimeSpan? fetchTimeout = null, string name = "relay")
@@ -383,12 +385,13 @@ public sealed class RelayTests : IAsyncLifetime
 
     private Task<HhsNode> Client(HhsNode relay, string? folder = null, SecretKey? key = null) => _net.StartAsync($"client {Guid.NewGuid():N}".Replace(" ", "-", StringComparison.Ordinal), new HhsSettings
     {
-        Peers = [new(relay.KeyId.Hash, relay.Listening.Single(l => l.Scheme == "mem"))], Identity = key, DataDirectory = folder is null ? null : Path.Combine(_folders, folder),
+        Peers = [new(relay.KeyId.Hash, relay.Peers.Listening.Single(l => l.Scheme == "mem"))],
+        Identity = key, DataDirectory = folder is null ? null : Path.Combine(_folders, folder),
         Mesh = MeshNet.Quick with { OfferAgainEvery = TimeSpan.FromMilliseconds(100) },
     });
 
-    private static Uri Web(HhsNode node) => node.Listening.Single(l => l.Scheme == "ws");
+    private static Uri Web(HhsNode node) => node.Peers.Listening.Single(l => l.Scheme == "ws");
 
     private static Task HasAll(HhsNode node, ContentHash id, int entries) =>
-        Eventually.Holds(async () => (await node.ObjectsAsync()).Any(o => o.Id == id && o.Entries == entries), $"the relay has {entries} entries");
+        Eventually.Holds(async () => (await node.Objects.ListAsync()).Any(o => o.Id == id && o.Entries == entries), $"the relay has {entries} entries");
 }

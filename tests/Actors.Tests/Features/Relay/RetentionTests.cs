@@ -85,16 +85,16 @@ public sealed class RetentionTests : IAsyncLifetime
     private async Task<(ContentHash Album, ContentHash Photo, ContentHash Replaced)> UploadAsync(bool isPrivate)
     {
         await using var ann = await _net.StartAsync("ann", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
-        var album = isPrivate ? await ann.CreatePrivateRegisterAsync() : await ann.CreateRegisterAsync();
+        var album = await ann.Objects.CreateAsync<RegisterHandle>(isPrivate: isPrivate);
         var (replaced, photo) = (await SetAsync(), await SetAsync());
-        await Eventually.Holds(async () => (await _relay.ObjectsAsync()).Any(o => o.Id == album.Id && o.Entries >= 3), "the album is uploaded");
+        await Eventually.Holds(async () => (await _relay.Objects.ListAsync()).Any(o => o.Id == album.Id && o.Entries >= 3), "the album is uploaded");
         return (album.Id, photo.Id, replaced.Id);
 
         async Task<Attachment> SetAsync()
         {
             var file = await ann.Attachments.AddAsync(new MemoryStream([1]), "fern.jpg");
             await album.SetAsync(file.ToLiteral());
-            await Eventually.Holds(async () => (await _relay.ObjectsAsync()).Any(o => o.Id == file.Id && o.Entries == 2), "the file is uploaded");
+            await Eventually.Holds(async () => (await _relay.Objects.ListAsync()).Any(o => o.Id == file.Id && o.Entries == 2), "the file is uploaded");
             return file;
         }
     }
@@ -104,12 +104,12 @@ public sealed class RetentionTests : IAsyncLifetime
     {
         await StartOnAsync(day);
         await using var peer = await RawPeer.JoinedAsync(Address, id);
-        await Eventually.Holds(async () => (await _relay.HostedAsync()).Any(o => o.Id == id && o.LastUsed == _now), "the server has seen the use");
+        await Eventually.Holds(async () => (await _relay.Peers.HostedAsync()).Any(o => o.Id == id && o.LastUsed == _now), "the server has seen the use");
     }
 
-    private Uri Address => _relay.Listening.Single(address => address.Scheme == "ws");
+    private Uri Address => _relay.Peers.Listening.Single(address => address.Scheme == "ws");
 
-    private async Task<HashSet<ContentHash>> HostedAsync() => [.. (await _relay.HostedAsync()).Select(o => o.Id)];
+    private async Task<HashSet<ContentHash>> HostedAsync() => [.. (await _relay.Peers.HostedAsync()).Select(o => o.Id)];
 
     private sealed class StillClock(DateTimeOffset now) : TimeProvider
     {

@@ -116,7 +116,7 @@ public sealed class ConflictingTransactionsTests
         Assert.Equal(new SettledReason.NotAllowed("buy"), missing.Reason);
 
         var cyd = await pair.Join("cyd", pair.Bob);
-        var cyds = await cyd.OpenSpaceAsync(pair.Alices.Id);
+        var cyds = await cyd.OpenAsync<SpaceHandle>(pair.Alices.Id);
         foreach (var node in (HhsNode[])[cyd, pair.Bob])   // who is granted first goes first
         {
             await pair.Alices.Capabilities.AddIdentityAsync(node.PublicKey);
@@ -126,14 +126,14 @@ public sealed class ConflictingTransactionsTests
         await pair.Converge();
         await SpacePair.Converge(pair.Bobs, cyds);
         await pair.Part();
-        pair.Bob.Block(cyd.KeyId);
+        pair.Bob.Peers.Block(cyd.KeyId);
         await Mesh.MeshNet.PeerCount(cyd, 0);
 
         await pair.Alices.Capabilities.RevokeAsync(cyd.KeyId, "buy");
         var winner = await pair.Buy(cyds, 12, "cyd");
         var outcome = await pair.Buy(pair.Bobs, 12, "bob");
         await using var fates = outcome.FatesAsync(Cancel).GetAsyncEnumerator(Cancel);
-        pair.Bob.Unblock(cyd.KeyId);
+        pair.Bob.Peers.Unblock(cyd.KeyId);
         Assert.True(await fates.MoveNextAsync());
         Assert.Equal<ContentHash>([winner.Entry], Assert.IsType<TransactionFate.Pending>(fates.Current).Account.Winners.First);
         await pair.Meet();

@@ -21,10 +21,10 @@ public sealed class CopiedIdentityTests
         var log = new LogProbe(carrier.System);
         var original = await net.StartAsync("original", new() { Identity = key, Peers = [carrier.Address()] });
         var copy = await net.StartAsync("copy", new() { Identity = key, Peers = [carrier.Address()] });
-        var here = await original.CreateSpaceAsync();
+        var here = await original.Objects.CreateAsync<SpaceHandle>();
         var stock = await here.AddCounterAsync("stock", 10);
-        var carried = await carrier.OpenSpaceAsync(here.Id);
-        var there = await copy.OpenSpaceAsync(here.Id);
+        var carried = await carrier.OpenAsync<SpaceHandle>(here.Id);
+        var there = await copy.OpenAsync<SpaceHandle>(here.Id);
         await MeetAsync();
 
         await PartAsync();
@@ -68,13 +68,13 @@ public sealed class CopiedIdentityTests
 
         async Task PartAsync()
         {
-            carrier.Block(key.KeyId);
+            carrier.Peers.Block(key.KeyId);
             await MeshNet.PeerCount(carrier, 0);
         }
 
         async Task MeetAsync()
         {
-            carrier.Unblock(key.KeyId);
+            carrier.Peers.Unblock(key.KeyId);
             await SpacePair.Converge(here, carried);
             await SpacePair.Converge(there, carried);
             await SpacePair.Converge(here, there);
@@ -93,9 +93,9 @@ public sealed class CopiedIdentityTests
             for (int round = 0; round < 4; round++)
             {
                 await using var ann = await HhsNode.StartAsync(new() { DataDirectory = folder, Peers = [bob.Address()], ExtraTransports = [net.Transport], Mesh = MeshNet.Quick }, LogProbe.Config);
-                var space = bobs is null ? await ann.CreateSpaceAsync("s") : await ann.OpenSpaceAsync(bobs.Id);
+                var space = bobs is null ? await ann.Objects.CreateAsync<SpaceHandle>("s") : await ann.OpenAsync<SpaceHandle>(bobs.Id);
                 if (bobs is null) await space.AddCounterAsync("stock");
-                bobs ??= await bob.OpenSpaceAsync(space.Id);
+                bobs ??= await bob.OpenAsync<SpaceHandle>(space.Id);
                 await SpacePair.Converge(space, bobs);
                 var stock = await space.MemberAsync<CounterMember>("stock");
                 await Task.WhenAll(Enumerable.Range(0, 60).Select(i => (i % 3) switch

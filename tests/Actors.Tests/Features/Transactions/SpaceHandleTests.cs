@@ -15,7 +15,7 @@ public sealed class SpaceHandleTests
     public async Task A_condition_that_does_not_hold_is_told_with_what_was_seen_and_nothing_is_written()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync("s");
+        var space = await node.Objects.CreateAsync<SpaceHandle>("s");
         var seats = await space.AddRecordAsync("seats");
         var stock = await space.AddCounterAsync("stock", 3);
         await space.TransactAsync(tx => tx.Require(seats.IsFree(12)).Set(seats, 12, "ann").Decrement(stock));
@@ -34,7 +34,7 @@ public sealed class SpaceHandleTests
     public async Task Of_two_transactions_at_the_same_time_on_one_node_one_is_refused_with_the_reason()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync("s");
+        var space = await node.Objects.CreateAsync<SpaceHandle>("s");
         var seats = await space.AddRecordAsync("seats");
         var both = new[] { "ann", "bob" }.Select(who => space.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, who))).ToList();
         var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => Task.WhenAll(both));
@@ -46,7 +46,7 @@ public sealed class SpaceHandleTests
     public async Task A_read_shows_no_part_of_a_transaction()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync("bank");
+        var space = await node.Objects.CreateAsync<SpaceHandle>("bank");
         var one = await space.AddCounterAsync("one", 100);
         var other = await space.AddCounterAsync("other", 0);
         var moving = Task.WhenAll(Enumerable.Range(0, 50).Select(_ => space.TransactAsync(tx => tx.Require(one.AtLeast(1)).Decrement(one).Increment(other))));
@@ -64,7 +64,7 @@ public sealed class SpaceHandleTests
     public async Task Members_of_every_type_are_written_by_transactions_and_read_as_plain_values_at_any_version()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync("all");
+        var space = await node.Objects.CreateAsync<SpaceHandle>("all");
         var counter = await space.AddCounterAsync("counter", 5);
         var grow = await space.AddGrowSetAsync("grow", ["first"]);
         var list = await space.AddListAsync("list");
@@ -103,7 +103,7 @@ public sealed class SpaceHandleTests
     public async Task What_cannot_be_done_is_refused_and_the_space_goes_on()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync("s");
+        var space = await node.Objects.CreateAsync<SpaceHandle>("s");
         var text = await space.AddTextAsync("text");
         var stock = await space.AddCounterAsync("stock");
         await Refused("no member", () => space.TransactAsync(tx => tx.Increment(new CounterMember(CanonicalJson.Hash("nobody"), "ghost"))));
@@ -116,7 +116,7 @@ public sealed class SpaceHandleTests
         await Refused("no such member 'ghost'", () => space.MemberAsync<CounterMember>("ghost"));
         await space.AddCounterAsync("stock");
         await Refused("2 members are called 'stock'", () => space.MemberAsync<CounterMember>("stock"));
-        await Refused("not a space", async () => await node.OpenSpaceAsync((await node.CreateCounterAsync("c")).Id));
+        await Refused("not a space", async () => await node.OpenAsync<SpaceHandle>((await node.Objects.CreateAsync<CounterHandle>("c")).Id));
         Assert.Throws<InvalidOperationException>(() => space.Capabilities.Require(("add", "write")));
         Assert.True((await space.TransactAsync(tx => tx.Increment(stock))).IsLive);
     }
@@ -125,11 +125,11 @@ public sealed class SpaceHandleTests
     public async Task Where_nobody_may_seal_it_says_that_nothing_can_be_final()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var space = await node.CreateSpaceAsync(new SpaceOptions { Seed = "s", Creators = [node.PublicKey], HasNoSealAuthority = true });
+        var space = await node.SpaceAsync("s", options => options with { HasNoSealAuthority = true });
         var stock = await space.AddCounterAsync("stock");
         var outcome = await space.TransactAsync(tx => tx.Increment(stock));
         Assert.False(space.HasFinality || outcome.CanBeFinal || outcome.IsFinal);
-        await Refused("only the seal authority", space.SealAsync);
+        await Refused("only the seal authority", () => space.SealAsync());
         Assert.Empty(await space.EquivocationsAsync());
     }
 
@@ -142,7 +142,7 @@ public sealed class SpaceHandleTests
             ContentHash id, bought;
             await using (var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder }))
             {
-                var space = await node.CreateSpaceAsync("s");
+                var space = await node.Objects.CreateAsync<SpaceHandle>("s");
                 var seats = await space.AddRecordAsync("seats");
                 await space.AddTextAsync("notes");
                 bought = (await space.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, "ann"))).Entry;
@@ -150,7 +150,7 @@ public sealed class SpaceHandleTests
                 id = space.Id;
             }
             await using var again = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder });
-            var reopened = await again.OpenSpaceAsync(id);
+            var reopened = await again.OpenAsync<SpaceHandle>(id);
             var record = await reopened.MemberAsync<RecordMember>("seats");
             Assert.Equal("ann", ((await reopened.ReadAsync()).ValueOf(record, 1) as Literal.String)?.Value);
             Assert.True((await reopened.ExplainAsync(bought)).IsFinal);

@@ -26,11 +26,11 @@ internal sealed class SpacePair : IAsyncDisposable
     {
         var pair = new SpacePair();
         pair.Alice = await pair._net.StartAsync("alice");
-        pair.Alices = options is null ? await pair.Alice.CreateSpaceAsync("theatre") : await pair.Alice.CreateSpaceAsync(options(pair.Alice));
+        pair.Alices = await pair.Alice.SpaceAsync("theatre", defaults => options?.Invoke(pair.Alice) ?? defaults);
         pair.Seats = await pair.Alices.AddRecordAsync("seats");
         pair.Stock = await pair.Alices.AddCounterAsync("stock", 10);
         pair.Bob = await pair._net.StartAsync("bob", new() { Peers = [pair.Alice.Address()] });
-        pair.Bobs = await pair.Bob.OpenSpaceAsync(pair.Alices.Id);
+        pair.Bobs = await pair.Bob.OpenAsync<SpaceHandle>(pair.Alices.Id);
         await pair.Converge();
         return pair;
     }
@@ -39,13 +39,13 @@ internal sealed class SpacePair : IAsyncDisposable
 
     public async Task Part()
     {
-        Alice.Block(Bob.KeyId);
+        Alice.Peers.Block(Bob.KeyId);
         await MeshNet.PeerCount(Alice, 0);
     }
 
     public Task Meet()
     {
-        Alice.Unblock(Bob.KeyId);
+        Alice.Peers.Unblock(Bob.KeyId);
         return Converge();
     }
 

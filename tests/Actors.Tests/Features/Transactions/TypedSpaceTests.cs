@@ -78,7 +78,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
         await plain.TransactAsync((all, tx) => tx.Increment(all.Count).Add(all.Seen, "a").Insert(all.List, 0, "a").Append(all.Sales, "a")
             .Set(all.Seats, 12, "a").Set(all.Motto, "a").Remove(all.Tags, "a").Insert(all.Text, 0, "a"));
         await node.MapAsync<Sale>("sales");
-        await node.PrivateMapAsync<Sale>("diary");
+        await node.MapAsync<Sale>("diary", isPrivate: true);
         await Refused<HhsException>("not a space", node.SpaceAsync<Shop>("sales"));
         await Refused<HhsException>("not a space", node.SpaceAsync<Shop>("diary"));
         await Refused<HhsException>("'Sales' is a hhs-actors/log_v1, not a RecordMember", node.SpaceAsync<Changed>("plain"));
@@ -91,8 +91,8 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
         const string Reason = "Product.Stock is a [Counter], which a map of a space cannot have: take CountersMember";
         var node = await _net.StartAsync("ann");
         await Refused<HhsException>(Reason, node.SpaceAsync<Counted>("shop"));
-        Assert.Null(await node.IdOfAsync("shop"));
-        var space = await node.CreateSpaceAsync();
+        Assert.Null(await node.Objects.IdOfAsync("shop"));
+        var space = await node.Objects.CreateAsync<SpaceHandle>();
         await Refused<HhsException>(Reason, space.AddMapAsync<Product>("products"));
         Assert.Empty(await space.MembersAsync());
         await space.AddRecordAsync("products");
@@ -132,13 +132,13 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
         var (ann, bob, anns, bobs) = await PairAsync();
         await using var watcher = bobs.WatchReviewAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
         Assert.Empty(await NextAsync(watcher));
-        ann.Block(bob.KeyId);
+        ann.Peers.Block(bob.KeyId);
         await MeshNet.PeerCount(ann, 0);
         await anns.TransactAsync((shop, tx) => tx.Decrement(shop.Stock, "pen", 3));
         await bobs.TransactAsync((shop, tx) => tx.Require(shop.Stock.AtLeast("pen", 1)).Decrement(shop.Stock, "pen"), OnConflict.Void);
         var sale = await bobs.TransactAsync((shop, tx) => tx.Require(shop.Stock.AtLeast("pen", 2)).Decrement(shop.Stock, "pen").Decrement(shop.Stock, "pen")
             .Append(shop.Sales, new("pen", "Di")).Insert(shop.Wishes, 0, "ink").Put(shop.Articles, "pen", new("Pen", 2m)));
-        ann.Unblock(bob.KeyId);
+        ann.Peers.Unblock(bob.KeyId);
 
         var lost = Assert.Single(await NextAsync(watcher));
         Assert.Equal((sale.Entry, true, "Stock/pen atLeast 2 does not hold; seen: 0"), (lost.Entry, lost.IsOwn, lost.Reason));

@@ -20,7 +20,7 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
         byte[] bytes = SampleFiles.Bytes(70_000);
         var patient = new HhsSettings { Objects = new() { FetchTimeout = Hang.Wait } };
         await using var phone = await HhsNode.StartAsync(patient with { Listen = [new("ws://127.0.0.1:0")] });
-        var (plants, ivy) = (await phone.CreateRecordAsync(), await phone.Attachments.AddAsync(new MemoryStream(bytes), "ivy.jpg"));
+        var (plants, ivy) = (await phone.Objects.CreateAsync<RecordHandle>(), await phone.Attachments.AddAsync(new MemoryStream(bytes), "ivy.jpg"));
         await plants.SetAsync("ivy", ivy.ToLiteral());
         Actors.Attachments.Attachment fern;
         await using (var before = await Start()) fern = await before.Attachments.AddAsync(new MemoryStream(bytes), "fern.jpg");
@@ -45,14 +45,14 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
         await using (var one = await Start())
         await using (var other = await Start())
         {
-            var first = await one.CreateGrowSetAsync("first");
-            var second = await other.CreateGrowSetAsync("second");
+            var first = await one.Objects.CreateAsync<GrowSetHandle>("first");
+            var second = await other.Objects.CreateAsync<GrowSetHandle>("second");
             await Task.WhenAll(Write(first), Write(second));
             Assert.Equal(20, (await first.ElementsAsync()).Count);
         }
         await using var third = await Start();
-        Assert.Equal([21, 21], (await third.ObjectsAsync()).Select(o => o.Entries));
-        foreach (var (id, _) in await third.ObjectsAsync()) Assert.Equal(20, (await (await third.OpenGrowSetAsync(id)).ElementsAsync()).Count);
+        Assert.Equal([21, 21], (await third.Objects.ListAsync()).Select(o => o.Entries));
+        foreach (var (id, _) in await third.Objects.ListAsync()) Assert.Equal(20, (await (await third.OpenAsync<GrowSetHandle>(id)).ElementsAsync()).Count);
 
         static async Task Write(GrowSetHandle set)
         {
@@ -64,11 +64,11 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
     public async Task A_node_whose_object_was_taken_over_refuses_one_write_reads_anew_and_goes_on()
     {
         await using var one = await Start();
-        var mine = await one.CreateGrowSetAsync("contended");
+        var mine = await one.Objects.CreateAsync<GrowSetHandle>("contended");
         await mine.AddAsync("a");
 
         await using var other = await Start();
-        var theirs = await other.OpenGrowSetAsync(mine.Id);
+        var theirs = await other.OpenAsync<GrowSetHandle>(mine.Id);
         await theirs.AddAsync("b");
         Assert.Contains("acquired", (await Assert.ThrowsAsync<HhsException>(() => mine.AddAsync("lost"))).Message, StringComparison.Ordinal);
         await mine.AddAsync("c");

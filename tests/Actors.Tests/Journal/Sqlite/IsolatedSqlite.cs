@@ -39,7 +39,7 @@ internal sealed class IsolatedSqlite : AssemblyLoadContext
         context._missing = missing;
         var lambda = tests.ResolveMethod(test.Method.MetadataToken)!;
         string store = Path.Join(Directory.CreateDirectory(scratch.Beside("data")).FullName, "store.db");
-        lambda.Invoke(Activator.CreateInstance(lambda.DeclaringType!), BindingFlags.DoNotWrapExceptions, null, [store], null);
+        lambda.Invoke(Activator.CreateInstance(lambda.DeclaringType!), BindingFlags.DoNotWrapExceptions, binder: null, [store], culture: null);
     }
 
     protected override Assembly? Load(AssemblyName assemblyName)

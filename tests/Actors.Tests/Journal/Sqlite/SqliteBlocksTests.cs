@@ -187,7 +187,7 @@ public sealed class SqliteBlocksTests : IDisposable
         using (var journal = Open()) foreach (var chain in chains) journal.Append(Id, [.. chain]);
         _store.Harm("UPDATE block SET texts = x'00' WHERE place = (1 << 32) + 3");
         var report = SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db"));
-        Assert.Equal(new SqliteSalvage.Report(1, 180 - 6, 6), report);
+        Assert.Equal(new SqliteSalvage.Report(Objects: 1, Entries: 180 - 6, Lost: 6), report);
         using var fresh = SqliteJournal.Open(_store.Beside("fresh.db"));
         Assert.Equal(174, fresh.VerifyAll().Entries);
     }

@@ -21,7 +21,7 @@ public sealed class SqliteSalvageTests : IDisposable
     [Fact]
     public void An_intact_store_is_copied_whole()
     {
-        Assert.Equal(new SqliteSalvage.Report(2, 4000, 0), SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
+        Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 4000, Lost: 0), SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
         using var fresh = SqliteJournal.Open(_store.Beside("fresh.db"));
         Assert.Equal(_chain.Select(e => e.Entry), fresh.Names(ObjectId(2)));
         Assert.True(fresh.TryGetSetting("name", out _));
@@ -52,7 +52,8 @@ public sealed class SqliteSalvageTests : IDisposable
     public void Nothing_damaged_is_copied_nor_what_depends_on_it()
     {
         _store.Harm("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1990; UPDATE entry SET tags = x'00' WHERE place = (2 << 32) + 5");
-        Assert.Equal(new SqliteSalvage.Report(2, 1990 + 5, 10 + 1995), SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
+        Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 1990 + 5, Lost: 10 + 1995),
+            SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
         using var fresh = SqliteJournal.Open(_store.Beside("fresh.db"));
         Assert.Equal(1995, fresh.VerifyAll().Entries);
     }

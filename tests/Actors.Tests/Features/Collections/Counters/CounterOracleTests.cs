@@ -14,16 +14,16 @@ namespace Hhs.Actors.Tests.Counters;
 public sealed class CounterOracleTests
 {
     [Theory]
-    [InlineData(false, 0, 12)]
-    [InlineData(true, 100, 1)]
+    [InlineData(/* isPrivate */ false, /* first */ 0, /* seeds */ 12)]
+    [InlineData(/* isPrivate */ true, /* first */ 100, /* seeds */ 1)]
     public void A_number_is_the_last_count_and_each_addition_after_or_beside_it(bool isPrivate, int first, int seeds)
     {
         foreach (int seed in Enumerable.Range(first, seeds)) new History(seed, isPrivate).Run(steps: 70);
     }
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
-    [InlineData(false, 1_000, 500)]
-    [InlineData(true, 10_000, 30)]
+    [InlineData(/* isPrivate */ false, /* first */ 1_000, /* seeds */ 500)]
+    [InlineData(/* isPrivate */ true, /* first */ 10_000, /* seeds */ 30)]
     public void So_it_is_in_many_longer_histories(bool isPrivate, int first, int seeds)
     {
         foreach (int seed in Enumerable.Range(first, Edition.Of(seeds, inCi: seeds / 10))) new History(seed, isPrivate).Run(steps: 150);

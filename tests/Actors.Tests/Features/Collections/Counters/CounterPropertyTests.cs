@@ -81,7 +81,7 @@ public sealed class CounterPropertyTests : TwoNodes
         async Task<IReplicatedMap<Product>> OpenAsync()
         {
             var node = await StartAsync();
-            return isPrivate ? await node.PrivateMapAsync<Product>("products") : await node.MapAsync<Product>("products");
+            return await node.MapAsync<Product>("products", isPrivate);
         }
     }
 
@@ -107,7 +107,7 @@ public sealed class CounterPropertyTests : TwoNodes
             await sell();
             var add = new StoredItem(key, true, Literal.Map.Empty).Adding(stored, -1, start: 5);
             await record.Object.At(before).ApplyAsync(new MapMessages.Put([add]));
-            Assert.Equal(left, await record.ValueAsync($"{key}/{stored}", null, default));
+            Assert.Equal(left, await record.ValueAsync($"{key}/{stored}"));
         }
     }
 

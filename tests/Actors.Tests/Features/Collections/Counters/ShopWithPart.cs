@@ -28,7 +28,8 @@ internal sealed class ShopWithPart : IPayloadSource
         var fields = whole.Look((record, at) => record.StateAt(at).First(each => each.Name == StateNames.Fields).Items().ToArray());
         Array.Sort(fields, (one, other) => StateTree.Compare(one.Key, other.Key));
         SnapshotRange pen = new(StateNames.Fields, new StateRange.Keys("pen/"u8.ToArray(), (byte[])[.. "pen/"u8, 0xff]), fields, 0, fields.Length);
-        _replica = Replica.OpenPartialCopy(create, whole.Version, new([pen], "item pen"), this, _payloads.Add, TypeRegistry.BuiltIn, null, null);
+        _replica = Replica.OpenPartialCopy(
+            create, whole.Version, new([pen], "item pen"), this, _payloads.Add, TypeRegistry.BuiltIn, foreign: null, nonces: null);
     }
 
     public List<Entry> Written { get; } = [];

@@ -19,15 +19,15 @@ public sealed class BlindRelayTests
     {
         await using var relay = await StartRelayAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [relay.Address()] }, LogProbe.Config);
-        await using var bob = await HhsNode.StartAsync(new() { Peers = [Assert.Single(ann.Doors)] }, LogProbe.Config);
-        var list = await ann.CreateSetAsync(new SetOptions { Seed = "shopping" });
+        await using var bob = await HhsNode.StartAsync(new() { Peers = [Assert.Single(ann.Peers.Doors)] }, LogProbe.Config);
+        var list = await ann.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
         await list.AddAsync("bread");
-        var copy = await bob.OpenSetAsync(list.Id);
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
         await Eventually.Holds(async () => await copy.ContainsAsync("bread"), "what Ann wrote is there");
         await copy.AddAsync("milk");
         await Eventually.Holds(async () => await list.ContainsAsync("milk"), "what Bob wrote is there");
-        Assert.Empty(await relay.ObjectsAsync());
-        Assert.Empty(await relay.PeersAsync());
+        Assert.Empty(await relay.Objects.ListAsync());
+        Assert.Empty(await relay.Peers.ListAsync());
     }
 
     [Fact]
@@ -36,17 +36,17 @@ public sealed class BlindRelayTests
         var (key, at, store) = (SecretKey.Generate(SystemRandom.Instance), new Uri("ws://127.0.0.1:0"), Directory.CreateTempSubdirectory("hhs-door-").FullName);
         PeerAddress door;
         var relay = await StartRelayAsync(key, at);
-        at = relay.Listening[0];
-        await using (var ann = await HhsNode.StartAsync(new() { DataDirectory = store, Via = [relay.Address()] }, LogProbe.Config)) door = ann.Doors[0];
+        at = relay.Peers.Listening[0];
+        await using (var ann = await HhsNode.StartAsync(new() { DataDirectory = store, Via = [relay.Address()] }, LogProbe.Config)) door = ann.Peers.Doors[0];
         await using (var ann = await HhsNode.StartAsync(new() { DataDirectory = store, Via = [relay.Address()] }, LogProbe.Config))
         {
-            Assert.Equal(door, ann.Doors[0]);
+            Assert.Equal(door, ann.Peers.Doors[0]);
             await relay.DisposeAsync();
             relay = await StartRelayAsync(key, at);
             await using var bob = await HhsNode.StartAsync(new() { Peers = [door] }, LogProbe.Config);
-            var list = await bob.CreateSetAsync(new SetOptions { Seed = "shopping" });
-            await ann.OpenSetAsync(list.Id);
-            await Eventually.Holds(async () => (await bob.PeersAsync()).Any(peer => peer.KeyId == ann.KeyId), "Bob has got through");
+            var list = await bob.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
+            await ann.OpenAsync<SetHandle>(list.Id);
+            await Eventually.Holds(async () => (await bob.Peers.ListAsync()).Any(peer => peer.KeyId == ann.KeyId), "Bob has got through");
         }
         await relay.DisposeAsync();
         Directory.Delete(store, recursive: true);
@@ -61,7 +61,7 @@ public sealed class BlindRelayTests
         await relay.DisposeAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [address] }, LogProbe.Config);
         await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()) is [{ } trouble] && trouble.Relay == address && $"{trouble}".Contains("Connection refused. It is tried again"), "Ann is told");
-        await using var again = await StartRelayAsync(key, relay.Listening[0]);
+        await using var again = await StartRelayAsync(key, relay.Peers.Listening[0]);
         await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()).Length == 0, "the relay is back");
     }
 
@@ -71,12 +71,12 @@ public sealed class BlindRelayTests
     {
         await using var relay = await StartRelayAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [relay.Address()] }, LogProbe.Config);
-        await using var bob = await HhsNode.StartAsync(new() { Peers = [Assert.Single(ann.Doors)] }, LogProbe.Config);
-        var list = await ann.CreateSetAsync(new SetOptions { Seed = "shopping" });
-        var copy = await bob.OpenSetAsync(list.Id);
+        await using var bob = await HhsNode.StartAsync(new() { Peers = [Assert.Single(ann.Peers.Doors)] }, LogProbe.Config);
+        var list = await ann.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
+        var copy = await bob.OpenAsync<SetHandle>(list.Id);
 
         // Eve stands by, calls herself, and does not read what comes.
-        var (at, secret, cancel) = (relay.Listening[0], new byte[RelayedAddress.SecretBytes], TestContext.Current.CancellationToken);
+        var (at, secret, cancel) = (relay.Peers.Listening[0], new byte[RelayedAddress.SecretBytes], TestContext.Current.CancellationToken);
         await using var eve = await RawPeer.ConnectAsync(RelayedAddress.At(at, RelayedAddress.RegisterPath));
         await eve.HandshakeAsync(KeyAgreement.Native);
         await eve.SendSealedAsync(new BlindRelayMessage.Stand(secret).Write());
@@ -107,7 +107,8 @@ public sealed class BlindRelayTests
     {
         await using var relay = await StartRelayAsync();
         var transport = new WebSocketTransport(new());
-        var failure = await Assert.ThrowsAsync<TransportException>(() => transport.DialAsync(new($"{relay.Listening[0]}to/0123456789abcdefghijkl"), default));
+        var failure =
+            await Assert.ThrowsAsync<TransportException>(() => transport.DialAsync(new($"{relay.Peers.Listening[0]}to/0123456789abcdefghijkl"), default));
         Assert.Contains("the peer behind this relay is offline", failure.Message, StringComparison.Ordinal);
     }
 

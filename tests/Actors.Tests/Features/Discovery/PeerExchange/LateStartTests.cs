@@ -18,7 +18,7 @@ public sealed class LateStartTests
         var store = new MemoryJournal();
         var noTcp = new DialRecorder { Scheme = "tcp" };   // so nobody dials the announced address
         await using var ann = await HhsNode.StartAsync(new() { Store = store, Listen = [new("ws://127.0.0.1:0")], ExtraTransports = [noTcp] });
-        var shopping = await ann.CreateSetAsync();
+        var shopping = await ann.Objects.CreateAsync<SetHandle>();
 
         var system = ActorSystem.Create("bob", ConfigurationFactory.ParseString($$"""
             held { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 1 }
@@ -29,7 +29,7 @@ public sealed class LateStartTests
         {
             system.Dispatchers.Lookup("held").Schedule(() => mayStart.Task.Wait());
             await using var bob = await HhsNode.StartInAsync(system, new() { Peers = [ann.Address()], Announce = [new(Announced)] });
-            await bob.OpenSetAsync(shopping.Id);
+            await bob.OpenAsync<SetHandle>(shopping.Id);
             mayStart.SetResult();
 
             await Eventually.Holds(

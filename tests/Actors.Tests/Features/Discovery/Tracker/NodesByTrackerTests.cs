@@ -15,10 +15,10 @@ public sealed class NodesByTrackerTests
         var tracker = await bench.TrackAsync();
         await using var one = await StartAsync(tracker);
         await using var two = await StartAsync(tracker);
-        var set = await one.CreateSetAsync(new SetOptions { Seed = "found by its id" });
+        var set = await one.Objects.CreateTypeScriptSetAsync(new() { Seed = "found by its id" });
         await set.AddAsync("bread");
         await tracker.Holds(1);
-        var copy = await two.OpenSetAsync(set.Id);
+        var copy = await two.OpenAsync<SetHandle>(set.Id);
         await Eventually.Holds(() => copy.ContainsAsync("bread"), "what the one wrote reaches the other");
         await tracker.Holds(2);
     }
@@ -33,14 +33,14 @@ public sealed class NodesByTrackerTests
         ContentHash id;
         await using (var maker = await HhsNode.StartAsync(new HhsSettings { Peers = [relay.Address()] }))
         {
-            var set = await maker.CreateSetAsync(new SetOptions { Seed = "hosted" });
+            var set = await maker.Objects.CreateTypeScriptSetAsync(new() { Seed = "hosted" });
             await set.AddAsync("bread");
             id = set.Id;
-            await Eventually.Holds(async () => (await relay.ObjectsAsync()).Any(o => o.Id == id && o.Entries == 2), "the relay has it");
+            await Eventually.Holds(async () => (await relay.Objects.ListAsync()).Any(o => o.Id == id && o.Entries == 2), "the relay has it");
         }
         await tracker.Holds(1);
         await using var two = await StartAsync(tracker);
-        var copy = await two.OpenSetAsync(id);
+        var copy = await two.OpenAsync<SetHandle>(id);
         await Eventually.Holds(() => copy.ContainsAsync("bread"), "it is found at the relay");
     }
 

@@ -26,12 +26,12 @@ public sealed class EditRightsTests : IAsyncLifetime
     public async Task A_replacement_is_written_only_if_its_author_may_delete_now(string right)
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
-        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
+        var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
         bool isGranted = right is "granted since", isRevoked = right.StartsWith("revoked", StringComparison.Ordinal);
         await caps.AddIdentityAsync(bob.PublicKey);
         await caps.GrantAsync(bob.KeyId, "write");
         if (isRevoked) await caps.GrantAsync(bob.KeyId, "erase");
-        var text = await _node.CreateTextAsync(authority: caps.Require(("insert", "write"), ("delete", "erase")));
+        var text = await _node.Objects.CreateAsync<TextHandle>(authority: caps.Require(("insert", "write"), ("delete", "erase")));
         await text.Object.AdvanceReferenceAsync();
         await text.InsertAsync(0, "old");
         var old = await VersionOf(text);
@@ -39,7 +39,7 @@ public sealed class EditRightsTests : IAsyncLifetime
         if (isGranted) await caps.GrantAsync(bob.KeyId, "erase");
         if (isRevoked) await caps.RevokeAsync(bob.KeyId, "erase");
         if (isGranted || isRevoked) await text.Object.AdvanceReferenceAsync();
-        var copy = await bob.FollowTextAsync(text.Id);
+        var copy = await bob.FollowAsync<TextHandle>(text.Id);
         await copy.Object.WhenHereAsync(Cancel);
         await Eventually.Holds(async () => (await VersionOf(copy)).Equals(await VersionOf(text)), "Bob has all");
 
@@ -54,8 +54,8 @@ public sealed class EditRightsTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_edit_that_is_refused_after_it_has_written_something_is_not_tried_again()
     {
-        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
-        var text = await _node.CreateTextAsync(authority: caps.Require(("insert", "write")));
+        var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        var text = await _node.Objects.CreateAsync<TextHandle>(authority: caps.Require(("insert", "write")));
         var shown = await VersionOf(text);
         await text.Object.AdvanceReferenceAsync();   // a later version with the same text
         var host = DispatchProxy.Create<IObjectHost, HalfWritingHost>();

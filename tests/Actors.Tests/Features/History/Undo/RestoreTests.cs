@@ -26,7 +26,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_nested_object_is_restored_alone_and_once_when_two_ask_at_the_same_time(bool isPrivate)
     {
-        var record = new RecordHandle(await (isPrivate ? _node.CreatePrivateAsync(RecordPayloads.Create("r")) : _node.CreateAsync(RecordPayloads.Create("r"))));
+        var record = new RecordHandle(await _node.Objects.CreateAsync(RecordPayloads.Create("r"), isPrivate));
         var empty = await VersionOf(record.Object);
         var text = new TextHandle(await record.AddNestedAsync("notes", TextPayloads.Create("notes")));
         var counter = new CounterHandle(await record.AddNestedAsync("count", CounterPayloads.Create("count", 3)));
@@ -47,7 +47,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_restore_on_what_was_shown_leaves_what_came_since()
     {
-        var text = await _node.CreateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one");
         var version = await VersionOf(text.Object);
         await text.InsertAsync(3, " two");
@@ -63,7 +63,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_write_that_comes_to_nothing_leaves_a_handle_at_its_version(bool isAboutMembers)
     {
-        var text = await _node.CreatePrivateTextAsync();
+        var text = await _node.Objects.CreateAsync<TextHandle>(isPrivate: true);
         await text.InsertAsync(0, "one");
         var version = await VersionOf(text.Object);
         var seen = text.At(version);
@@ -76,7 +76,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task A_write_in_a_step_keeps_all_of_its_byline()
     {
-        var text = (await _node.CreateTextAsync()).Object;
+        var text = (await _node.Objects.CreateAsync<TextHandle>()).Object;
         await new Writer("Ann").DoAsync(() => text.ApplyAsync(new TextMessages.Insert(0, "x"), new Byline(Mark: "AAAAAAAB") { Prefix = "line1" }), Cancel);
         var stamp = Model.Types.Stamp.In((Model.Json.Literal.Map)(await text.LogAsync(Cancel).LastAsync(Cancel)).Payload);
         Assert.Equal(("line1", "AAAAAAAB", "Ann"), (stamp?.Prefix, stamp?.Mark, stamp?.Name));
@@ -85,11 +85,11 @@ public sealed class RestoreTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Types_without_undo_and_unknown_versions_are_refused_by_name()
     {
-        var log = await _node.CreatePrivateLogAsync();
+        var log = await _node.Objects.CreateAsync<LogHandle>(isPrivate: true);
         ObjectHandle[] all =
         [
-            log.Object, (await _node.CreateGrowSetAsync()).Object, (await _node.CreateSpaceAsync()).Object,
-            (await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] })).Object,
+            log.Object, (await _node.Objects.CreateAsync<GrowSetHandle>()).Object, (await _node.Objects.CreateAsync<SpaceHandle>()).Object,
+            (await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] })).Object,
         ];
         foreach (var each in all)
         {
@@ -100,7 +100,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Empty(await log.Object.UndoAsync(appended));
         Assert.Equal(appended, await log.Object.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting(appended)));
 
-        var text = (await _node.CreateTextAsync()).Object;
+        var text = (await _node.Objects.CreateAsync<TextHandle>()).Object;
         Assert.EndsWith($"lacks entry {log.Id}", await RefusalAsync(() => text.RestoreAsync([log.Id])), StringComparison.Ordinal);
         Assert.EndsWith($"lacks entry {log.Id}", await RefusalAsync(() => text.UndoAsync([log.Id])), StringComparison.Ordinal);
     }
@@ -109,16 +109,16 @@ public sealed class RestoreTests : IAsyncLifetime
     public async Task A_restore_that_lacks_one_of_its_rights_writes_nothing()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
-        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
+        var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
         await caps.AddIdentityAsync(bob.PublicKey);
         await caps.GrantAsync(bob.KeyId, "write");
-        var text = await _node.CreateTextAsync(authority: caps.Require(("insert", "write"), ("delete", "erase")));
+        var text = await _node.Objects.CreateAsync<TextHandle>(authority: caps.Require(("insert", "write"), ("delete", "erase")));
         var advance = await text.Object.AdvanceReferenceAsync();
         await text.InsertAsync(0, "old");
         var version = await VersionOf(text.Object);
         await text.DeleteAsync(0, 3);
         await text.InsertAsync(0, "new");
-        var copy = await bob.FollowTextAsync(text.Id);
+        var copy = await bob.FollowAsync<TextHandle>(text.Id);
         await Eventually.Holds(async () => await EntriesOf(copy.Object) == 5, "Bob has all");
 
         Assert.Contains("'erase'", await RefusalAsync(() => copy.Object.RestoreAsync(version)), StringComparison.Ordinal);
@@ -133,10 +133,10 @@ public sealed class RestoreTests : IAsyncLifetime
     public async Task A_write_that_is_void_by_now_has_nothing_to_undo_and_a_restore_brings_it_back()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
-        var counter = await _node.CreatePrivateCounterAsync();
-        await counter.Object.AddMemberAsync(await bob.CardAsync());
+        var counter = await _node.Objects.CreateAsync<CounterHandle>(isPrivate: true);
+        await counter.Object.AddMemberAsync(await bob.Devices.CardAsync());
         var before = await VersionOf(counter.Object);
-        var copy = await bob.FollowCounterAsync(counter.Id);
+        var copy = await bob.FollowAsync<CounterHandle>(counter.Id);
         await Eventually.Holds(async () => await EntriesOf(copy.Object) == (await counter.Object.StatusAsync()).Entries, "Bob is let in");
         var added = await copy.IncrementAsync(5);
         await Eventually.Holds(async () => await counter.ValueAsync() == 5, "Bob's write is here");
