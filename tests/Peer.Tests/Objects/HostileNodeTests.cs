@@ -32,9 +32,7 @@ public sealed class HostileNodeTests
         tab.AddPeer(liar.Address);
         var copy = await tab.FollowAsync(log[0].Hash);
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);
-        // What a type refuses may come from a relay that cannot read it.
-        if (lie == "signature") await Eventually.Holds(() => liar.Lies > 2, "the next lie is heard, too");
-        else await Eventually.Holds(() => tab.Peers is [{ IsConnected: false, Trouble: not null }], "the liar is disconnected");
+        await Eventually.Holds(() => tab.Peers is [{ IsConnected: false, Trouble: not null }], "the liar is disconnected");
         Assert.True(liar.Lies > 0);
         Assert.Equal(1, (await copy.StatusAsync()).Entries);
     }
