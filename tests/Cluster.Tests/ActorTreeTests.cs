@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
 
 namespace Hhs.Cluster.Tests;
@@ -8,7 +9,7 @@ public sealed class ActorTreeTests
     public async Task Each_node_shows_the_objects_that_are_there_and_what_every_actor_is_for()
     {
         await using var cluster = await TestCluster.OfAsync(2);
-        var sets = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => cluster[0].CreateSetAsync()));
+        var sets = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => cluster[0].Objects.CreateAsync<SetHandle>()));
         var trees = cluster.Nodes.Select(node => node.Actors("objects")!).ToArray();
         var objects = trees.SelectMany(tree => tree.Children.Single(child => child.Name == "registry").Children).Select(child => child.Name).Where(name => name != "sleepers");
         Assert.Equal(sets.Select(set => Placement.ObjectMessageExtractor.NameOf(set.Id)).Order(StringComparer.Ordinal), objects.Order(StringComparer.Ordinal));

@@ -8,7 +8,6 @@ using Hhs.Actors.Tests;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols;
 
 namespace Hhs.Cluster.Tests;
@@ -52,7 +51,7 @@ public sealed class AnnouncementsTests(ITestOutputHelper output)
     {
         for (int i = 0; ; i++)
         {
-            var set = await any.CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+            var set = await any.Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" });
             if (await TestCluster.HasAsync(there, set.Id)) return set;
         }
     }

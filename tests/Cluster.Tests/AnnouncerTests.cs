@@ -7,7 +7,6 @@ using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols.Handshake;
 
 namespace Hhs.Cluster.Tests;
@@ -26,7 +25,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
     {
         var (tracker, address) = await TrackAsync();
         await using var cluster = await TestCluster.OfAsync(3, settings => settings with { Trackers = [address] });
-        var made = await cluster[2].CreateSetAsync(new SetOptions { Seed = "of all" });
+        var made = await cluster[2].Objects.CreateTypeScriptSetAsync(new() { Seed = "of all" });
         var client = _system.ActorOf(TrackerClientActor.Props(new(
             address, HandshakeSettings.For(SecretKey.Generate(SystemRandom.Instance)), SystemRandom.Instance, _transports, new MemoryJournal(), [], new())));
         await Names(client, made.Id, cluster);
@@ -62,7 +61,9 @@ public sealed class AnnouncerTests : IAsyncDisposable
     }
 
     private static Task Names(IActorRef client, ContentHash id, TestCluster cluster) => Eventually.Holds(
-        async () => (await FindAsync(client, id)).ToHashSet(StringComparer.Ordinal).SetEquals(cluster.Nodes.SelectMany(n => n.Listening).Select(a => a.OriginalString.TrimEnd('/'))), "all nodes are named, and no others");
+        async () => (await FindAsync(client, id)).ToHashSet(StringComparer.Ordinal)
+            .SetEquals(cluster.Nodes.SelectMany(n => n.Peers.Listening).Select(a => a.OriginalString.TrimEnd('/'))),
+        "all nodes are named, and no others");
 
     private static async Task<IReadOnlyList<string>> FindAsync(IActorRef client, ContentHash id) =>
         [.. (await client.Ask<DiscoveryProtocol.Found>(new DiscoveryProtocol.Find(id, ["ws"], 10), Eventually.Patience)).Candidates.Select(c => c.Address)];

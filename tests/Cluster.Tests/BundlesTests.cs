@@ -12,7 +12,7 @@ public sealed class BundlesTests
     public void What_is_said_to_all_is_one_bundle()
     {
         var bundles = new MessageBundles();
-        for (int route = 1; route <= 300; route++) bundles.Add(new(route, 1, 1), new byte[] { 1, 2, 3 });
+        for (int route = 1; route <= 300; route++) bundles.Add(new(route, Number: 1, Channel: 1), new byte[] { 1, 2, 3 });
         var one = Assert.Single(bundles.All);
         Assert.Equal(Enumerable.Range(1, 300).Select(r => (long)r), one.To.Select(t => t.Route));
     }

@@ -16,7 +16,7 @@ public sealed class CounterPropertyTests
         await Eventually.Holds(async () => await maps[1].GetAsync("front") is not null, "the other node has it");
         await Task.WhenAll(Enumerable.Range(0, 6).Select(i => maps[i % 2].UpdateAsync("front", till => new(till.Takings + 1.10m))));
         foreach (var map in maps) await (await map.RecordAsync()).Object.ApplyAsync(new AdditionMessages.Add("front", [("Takings", 0.10m)]));
-        Assert.Equal(6.8, await (await maps[0].RecordAsync()).ValueAsync("front/Takings", null, default));
+        Assert.Equal(6.8, await (await maps[0].RecordAsync()).ValueAsync("front/Takings"));
     }
 
     private sealed record Till([Counter] decimal Takings);

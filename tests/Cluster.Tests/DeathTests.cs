@@ -6,7 +6,6 @@ using Hhs.Actors.Tests;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Actors.Settings;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -20,9 +19,9 @@ public sealed class DeathTests
         await using var cluster = await TestCluster.OfAsync(3);
         var here = cluster[0];
         var cancel = TestContext.Current.CancellationToken;
-        var set = await AtAsync(cluster[2], seed => here.CreateSetAsync(new SetOptions { Seed = seed }), s => s.Object);
-        var caps = await AtAsync(cluster[2], seed => here.CreateCapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);
-        var counter = await AtAsync(here, seed => here.CreateCounterAsync(seed, authority: caps.Require(("add", "vote"))), c => c.Object);
+        var set = await AtAsync(cluster[2], seed => here.Objects.CreateTypeScriptSetAsync(new() { Seed = seed }), s => s.Object);
+        var caps = await AtAsync(cluster[2], seed => here.CapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);
+        var counter = await AtAsync(here, seed => here.Objects.CreateAsync<CounterHandle>(seed, authority: caps.Require(("add", "vote"))), c => c.Object);
         await counter.IncrementAsync();
         await HearsOfAsync(counter, await caps.AddIdentityAsync(SecretKey.Generate(SystemRandom.Instance).PublicKey));
         await using var changes = set.ChangesAsync(cancel).GetAsyncEnumerator(cancel);

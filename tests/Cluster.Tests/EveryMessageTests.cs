@@ -7,6 +7,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
+using Hhs.Actors.Tests;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -41,11 +42,12 @@ public sealed class EveryMessageTests : IAsyncLifetime
     {
         _cluster = await TestCluster.OfAsync(2);
         foreach (var create in typeof(HhsNode).GetMethods().Where(IsCreateOfNew)) _targets.Add(Of(await ElsewhereAsync(() => CreateAsync(create))));
-        _targets.Add(Of(await ElsewhereAsync(async () => (await Here.CreateSetAsync(new SetOptions { Seed = HhsNode.NewSeed() })).Object)));
+        _targets.Add(Of(await ElsewhereAsync(async () => (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = HhsNode.NewSeed() })).Object)));
 
-        var sets = await ElsewhereAsync(async () => (await Here.CreateSetAsync(new SetOptions { Seed = HhsNode.NewSeed(), ContentType = SetType.Id })).Object);
+        var sets = await ElsewhereAsync(async () =>
+            (await Here.Objects.CreateTypeScriptSetAsync(new() { Seed = HhsNode.NewSeed(), ContentType = SetType.Id })).Object);
         _targets.Add(new(sets, await new SetHandle(sets).AddNestedSetAsync(new SetOptions { Seed = "nested" })));
-        var record = await ElsewhereAsync(async () => (await Here.CreateRecordAsync()).Object);
+        var record = await ElsewhereAsync(async () => (await Here.Objects.CreateAsync<RecordHandle>()).Object);
         _targets.Add(new(record, (await new RecordHandle(record).AddNestedAsync("nested", CounterPayloads.Create("nested"))).Id));
         var space = new SpaceHandle(TargetOf(SpaceType.Id), null);
         var stock = await space.AddCounterAsync("stock", 1);

@@ -8,7 +8,6 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Cluster.Tests;
@@ -28,7 +27,7 @@ public sealed class FacadeTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Counters_registers_and_records()
     {
-        var counter = await ElsewhereAsync(seed => Here.CreateCounterAsync(seed, initial: long.MaxValue), c => c.Object);
+        var counter = await ElsewhereAsync(seed => Here.CounterAsync($"counter of {seed}", initial: long.MaxValue), c => c.Object);
         var past = (await counter.Object.StatusAsync()).Frontier;
         await counter.IncrementAsync(5);
         Assert.Equal((BigInteger)long.MaxValue + 5, await counter.ValueAsync());
@@ -43,14 +42,15 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.True(await ann.UndoAsync());
         Assert.Equal(long.MaxValue, await counter.ValueAsync());
 
-        var register = await ElsewhereAsync(seed => Here.CreateRegisterAsync(seed), r => r.Object);
+        var register = await ElsewhereAsync(seed => Here.Objects.CreateAsync<RegisterHandle>(seed), r => r.Object);
         await register.SetAsync(Literal.Map.Of(("yes", true), ("no", false), ("many", new Literal.Array(1, "two", 3.5))));
         Assert.True(((Literal.Map)(await register.ValueAsync())!).TryGet("yes", out var yes) && yes.Equals(Literal.Boolean.True));
         Assert.Single(await register.CandidatesAsync());
         await register.ClearAsync();
         Assert.Null(await register.ValueAsync());
 
-        var record = await ElsewhereAsync(seed => Here.CreateRecordAsync(seed, isOpen: true, schema: new Dictionary<string, FieldRule>()), r => r.Object);
+        var record = await ElsewhereAsync(
+            seed => Here.RecordAsync($"record of {seed}", isOpen: true, schema: new Dictionary<string, FieldRule>()), r => r.Object);
         await record.SetAsync(("name", "x"), ("age", 3));
         await record.RemoveAsync("age");
         Assert.Equal((Literal)"x", await record.ValueAsync("name"));
@@ -61,9 +61,9 @@ public sealed class FacadeTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Objects_are_deleted_for_the_whole_cluster()
     {
-        var counter = await ElsewhereAsync(seed => Here.CreateCounterAsync(seed), c => c.Object);
-        await Here.DropAsync(counter.Id);
-        Assert.DoesNotContain(counter.Id, (await _cluster[1].ObjectsAsync()).Select(o => o.Id));
+        var counter = await ElsewhereAsync(seed => Here.Objects.CreateAsync<CounterHandle>(seed), c => c.Object);
+        await Here.Objects.DropAsync(counter.Id);
+        Assert.DoesNotContain(counter.Id, (await _cluster[1].Objects.ListAsync()).Select(o => o.Id));
         await Assert.ThrowsAsync<ObjectNotHereException>(() => counter.IncrementAsync(1));
     }
 
@@ -75,26 +75,26 @@ public sealed class FacadeTests : IAsyncLifetime
         int made = 0;
         do steps = await Here.ListAsync<Step>($"steps {made++}");
         while (!await TestCluster.HasAsync(_cluster[1], (await steps.Items.RecordAsync()).Id));
-        string mix = await steps.AddAsync(new("mix", 5, null));
-        string bake = await steps.InsertAsync(0, new("bake", 40, "hot"));
+        string mix = await steps.AddAsync(new("mix", Minutes: 5, Note: null));
+        string bake = await steps.InsertAsync(0, new("bake", Minutes: 40, Note: "hot"));
         await steps.MoveAsync(mix, 0);
         await steps.UpdateAsync(bake, step => step with { Minutes = 35 });
-        Assert.Equal([new(mix, new("mix", 5, null)), new(bake, new("bake", 35, "hot"))], await steps.ToListAsync());
+        Assert.Equal([new(mix, new("mix", Minutes: 5, Note: null)), new(bake, new("bake", Minutes: 35, Note: "hot"))], await steps.ToListAsync());
         Assert.Equal(bake, (await steps.Items.WhereAsync(step => step.Minutes, 35)).Single().Key);
         await using var changes = steps.ChangesAsync(true, TestContext.Current.CancellationToken).GetAsyncEnumerator();
         Assert.True(await changes.MoveNextAsync());
         Assert.Equal((mix, 0), (changes.Current.Key, changes.Current.Index));
 
-        var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed), s => s.Object);
+        var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed), s => s.Object);
         var stock = await space.AddMapAsync<Step>("stock");
-        await space.TransactAsync(tx => tx.Require(stock.Lacks("a")).Put(stock, "a", new("mix", 5, null)));
-        Assert.Equal(new("mix", 5, null), (await space.ReadAsync()).ItemOf(stock, "a"));
+        await space.TransactAsync(tx => tx.Require(stock.Lacks("a")).Put(stock, "a", new("mix", Minutes: 5, Note: null)));
+        Assert.Equal(new("mix", Minutes: 5, Note: null), (await space.ReadAsync()).ItemOf(stock, "a"));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task Edits_of_SQL_tables()
     {
-        var list = await ElsewhereAsync(seed => Here.CreateSequenceAsync(seed), made => made.Object);
+        var list = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SequenceHandle>(seed), made => made.Object);
         var (source, before) = (list.Object, (await list.Object.StatusAsync()).Frontier);
         var first = new TableMessages.Leading(new TableMessages.PlaceItems(["a", "b"], null, int.MaxValue), [new SequenceMessages.Insert(0, "c")]);
         await source.At(before).ApplyAllAsync([new ObjectMessages.Marked("sql.1.2", first)]);
@@ -104,7 +104,7 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal([($"{entry}.1", 0, (Literal)"b")], await source.AskAsync<IReadOnlyList<(string, int, Literal)>>(new TableMessages.FindItems([$"{entry}.1", "none"])));
         Assert.Empty(await source.AskAsync<IReadOnlyList<Literal>>(new TableMessages.FindElements([entry])));
 
-        var record = await ElsewhereAsync(seed => Here.CreateRecordAsync(seed), made => made.Object);
+        var record = await ElsewhereAsync(seed => Here.Objects.CreateAsync<RecordHandle>(seed), made => made.Object);
         await record.Object.ApplyAllAsync([new ListMessages.Begin(), new ListMessages.Insert(0, ["a"])]);
         Assert.Single(await record.Object.AskAsync<IReadOnlyList<(string, Literal.Map)>>(new TableMessages.PlanForget(["a"])));
         await record.SetAsync("a/", Literal.Map.Of(("n", 1)));
@@ -117,13 +117,13 @@ public sealed class FacadeTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Lists_texts_logs_and_sets()
     {
-        var list = await ElsewhereAsync(seed => Here.CreateSequenceAsync(seed), l => l.Object);
+        var list = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SequenceHandle>(seed), l => l.Object);
         await list.InsertAsync(0, "a", "b", "c");
         await list.MoveAsync(2, 0);
         await list.DeleteAsync(1, 1);
         Assert.Equal(["c", "b"], (await list.ItemsAsync()).Select(i => ((Literal.String)i).Value));
 
-        var text = await ElsewhereAsync(seed => Here.CreateTextAsync(seed), t => t.Object);
+        var text = await ElsewhereAsync(seed => Here.Objects.CreateAsync<TextHandle>(seed), t => t.Object);
         await text.InsertAsync(0, "Hello");
         var cursor = await text.CursorAsync(3);
         await text.InsertAsync(0, "> ");
@@ -136,17 +136,17 @@ public sealed class FacadeTests : IAsyncLifetime
         _ = typing.DeleteAsync(0, 1);
         Assert.Equal("Hello!", await typing.TextAsync());
 
-        var log = await ElsewhereAsync(seed => Here.CreateLogAsync(seed), l => l.Object);
+        var log = await ElsewhereAsync(seed => Here.Objects.CreateAsync<LogHandle>(seed), l => l.Object);
         await log.AppendAsync("first");
         Assert.Equal((Literal)"first", Assert.Single(await log.RecordsAsync()).Value);
         Assert.Equal(1, await log.CountAsync());
 
-        var grow = await ElsewhereAsync(seed => Here.CreateGrowSetAsync(seed), g => g.Object);
+        var grow = await ElsewhereAsync(seed => Here.Objects.CreateAsync<GrowSetHandle>(seed), g => g.Object);
         await grow.AddAsync("x", "y");
         Assert.True(await grow.ContainsAsync("y"));
         Assert.Equal(2, (await grow.ElementsAsync()).Count);
 
-        var set = await ElsewhereAsync(seed => Here.CreateSetAsync(new SetOptions { Seed = seed }, forOriginals: false), s => s.Object);
+        var set = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SetHandle>(seed), s => s.Object);
         await set.AddAsync("x");
         Assert.True(await set.ContainsAsync("x"));
         await set.RemoveAsync("x");
@@ -163,7 +163,7 @@ public sealed class FacadeTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Changes_are_told_to_a_subscriber_at_the_other_node()
     {
-        var set = await ElsewhereAsync(seed => Here.CreateSetAsync(new SetOptions { Seed = seed }), s => s.Object);
+        var set = await ElsewhereAsync(seed => Here.Objects.CreateTypeScriptSetAsync(new() { Seed = seed }), s => s.Object);
         await using var changes = set.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
         var next = changes.MoveNextAsync();
         int written = 0;
@@ -175,7 +175,7 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.True(await next);
         Assert.StartsWith("item ", ((Literal.String)changes.Current.Added[0]).Value, StringComparison.Ordinal);
 
-        var counter = await ElsewhereAsync(seed => Here.CreateCounterAsync(seed), c => c.Object);
+        var counter = await ElsewhereAsync(seed => Here.Objects.CreateAsync<CounterHandle>(seed), c => c.Object);
         await using var deltas = counter.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
         var delta = deltas.MoveNextAsync();
         await Eventually.Holds(async () =>
@@ -185,7 +185,7 @@ public sealed class FacadeTests : IAsyncLifetime
         }, "a change is told");
         Assert.True(await delta);
 
-        var followed = await Here.FollowCounterAsync(counter.Id);
+        var followed = await Here.FollowAsync<CounterHandle>(counter.Id);
         await using var all = followed.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
         Assert.True(await all.MoveNextAsync());
         Assert.Equal(await counter.ValueAsync(), all.Current.Total);
@@ -194,8 +194,8 @@ public sealed class FacadeTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task An_object_is_judged_by_a_capability_object_at_the_other_node()
     {
-        var caps = await ElsewhereAsync(seed => Here.CreateCapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);
-        var counter = await AtAsync(0, seed => Here.CreateCounterAsync(seed, authority: caps.Require(("add", "vote"))), c => c.Object);
+        var caps = await ElsewhereAsync(seed => Here.CapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);
+        var counter = await AtAsync(0, seed => Here.Objects.CreateAsync<CounterHandle>(seed, authority: caps.Require(("add", "vote"))), c => c.Object);
         await counter.IncrementAsync();
         var stranger = SecretKey.Generate(SystemRandom.Instance);
         await caps.AddIdentityAsync(stranger.PublicKey);

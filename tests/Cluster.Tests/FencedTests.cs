@@ -6,7 +6,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Cluster.Placement;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -18,9 +17,9 @@ public sealed class FencedTests
     {
         await using var one = await TestCluster.OfAsync(1);
         await using var other = await TestCluster.OfAsync(1, settings => settings with { Store = one.Store.Open() });
-        var set = await one[0].CreateSetAsync(new SetOptions { Seed = "theirs" });
+        var set = await one[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "theirs" });
         await set.AddAsync("of the one");
-        var taken = await other[0].OpenSetAsync(set.Id);
+        var taken = await other[0].OpenAsync<SetHandle>(set.Id);
         for (int i = 0; i < 10; i++) await taken.AddAsync($"of the other {i}");
 
         long fenced = Stopwatch.GetTimestamp();

@@ -14,7 +14,11 @@ public sealed class FilesTests
         string file = Path.Combine(folder, "rows.csv"), archive = Path.Combine(folder, "all.hhs");
         await File.WriteAllLinesAsync(file, Enumerable.Range(0, 300).Select(i => $"{i},x").Prepend("id,name"));
         await using var cluster = await TestCluster.OfAsync(2);
-        ObjectHandle[] made = [(await cluster[0].CreateLogAsync()).Object, (await cluster[0].CreateSetAsync()).Object, (await cluster[0].CreateGrowSetAsync()).Object, (await cluster[0].CreateRecordAsync()).Object];
+        ObjectHandle[] made =
+        [
+            (await cluster[0].Objects.CreateAsync<LogHandle>()).Object, (await cluster[0].Objects.CreateAsync<SetHandle>()).Object,
+            (await cluster[0].Objects.CreateAsync<GrowSetHandle>()).Object, (await cluster[0].Objects.CreateAsync<RecordHandle>()).Object,
+        ];
         foreach (var handle in made)
         {
             Assert.Equal(300, (await handle.ImportAsync(file)).Added);

@@ -51,7 +51,9 @@ public sealed class HostTests
 
             // A peer of one of them has the objects of both.
             await using var peer = await HhsNode.StartAsync(new() { Peers = [new(ready.KeyId.Hash, ready.Listening[0])] });
-            foreach (var id in ids) await Eventually.Holds(async () => (await (await peer.OpenSetAsync(id)).ContentsAsync()).Elements.Count == 2, $"the peer has {id.Short}");
+            foreach (var id in ids)
+                await Eventually.Holds(async () => (await (await peer.OpenAsync<SetHandle>(id)).ContentsAsync()).Elements.Count == 2,
+                    $"the peer has {id.Short}");
         }
         finally
         {

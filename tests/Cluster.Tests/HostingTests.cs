@@ -6,7 +6,6 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -25,21 +24,22 @@ public sealed class HostingTests
         {
             for (int i = 0; i < 4; i++)
             {
-                var set = await alice.CreateSetAsync(new SetOptions { Seed = $"of alice {i}" });
+                var set = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = $"of alice {i}" });
                 await set.AddAsync("from alice");
                 ids.Add(set.Id);
             }
             await HostedAsync(cluster[2], 4);
-            await Eventually.Holds(async () => (await cluster[2].ObjectsAsync()).Sum(o => o.Entries) == 8, "all is here");
-            await Eventually.Holds(async () => (await cluster[0].HostedAsync()).All(o => (o.Owner, o.Users) == (alice.KeyId, 1)), "she takes part in all");
+            await Eventually.Holds(async () => (await cluster[2].Objects.ListAsync()).Sum(o => o.Entries) == 8, "all is here");
+            await Eventually.Holds(async () => (await cluster[0].Peers.HostedAsync()).All(o => (o.Owner, o.Users) == (alice.KeyId, 1)),
+                "she takes part in all");
         }
         await using var bob = await ClientAsync(cluster[2]);
         foreach (var id in ids)
         {
-            var copy = await bob.OpenSetAsync(id);
+            var copy = await bob.OpenAsync<SetHandle>(id);
             await Eventually.Holds(() => copy.ContainsAsync("from alice"), "bob has what alice wrote");
         }
-        await Eventually.Holds(async () => (await cluster[1].HostedAsync()).All(o => o.Users == 1), "alice has gone, and bob has come");
+        await Eventually.Holds(async () => (await cluster[1].Peers.HostedAsync()).All(o => o.Users == 1), "alice has gone, and bob has come");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -56,7 +56,7 @@ public sealed class HostingTests
         await using var other = await ClientAsync(cluster[2], bob);
         await CreateAsync(other, "of bob", 2);
         await HostedAsync(cluster[2], 5);
-        var before = (await cluster[1].HostedAsync()).Select(o => (o.Id, o.Owner, o.Bytes)).ToList();
+        var before = (await cluster[1].Peers.HostedAsync()).Select(o => (o.Id, o.Owner, o.Bytes)).ToList();
         Assert.Equal(3, before.Count(o => o.Owner == alice.KeyId));
         Assert.All(before, o => Assert.Equal(cluster.Store.Journal.BytesOf(o.Id), o.Bytes));
 
@@ -65,12 +65,12 @@ public sealed class HostingTests
         await CreateAsync(other, "of bob, later", 1);
         await CreateAsync(two, "three", 1);
         await HostedAsync(cluster[0], 6);
-        var after = (await cluster[1].HostedAsync()).Select(o => (o.Id, o.Owner, o.Bytes)).ToList();
+        var after = (await cluster[1].Peers.HostedAsync()).Select(o => (o.Id, o.Owner, o.Bytes)).ToList();
         Assert.Subset(after.ToHashSet(), before.ToHashSet());
         Assert.Equal(3, after.Count(o => o.Owner == alice.KeyId));
         Assert.DoesNotContain(refused, id => cluster.Store.Journal.BytesOf(id) > 0);
         Assert.Equal(6, cluster.Store.Journal.Settings("relay/").Count);
-        await Eventually.Holds(async () => (await cluster[0].HostedAsync()).All(o => o.Users == 1), "who takes part has been told anew");
+        await Eventually.Holds(async () => (await cluster[0].Peers.HostedAsync()).All(o => o.Users == 1), "who takes part has been told anew");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -80,7 +80,7 @@ public sealed class HostingTests
         var dropped = Inbox.Create(cluster[0].System);
         foreach (int node in new[] { 0, 1 }) cluster[node].System.EventStream.Subscribe(dropped.Receiver, typeof(RelayProtocol.Dropped));
         await using var keeper = await ClientAsync(cluster[1]);
-        var used = await keeper.CreateSetAsync(new SetOptions { Seed = "used" });
+        var used = await keeper.Objects.CreateTypeScriptSetAsync(new() { Seed = "used" });
         IReadOnlyList<ContentHash> unused;
         await using (var goer = await ClientAsync(cluster[1]))
         {
@@ -88,7 +88,7 @@ public sealed class HostingTests
             await HostedAsync(cluster[0], 7);
         }
         await Eventually.Holds(async () => await CountAtAsync(cluster[0], unused) is > 0 and < 6, "they are at both");
-        await Eventually.Holds(async () => (await cluster[0].HostedAsync()).Count(o => o.Users > 0) == 1, "the one has gone");
+        await Eventually.Holds(async () => (await cluster[0].Peers.HostedAsync()).Count(o => o.Users > 0) == 1, "the one has gone");
 
         _clock.Pass(days: 91);
 
@@ -96,8 +96,8 @@ public sealed class HostingTests
         var told = new HashSet<ContentHash>();
         for (int i = 0; i < 6; i++) Assert.True(told.Add(Assert.IsType<RelayProtocol.Dropped>(dropped.Receive(Eventually.Patience)).Id), "dropped once");
         Assert.Equal(unused.ToHashSet(), told);
-        Assert.Equal([used.Id], (await cluster[1].ObjectsAsync()).Select(o => o.Id));
-        Assert.Equal([used.Id], (await cluster[1].HostedAsync()).Select(o => o.Id));
+        Assert.Equal([used.Id], (await cluster[1].Objects.ListAsync()).Select(o => o.Id));
+        Assert.Equal([used.Id], (await cluster[1].Peers.HostedAsync()).Select(o => o.Id));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -112,10 +112,10 @@ public sealed class HostingTests
         foreach (int node in new[] { 0, 1 })
         {
             await using var stranger = await ClientAsync(cluster[node], objects: new() { FetchTimeout = TimeSpan.FromSeconds(1) });
-            await Task.WhenAll(ids.Select(id => Assert.ThrowsAsync<HhsException>(() => stranger.OpenSetAsync(id))));
+            await Task.WhenAll(ids.Select(id => Assert.ThrowsAsync<HhsException>(() => stranger.OpenAsync<SetHandle>(id))));
         }
         await using var his = await ClientAsync(cluster[0], bob);
-        foreach (var id in ids) await his.OpenSetAsync(id);
+        foreach (var id in ids) await his.OpenAsync<SetHandle>(id);
     }
 
     private Task<TestCluster> StartAsync(int nodes, RelaySettings relay) => TestCluster.OfAsync(nodes, settings => settings with
@@ -132,12 +132,12 @@ public sealed class HostingTests
     private static async Task<IReadOnlyList<ContentHash>> CreateAsync(HhsNode node, string seed, int count)
     {
         var ids = new List<ContentHash>();
-        for (int i = 0; i < count; i++) ids.Add((await node.CreateSetAsync(new SetOptions { Seed = $"{seed} {i}" })).Id);
+        for (int i = 0; i < count; i++) ids.Add((await node.Objects.CreateTypeScriptSetAsync(new() { Seed = $"{seed} {i}" })).Id);
         return ids;
     }
 
     private static Task HostedAsync(HhsNode node, int count) => Eventually.Holds(
-        async () => (await node.HostedAsync()) is var hosted && hosted.Count == count && hosted.All(o => o.Bytes > 0), $"{count} are hosted");
+        async () => (await node.Peers.HostedAsync()) is var hosted && hosted.Count == count && hosted.All(o => o.Bytes > 0), $"{count} are hosted");
 
     private static async Task<int> CountAtAsync(HhsNode node, IEnumerable<ContentHash> ids)
     {

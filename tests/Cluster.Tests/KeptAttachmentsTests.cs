@@ -15,7 +15,7 @@ public sealed class KeptAttachmentsTests
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Attachments = new() { FetchMax = 1000 } });
         var younger = cluster[1];
         await using var phone = await HhsNode.StartAsync(new() { Peers = [younger.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
-        var record = await younger.CreateRecordAsync();
+        var record = await younger.Objects.CreateAsync<RecordHandle>();
         var copy = new RecordHandle(await phone.OpenAsync(record.Id));
         await ExchangeAsync();
         Assert.NotEqual(cluster[0].Kept.IsStarted, younger.Kept.IsStarted);
@@ -43,16 +43,16 @@ public sealed class KeptAttachmentsTests
         await using var cluster = await TestCluster.OfAsync(2, settings => settings);
         var younger = cluster[1];
         await using var eve = await HhsNode.StartAsync(new() { Peers = [younger.Address()], Attachments = new() { FetchMax = 0 } });
-        var board = await younger.CreateRecordAsync();
+        var board = await younger.Objects.CreateAsync<RecordHandle>();
         await eve.FollowAsync(board.Id);
         await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, default) is [_], "Eve has the board");
-        await younger.OfferToAsync(board.Id, new Audience.Keys([younger.KeyId]));
+        await younger.Peers.OfferToAsync(board.Id, new Audience.Keys([younger.KeyId]));
         await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, default) is [], "Eve is removed");
         var plan = await younger.Attachments.AddAsync(new MemoryStream(new byte[100]), "plan.pdf");
         await board.SetAsync("plan", plan.ToLiteral());
         await Eventually.Holds(() => new AttachmentRecords(younger.Journal).Find(plan.Id) is { Referrers: [_] }, "the board names the plan");
         Assert.Equal(TransferOutcome.No, await FetchAsync());
-        await younger.OfferToAsync(board.Id, new Audience.Keys([eve.KeyId]));
+        await younger.Peers.OfferToAsync(board.Id, new Audience.Keys([eve.KeyId]));
         await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");
 
         async Task<TransferOutcome> FetchAsync() => (await eve.AttachmentPeers.FetchAsync(plan.Id, 1, younger.KeyId, default)).Outcome;

@@ -31,12 +31,13 @@ public sealed class LookingTests
         Assert.Equal([0, highest - 1000, highest - 1000], store.Asked.Take(3));
 
         SetHandle made;
-        await using (var writer = await HhsNode.StartAsync(new() { Store = store.Open() })) made = await writer.CreateSetAsync(new SetOptions { Seed = "new" });
+        await using (var writer = await HhsNode.StartAsync(new() { Store = store.Open() }))
+            made = await writer.Objects.CreateTypeScriptSetAsync(new() { Seed = "new" });
         await Eventually.Holds(() => store.Asked[^1] == highest - 999, "it has seen the new one");
         var member = Akka.Cluster.Cluster.Get(node.System);
         member.Join(member.SelfAddress);
         await using var peer = await HhsNode.StartAsync(new() { Peers = [node.Address()] });
-        await peer.OpenSetAsync(made.Id);
+        await peer.OpenAsync<SetHandle>(made.Id);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -62,9 +63,10 @@ public sealed class LookingTests
         const string Seldom = "hhs.cluster.look-again = 1h";
         await using var cluster = await TestCluster.OfAsync(1, more: Seldom);
         SetHandle made;
-        await using (var writer = await HhsNode.StartAsync(new() { Store = cluster.Store.Open() })) made = await writer.CreateSetAsync(new SetOptions { Seed = "nobody was told" });
+        await using (var writer = await HhsNode.StartAsync(new() { Store = cluster.Store.Open() }))
+            made = await writer.Objects.CreateTypeScriptSetAsync(new() { Seed = "nobody was told" });
         await cluster.AddAsync(config: Seldom);
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[0].Address()] });
-        await peer.OpenSetAsync(made.Id);
+        await peer.OpenAsync<SetHandle>(made.Id);
     }
 }

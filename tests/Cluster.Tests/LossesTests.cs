@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -15,7 +14,7 @@ public sealed class LossesTests
     {
         string stableAfter = ClusterNode.Reference.GetString("akka.cluster.split-brain-resolver.stable-after");
         await using var cluster = await TestCluster.OfAsync(5, more: $"akka.cluster.split-brain-resolver.stable-after = {stableAfter}");
-        for (int i = 0; i < 10; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+        for (int i = 0; i < 10; i++) await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" });
 
         long first = Stopwatch.GetTimestamp();
         cluster.Kill(cluster[4]);
@@ -32,7 +31,7 @@ public sealed class LossesTests
     {
         try
         {
-            await (await node.CreateSetAsync(new SetOptions { Seed = seed })).AddAsync("written after both");
+            await (await node.Objects.CreateTypeScriptSetAsync(new() { Seed = seed })).AddAsync("written after both");
             return true;
         }
         catch (HhsException late) when (late.Why.Code == RejectCode.TimedOut)

@@ -33,7 +33,7 @@ internal static class MessageSamples
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Original),
         new Joined(Id, 9), new Leave(Id, 9), new Parted(-1), new Processed(9, 10),
         SettingsChanged.Instance,
-        new ToPeers(new byte[] { 0, 255 }, [new(9, 1, 2), new(1L << 40, 300, 1)]),
+        new ToPeers(new byte[] { 0, 255 }, [new(Route: 9, Number: 1, Channel: 2), new(Route: 1L << 40, Number: 300, Channel: 1)]),
         ObjectProtocol.FollowLost.Instance, new ObjectProtocol.Grew(Id, 77, []),
         new ToEntity(Id, new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native, TakesWide: true)),
         new ToEntity(Id, new ObjectsProtocol.Create(Literal.Map.Of(("type", "x"), ("deep", new Literal.Array(true, 1.5, "ü"))))),

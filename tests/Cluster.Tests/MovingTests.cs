@@ -2,7 +2,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -104,14 +103,14 @@ public sealed class MovingTests(SharedPostgres postgres)
     private static async Task<IReadOnlyList<SetHandle>> SetsAsync(HhsNode node, int count)
     {
         var sets = new List<SetHandle>();
-        for (int i = 0; i < count; i++) sets.Add(await node.CreateSetAsync(new SetOptions { Seed = $"set {i}" }));
+        for (int i = 0; i < count; i++) sets.Add(await node.Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" }));
         return sets;
     }
 
     private static async Task<IReadOnlyList<SetHandle>> CopiesAsync(HhsNode peer, IReadOnlyList<SetHandle> sets)
     {
         var copies = new List<SetHandle>();
-        foreach (var set in sets) copies.Add(await peer.OpenSetAsync(set.Id));
+        foreach (var set in sets) copies.Add(await peer.OpenAsync<SetHandle>(set.Id));
         return copies;
     }
 
@@ -126,7 +125,7 @@ public sealed class MovingTests(SharedPostgres postgres)
     {
         foreach (var (set, copy) in sets.Zip(copies))
         {
-            await writers.AssertNothingLostAsync(await any.OpenSetAsync(set.Id));
+            await writers.AssertNothingLostAsync(await any.OpenAsync<SetHandle>(set.Id));
             await PeersTests.Same(set, copy);
         }
     }

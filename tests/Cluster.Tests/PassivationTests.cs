@@ -2,7 +2,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -23,12 +22,12 @@ public sealed class PassivationTests
         var sets = new List<SetHandle>();
         for (int i = 0; i < 10; i++)
         {
-            sets.Add(await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" }));
+            sets.Add(await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" }));
             await sets[i].AddAsync("kept");
         }
         await Eventually.Holds(async () => await EntitiesAsync(cluster) == 0, "all are let go of");
         foreach (var set in sets) Assert.True(await set.ContainsAsync("kept"));
-        Assert.Equal(10, (await cluster[1].ObjectsAsync()).Count);
+        Assert.Equal(10, (await cluster[1].Objects.ListAsync()).Count);
         await Eventually.Holds(async () => await sets[0].ContainsAsync("kept") && await EntitiesAsync(cluster) > 0, "what is asked for is there");
         Assert.Equal(0, cluster.Store.Fenced);
     }
@@ -37,10 +36,10 @@ public sealed class PassivationTests
     public async Task What_a_peer_takes_part_in_stays_asleep_where_it_is()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
-        var used = await cluster[0].CreateSetAsync(new SetOptions { Seed = "used" });
+        var used = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "used" });
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[1].Address()] });
-        var copy = await peer.OpenSetAsync(used.Id);
-        for (int i = 0; i < 5; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"unused {i}" });
+        var copy = await peer.OpenAsync<SetHandle>(used.Id);
+        for (int i = 0; i < 5; i++) await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"unused {i}" });
         await Eventually.Holds(async () => !await TestCluster.HasAsync(cluster[0], used.Id) && !await TestCluster.HasAsync(cluster[1], used.Id), "it sleeps");
         await Eventually.Holds(async () => await EntitiesAsync(cluster) == 1, "the others are let go of, and it is not");
         await copy.AddAsync("of the peer");
@@ -56,8 +55,8 @@ public sealed class PassivationTests
     public async Task No_write_is_lost_or_doubled_while_an_object_is_let_go_of()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
-        var set = await cluster[0].CreateSetAsync(new SetOptions { Seed = "set" });
-        var elsewhere = await cluster[1].OpenSetAsync(set.Id);
+        var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "set" });
+        var elsewhere = await cluster[1].OpenAsync<SetHandle>(set.Id);
         var written = new List<string>();
         int lettings = 0;
         for (int round = 0; round < 12; round++)

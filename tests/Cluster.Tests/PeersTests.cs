@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -18,18 +17,18 @@ public sealed class PeersTests
         var sets = new List<SetHandle>();
         for (int i = 0; i < 6; i++)
         {
-            sets.Add(await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" }));
+            sets.Add(await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" }));
             for (int item = 0; item < 20; item++) await sets[i].AddAsync($"item {item}");
         }
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[0].Address()] });
         foreach (var set in sets)
         {
-            var copy = await peer.OpenSetAsync(set.Id);
+            var copy = await peer.OpenAsync<SetHandle>(set.Id);
             await copy.AddAsync("of the peer");
             await set.AddAsync("of the operator");
             await Same(set, copy);
         }
-        Assert.Single(await peer.PeersAsync());
+        Assert.Single(await peer.Peers.ListAsync());
         foreach (var set in sets) Assert.True(await set.ContainsAsync("of the peer"));
     }
 
@@ -40,9 +39,9 @@ public sealed class PeersTests
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[0].Address()] });
         for (int i = 0; i < 6; i++)
         {
-            var log = await cluster[0].CreateLogAsync($"log {i}");
+            var log = await cluster[0].Objects.CreateAsync<LogHandle>($"log {i}");
             for (int record = 0; record < 20; record++) await log.AppendAsync($"record {record}");
-            var part = new LogHandle(await peer.TakePartAsync(log.Id, "last 5", [cluster[0].KeyId]));
+            var part = new LogHandle(await peer.Parts.TakeAsync(log.Id, "last 5", [cluster[0].KeyId]));
             await part.AppendAsync("of the peer");
             await log.AppendAsync("of the operator");
             await Eventually.Holds(async () => await log.CountAsync() == 22 && await part.CountAsync() == 22, "both have both records");
@@ -53,24 +52,24 @@ public sealed class PeersTests
     public async Task Whom_an_object_is_offered_to_and_who_is_blocked_counts_at_every_node()
     {
         await using var cluster = await TestCluster.OfAsync(2);
-        var set = await cluster[0].CreateSetAsync(new SetOptions { Seed = "for friends" });
+        var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "for friends" });
         var (friendly, strange) = (SecretKey.Generate(SystemRandom.Instance), SecretKey.Generate(SystemRandom.Instance));
-        await cluster[0].OfferToAsync(set.Id, new Audience.Keys([friendly.KeyId]));
+        await cluster[0].Peers.OfferToAsync(set.Id, new Audience.Keys([friendly.KeyId]));
         var blocked = SecretKey.Generate(SystemRandom.Instance).KeyId;
-        cluster[0].Block(blocked);
-        await Eventually.Holds(async () => (await cluster[1].BlockedAsync()).Contains(blocked), "the other node has heard of it");
-        await cluster[1].AudienceAsync(set.Id);   // it has looked at these too, by the time it answers
+        cluster[0].Peers.Block(blocked);
+        await Eventually.Holds(async () => (await cluster[1].Peers.BlockedAsync()).Contains(blocked), "the other node has heard of it");
+        await cluster[1].Peers.AudienceAsync(set.Id);   // it has looked at these too, by the time it answers
 
         await using var friend = await HhsNode.StartAsync(new() { Identity = friendly, Peers = [cluster[1].Address()] });
         await using var stranger = await HhsNode.StartAsync(new() { Identity = strange, Peers = [cluster[1].Address()], Objects = new() { FetchTimeout = TimeSpan.FromSeconds(1) } });
-        await Same(set, await friend.OpenSetAsync(set.Id));
-        await Assert.ThrowsAsync<HhsException>(() => stranger.OpenSetAsync(set.Id));
+        await Same(set, await friend.OpenAsync<SetHandle>(set.Id));
+        await Assert.ThrowsAsync<HhsException>(() => stranger.OpenAsync<SetHandle>(set.Id));
 
-        await cluster[1].OfferToAsync(set.Id, new Audience.Everyone());
-        await cluster[1].AudienceAsync(set.Id);
-        await Same(set, await stranger.OpenSetAsync(set.Id));
-        cluster[1].Unblock(blocked);
-        await Eventually.Holds(async () => (await cluster[0].BlockedAsync()).Count == 0, "the first node has heard of it");
+        await cluster[1].Peers.OfferToAsync(set.Id, new Audience.Everyone());
+        await cluster[1].Peers.AudienceAsync(set.Id);
+        await Same(set, await stranger.OpenAsync<SetHandle>(set.Id));
+        cluster[1].Peers.Unblock(blocked);
+        await Eventually.Holds(async () => (await cluster[0].Peers.BlockedAsync()).Count == 0, "the first node has heard of it");
     }
 
     internal static Task Same(SetHandle one, SetHandle other) => Eventually.Holds(

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -15,9 +14,9 @@ public sealed class PlacementTests
         int there = 0;
         for (int i = 0; i < 8; i++)
         {
-            var made = await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+            var made = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" });
             await made.AddAsync("of the first");
-            var opened = await cluster[1].OpenSetAsync(made.Id);
+            var opened = await cluster[1].OpenAsync<SetHandle>(made.Id);
             await opened.AddAsync("of the second");
             Assert.Equal(["of the first", "of the second"], (await made.ContentsAsync()).Elements.Select(e => ((Model.Json.Literal.String)e.Element).Value).Order());
             Assert.Equal((await made.ContentsAsync()).Hash, (await opened.ContentsAsync()).Hash);
@@ -26,7 +25,7 @@ public sealed class PlacementTests
             if (second) there++;
         }
         Assert.InRange(there, 1, 7);
-        Assert.Equal(8, (await cluster[1].ObjectsAsync()).Count);
+        Assert.Equal(8, (await cluster[1].Objects.ListAsync()).Count);
         Assert.Equal(cluster[0].KeyId, cluster[1].KeyId);
     }
 }

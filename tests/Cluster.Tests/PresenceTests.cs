@@ -11,7 +11,7 @@ public sealed class PresenceTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.OfAsync(1);
-        var presence = (await cluster[0].CreateTextAsync()).Object.Presence;
+        var presence = (await cluster[0].Objects.CreateAsync<TextHandle>()).Object.Presence;
         Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(() => presence.SetAsync(Literal.Map.Empty, cancel))).Why.Code);
         var refused = await Assert.ThrowsAsync<HhsException>(async () => await presence.ChangesAsync(cancel).FirstAsync(cancel));
         Assert.Equal(RejectCode.Unsupported, refused.Why.Code);

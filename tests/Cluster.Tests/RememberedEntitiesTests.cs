@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -36,7 +35,7 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
     {
         try
         {
-            await node.CreateSetAsync(new SetOptions { Seed = seed });
+            await node.Objects.CreateTypeScriptSetAsync(new() { Seed = seed });
             return true;
         }
         catch (HhsException late) when (late.Why.Code == RejectCode.TimedOut)

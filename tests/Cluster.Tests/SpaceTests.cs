@@ -23,7 +23,7 @@ public sealed class SpaceTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Members_of_every_type_are_written_by_transactions_and_read()
     {
-        var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed));
+        var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         var counter = await space.AddCounterAsync("counter", 5);
         var grow = await space.AddGrowSetAsync("grow", ["first"]);
         var list = await space.AddListAsync("list");
@@ -59,7 +59,7 @@ public sealed class SpaceTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Refusals_reviews_and_fates_come_whole()
     {
-        var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed));
+        var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         var seats = await space.AddRecordAsync("seats");
         var taken = await space.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, "ann"));
         var refused = await Assert.ThrowsAsync<TransactionRefusedException>(() => space.TransactAsync(tx => tx.Require(seats.IsFree(1)).Set(seats, 1, "bob")));
@@ -79,23 +79,24 @@ public sealed class SpaceTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Nodes_that_share_an_identity_and_pass_a_space_on_never_contradict_one_another()
     {
-        var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(seed));
+        var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         await SealThroughAllAsync();
         await _cluster.LeaveAsync(_cluster[1]);
         await SealThroughAllAsync();
         Assert.Empty(await space.ContradictingSealsAsync());
         Assert.Empty(await space.EquivocationsAsync());
 
-        Task SealThroughAllAsync() => Task.WhenAll(_cluster.Nodes.SelectMany(node => Enumerable.Range(0, 10).Select(async _ => await (await node.OpenSpaceAsync(space.Id)).SealAsync())));
+        Task SealThroughAllAsync() => Task.WhenAll(
+            _cluster.Nodes.SelectMany(node => Enumerable.Range(0, 10).Select(async _ => await (await node.OpenAsync<SpaceHandle>(space.Id)).SealAsync())));
     }
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     public async Task Capabilities_of_a_space_hold_through_every_node()
     {
-        var space = await ElsewhereAsync(seed => Here.CreateSpaceAsync(new SpaceOptions
+        var space = await ElsewhereAsync(seed => Here.SpaceAsync(seed, options => options with
         {
-            Seed = seed, Creators = [Here.PublicKey], Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["sell"] = ["creator"] },
+            Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["sell"] = ["creator"] },
             Requires = new Dictionary<string, string> { ["transact"] = "sell" },
         }));
         var stranger = SecretKey.Generate(SystemRandom.Instance);

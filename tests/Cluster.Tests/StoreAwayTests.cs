@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
 
@@ -15,17 +14,17 @@ public sealed class StoreAwayTests
         var ids = new List<ContentHash>();
         var store = new SharedStore();
         await using (var writer = await HhsNode.StartAsync(new() { Store = store.Open() }))
-            for (int i = 0; i < 200; i++) ids.Add((await writer.CreateSetAsync(new SetOptions { Seed = $"set {i}" })).Id);
+            for (int i = 0; i < 200; i++) ids.Add((await writer.Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" })).Id);
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Store = store.Open() }, "hhs.cluster.look-again = 100ms");
 
         store.IsThere.Reset();
-        var opening = ids.Select(cluster[0].OpenSetAsync).ToArray();
+        var opening = ids.Select(id => cluster[0].OpenAsync<SetHandle>(id)).ToArray();
         var nodes = cluster.Nodes.Select(n => Akka.Cluster.Cluster.Get(n.System).SelfAddress).ToArray();
         int[] before = [.. nodes.Select(Pulse.Count)];
         await Eventually.Holds(
             async () =>
             {
-                foreach (var node in cluster.Nodes) await node.PeersAsync().WaitAsync(Eventually.Patience, TestContext.Current.CancellationToken);
+                foreach (var node in cluster.Nodes) await node.Peers.ListAsync().WaitAsync(Eventually.Patience, TestContext.Current.CancellationToken);
                 return nodes.Zip(before).All(n => Pulse.Count(n.First) >= n.Second + 10);   // while each looks into the store many times
             },
             "the nodes go on hearing one another");

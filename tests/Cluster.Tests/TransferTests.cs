@@ -12,9 +12,9 @@ public sealed class TransferTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.OfAsync(2);
-        var list = await cluster[0].CreateLogAsync("list");
+        var list = await cluster[0].Objects.CreateAsync<LogHandle>("list");
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[1].Address()] });
-        await peer.OpenLogAsync(list.Id, cancel);
+        await peer.OpenAsync<LogHandle>(list.Id, cancel);
         await Eventually.Holds(async () => (await cluster[0].AttachmentPeers.SyncingPeersAsync(list.Id, cancel)).Contains(peer.KeyId), "the peer takes part");
         var whole = new Transfer(TransferOutcome.Whole, PeerHasAll: true);
         for (int i = 0; i < 3; i++)   // their ids decide which node has them

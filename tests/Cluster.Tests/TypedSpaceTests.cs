@@ -27,11 +27,11 @@ public sealed class TypedSpaceTests
         await offices.JoinAsync(await all[0].InviteAsync());
         await (await offices.SpaceAsync()).WhenHereAsync();
         await Eventually.Holds(async () => await offices.ReadAsync(shop => shop.Sales) is [_], "the office has all");
-        office.Block(cluster[0].KeyId);
-        await Eventually.Holds(async () => (await office.PeersAsync()).Count == 0, "they are apart");
+        office.Peers.Block(cluster[0].KeyId);
+        await Eventually.Holds(async () => (await office.Peers.ListAsync()).Count == 0, "they are apart");
         await SellAsync(all[1], "Di");
         await SellAsync(offices, "Ed");
-        office.Unblock(cluster[0].KeyId);
+        office.Peers.Unblock(cluster[0].KeyId);
         foreach (var shops in all)
         {
             var lost = Assert.Single(await shops.WatchReviewAsync().FirstAsync(review => review.Count > 0));

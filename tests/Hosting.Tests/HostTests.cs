@@ -190,7 +190,7 @@ public sealed class HostTests
 
         public async Task StopAsync(CancellationToken cancellationToken)
         {
-            Assert.NotEmpty(await node.ObjectsAsync());
+            Assert.NotEmpty(await node.Objects.ListAsync());
             await todos.PutAsync("1", new("stopping", false), cancellationToken);
             Seen.Add((await todos.GetAsync("1", cancellationToken))!.Text);
         }

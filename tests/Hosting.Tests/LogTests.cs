@@ -16,7 +16,7 @@ public sealed class LogTests
         using var host = await TestHost.StartAsync(("listen", "ws://127.0.0.1:0"));
         var node = host.Services.GetRequiredService<HhsNode>();
         var lines = host.Services.GetRequiredService<HostLog>().Lines;
-        Assert.Contains(lines, line => line.Level == LogLevel.Information && line.Text.Contains($"{node.Listening[0]}", StringComparison.Ordinal));
+        Assert.Contains(lines, line => line.Level == LogLevel.Information && line.Text.Contains($"{node.Peers.Listening[0]}", StringComparison.Ordinal));
         Assert.Contains(lines, line => line.Level == LogLevel.Warning && line.Text.Contains("in memory", StringComparison.Ordinal));
     }
 

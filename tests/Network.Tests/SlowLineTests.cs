@@ -19,11 +19,11 @@ public sealed class SlowLineTests
         var listening = settings with { Listen = [new("ws://127.0.0.1:0")] };
         await using var relay = await HhsNode.StartAsync(listening with { Relay = new() { Blind = true } });
         await using var ann = await HhsNode.StartAsync(isRelayed ? settings with { Via = [relay.Address()] } : listening);
-        var address = isRelayed ? ann.Doors[0] : ann.Address();
+        var address = isRelayed ? ann.Peers.Doors[0] : ann.Address();
         using var line = new SlowLine(address.Endpoint.Port);
         await using var bob = await HhsNode.StartAsync(settings with { Peers = [address with { Endpoint = new UriBuilder(address.Endpoint) { Port = line.Port }.Uri }] });
-        var anns = await ann.CreateLogAsync("films");
-        var bobs = await bob.OpenLogAsync(anns.Id, cancel);
+        var anns = await ann.Objects.CreateAsync<LogHandle>("films");
+        var bobs = await bob.OpenAsync<LogHandle>(anns.Id, cancel);
         var film = await ann.Attachments.AddAsync(new MemoryStream(new byte[10 << 20]), "film.mp4", cancel: cancel);
         await anns.AppendAsync(film.ToLiteral(), cancel);
 

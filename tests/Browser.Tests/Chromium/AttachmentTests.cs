@@ -99,7 +99,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] } });
-        var (log, text) = (await node.CreateLogAsync(), Convert.ToBase64String(RandomNumberGenerator.GetBytes(20_000)));
+        var (log, text) = (await node.Objects.CreateAsync<LogHandle>(), Convert.ToBase64String(RandomNumberGenerator.GetBytes(20_000)));
         await log.AppendAsync(text);
         await page.EvaluateFunctionAsync("async () => { window.h = await hhs.open(); }");
         await page.Workers.Single().EvaluateFunctionAsync("""

@@ -23,7 +23,7 @@ public sealed class BlindRelayTests(ChromiumFixture chromium) : IClassFixture<Ch
         await ShowsAsync(bob, "p", "bread");
         await WriteAsync(bob, "milk");
         await ShowsAsync(ann, "p", "bread", "milk");
-        Assert.Empty(await relay.ObjectsAsync());
+        Assert.Empty(await relay.Objects.ListAsync());
 
         var second = await OpenAsync(annsBrowser, "todos.html");
         await ShowsAsync(second, "p", "bread", "milk");

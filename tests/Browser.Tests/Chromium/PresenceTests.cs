@@ -21,7 +21,7 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
         var ann = await OpenAsync("Ann");
         // By a card: a used invitation would change the key some seconds later, and hide everybody for a moment.
         string id = await ann.EvaluateFunctionAsync<string>(
-            "async card => { await notes.addMember(card, 'read'); await notes.whenSynced(); return notes.id; }", await node.CardAsync(cancel));
+            "async card => { await notes.addMember(card, 'read'); await notes.whenSynced(); return notes.id; }", await node.Devices.CardAsync(cancel));
         var cys = await node.FollowAsync(ContentHash.Parse(id), cancel);
         await cys.Presence.SetAsync(Literal.Map.Empty, cancel);
         var (bob, dee) = (await OpenAsync("Bob"), await OpenAsync("Dee"));

@@ -6,7 +6,6 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Set;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Cluster.Tests.Journal;
@@ -28,7 +27,7 @@ public sealed class AkkaNodesTests : IDisposable
         var acknowledged = new List<string>();
         await using (var node = await HhsNode.StartAsync(Settings))
         {
-            var set = await node.CreateSetAsync(new SetOptions { Seed = "set" });
+            var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "set" });
             id = set.Id;
             // Stopped in the middle of writing: what was answered is there, what was not may be.
             var stopping = new TaskCompletionSource().Task;
@@ -51,7 +50,7 @@ public sealed class AkkaNodesTests : IDisposable
         }
         Assert.InRange(acknowledged.Count, 20, int.MaxValue);
         await using var again = await HhsNode.StartAsync(Settings);
-        var opened = await again.OpenSetAsync(id);
+        var opened = await again.OpenAsync<SetHandle>(id);
         foreach (string element in acknowledged) Assert.True(await opened.ContainsAsync(element), element);
     }
 

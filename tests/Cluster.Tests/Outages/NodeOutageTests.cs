@@ -52,15 +52,15 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
         JournalStore.Open(Settings(kind, proxy, giveUpAfter: "1h").Journal, directory: null).Dispose();
         await using var node = await HhsNode.StartAsync(Settings(kind, proxy, Soon) with { Listen = [new("ws://127.0.0.1:0")] }, Silent, Cancel);
         await using var peer = await HhsNode.StartAsync(new() { Peers = [node.Address()] }, Silent, Cancel);
-        var set = await node.CreateGrowSetAsync("set");
+        var set = await node.Objects.CreateAsync<GrowSetHandle>("set");
         await set.AddAsync("before");
-        var theirs = await peer.OpenGrowSetAsync(set.Id);
+        var theirs = await peer.OpenAsync<GrowSetHandle>(set.Id);
         await Eventually.Holds(async () => (await theirs.ElementsAsync()).Count == 1, "the peer has it");
 
         proxy.GoAway();
         // More failures than an object is restarted for.
         for (int i = 0; i < 5; i++) Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => set.AddAsync($"meanwhile {i}"))).Why.Code);
-        Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => node.ObjectsAsync(Cancel))).Why.Code);
+        Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => node.Objects.ListAsync(Cancel))).Why.Code);
         Assert.NotNull(await node.WhyNotReadyAsync(Cancel));
         await theirs.AddAsync("by the peer");
         proxy.ComeBack();
@@ -79,7 +79,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
         await using var node = await HhsNode.StartAsync(Settings(kind, proxy, giveUpAfter: "1h"), Silent, Cancel);
-        var set = await node.CreateGrowSetAsync("set");
+        var set = await node.Objects.CreateAsync<GrowSetHandle>("set");
         proxy.GoAway();
         node.System.ActorSelection("/user/hhs/journal").Tell(new JournalProtocol.Drop(set.Id));
         await Eventually.Holds(async () => await node.WhyNotReadyAsync(Cancel) is not null, "the journal waits");

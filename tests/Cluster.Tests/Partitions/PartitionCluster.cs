@@ -70,7 +70,7 @@ public sealed class PartitionCluster : IAsyncLifetime
     {
         Assert.SkipUnless(WhyNot is null, WhyNot ?? "");
         IPAddress[] all = [.. Enumerable.Range(0, Count).Select(AddressOf), Outside, Database];
-        foreach (var one in all) foreach (var other in all) _switch.CutOneWay(one, other, false);
+        foreach (var one in all) foreach (var other in all) _switch.CutOneWay(one, other, cut: false);
         for (int i = 0; i < Count; i++)
         {
             if (_nodes[i] is not { } node || (!node.Ended.IsCompleted && _isSlow[i] == (slow == i))) continue;

@@ -33,13 +33,13 @@ internal sealed class PartitionLoad : IAsyncDisposable
     {
         var load = new PartitionLoad(cluster);
         // The second's other node is out of its reach until the third is gone.
-        cluster.CutOff(1, true, PartitionCluster.Outside);
+        cluster.CutOff(node: 1, cut: true, PartitionCluster.Outside);
         load._peers.Add(await cluster.PeerAsync(0));
         load._peers.Add(await cluster.PeerAsync(2, 1));
         foreach (var set in cluster.Sets.Append(cluster.OfPeers))
         {
-            load._near.Add(await load._peers[0].OpenSetAsync(set));
-            load._far.Add(await load._peers[1].OpenSetAsync(set));
+            load._near.Add(await load._peers[0].OpenAsync<SetHandle>(set));
+            load._far.Add(await load._peers[1].OpenAsync<SetHandle>(set));
         }
         long started = Stopwatch.GetTimestamp();
         await load.AllAreWrittenAsync(started);
@@ -98,7 +98,7 @@ internal sealed class PartitionLoad : IAsyncDisposable
     {
         // The peer of the minority's side converges by another node, before the third is back.
         await StopWritersAsync();
-        _cluster.CutOff(1, false, PartitionCluster.Outside);
+        _cluster.CutOff(node: 1, cut: false, PartitionCluster.Outside);
         await _far[^1].AddAsync($"{_name}: of the far peer");
         await _near[^1].AddAsync($"{_name}: of the near peer");
         foreach (var (near, far) in _near.Zip(_far)) await PeersTests.Same(near, far);

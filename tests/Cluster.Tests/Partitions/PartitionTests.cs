@@ -19,7 +19,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         await using var load = await PartitionLoad.StartAsync(cluster);
 
         long cut = Stopwatch.GetTimestamp();
-        cluster.CutOff(2, true, [.. Others, PartitionCluster.Database]);
+        cluster.CutOff(node: 2, cut: true, [.. Others, PartitionCluster.Database]);
 
         await Task.WhenAll(load.MinorityEndsAsync(cut), load.MajorityTakesOverAsync(cut));
         Assert.All(load.Minority, w => Assert.InRange(w.CountSince(cut), 0, 1));   // what was under way when it was cut
@@ -33,14 +33,14 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         await using var load = await PartitionLoad.StartAsync(cluster);
 
         long cut = Stopwatch.GetTimestamp();
-        cluster.CutOff(2, true, Others);
+        cluster.CutOff(node: 2, cut: true, Others);
 
         await load.MajorityTakesOverAsync(cut);
         Assert.False(cluster[2].Ended.IsCompleted, "the minority still runs");
         await Eventually.Holds(async () => await cluster[2].MetricAsync("hhs_journal_fenced") > 0, "the database has refused the old writer");
         load.Say($"{await cluster[2].MetricAsync("hhs_journal_fenced")} commits of the minority refused, {load.Minority.Sum(w => w.CountSince(cut))} writes acknowledged there since the cut");
         foreach (int node in (int[])[0, 1]) load.Say($"{await cluster[node].MetricAsync("hhs_journal_fenced")} commits of node {node} refused");
-        cluster.CutOff(2, false, Others);
+        cluster.CutOff(node: 2, cut: false, Others);
         await load.MinorityEndsAsync(cut);
         await load.HealAsync(cut);
     }
@@ -52,7 +52,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         await using var load = await PartitionLoad.StartAsync(cluster);
 
         long cut = Stopwatch.GetTimestamp();
-        foreach (var other in Others) cluster.CutOneWay(PartitionCluster.AddressOf(2), other, true);
+        foreach (var other in Others) cluster.CutOneWay(PartitionCluster.AddressOf(2), other, cut: true);
 
         await Task.WhenAll(load.MinorityEndsAsync(cut), load.MajorityTakesOverAsync(cut));
         await load.HealAsync(cut);
@@ -66,9 +66,9 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         long began = Stopwatch.GetTimestamp();
         for (int i = 0; i < 3; i++)
         {
-            cluster.CutOff(2, true, Others);
+            cluster.CutOff(node: 2, cut: true, Others);
             await Task.Delay(ShorterThanTheDetector, TestContext.Current.CancellationToken);   // the fault itself
-            cluster.CutOff(2, false, Others);
+            cluster.CutOff(node: 2, cut: false, Others);
             long mended = Stopwatch.GetTimestamp();
             await load.AllAreWrittenAsync(mended);
         }
@@ -83,12 +83,12 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
         long away = Stopwatch.GetTimestamp();
-        for (int i = 0; i < PartitionCluster.Count; i++) cluster.CutOff(i, true, PartitionCluster.Database);
+        for (int i = 0; i < PartitionCluster.Count; i++) cluster.CutOff(i, cut: true, PartitionCluster.Database);
         // Reading the store blocks threads; the nodes are to hear one another nevertheless.
         var reading = Enumerable.Range(0, 12 * PartitionCluster.Count).Select(i => ControlSocket.RunAsync(cluster[i % PartitionCluster.Count].Folder, Eventually.Patience, "list", "--json"));
         var read = Task.WhenAll(reading);
         await Task.Delay(TwiceTheDetector, TestContext.Current.CancellationToken);   // the fault itself
-        for (int i = 0; i < PartitionCluster.Count; i++) cluster.CutOff(i, false, PartitionCluster.Database);
+        for (int i = 0; i < PartitionCluster.Count; i++) cluster.CutOff(i, cut: false, PartitionCluster.Database);
         long back = Stopwatch.GetTimestamp();
         await load.AllAreWrittenAsync(back);
         var late = Enumerable.Range(0, PartitionCluster.Count).Max(i => cluster[i].LatestHeartbeat);

@@ -36,7 +36,8 @@ internal sealed class Certificates : IDisposable
             else alternatives.AddDnsName(name);
         }
         request.CertificateExtensions.Add(alternatives.Build());
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
         if (uses is not null) request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. uses.Select(u => new Oid(u))], critical: false));
         if (fetchFrom is not null) request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension([$"{fetchFrom}/ocsp"], [$"{fetchFrom}/ca.der"]));
         var (from, to) = days ?? (-1, 100);

@@ -8,7 +8,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Cluster.Remoting;
-using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests.Remoting;
 
@@ -28,9 +27,9 @@ public sealed class TlsTests : IDisposable
         Assert.Equal("akka.ssl.tcp", address.Protocol);
         for (int i = 0; i < 6; i++)
         {
-            var made = await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+            var made = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = $"set {i}" });
             await made.AddAsync(new string('x', 300_000));   // many records of TLS
-            var opened = await cluster[1].OpenSetAsync(made.Id);
+            var opened = await cluster[1].OpenAsync<SetHandle>(made.Id);
             await opened.AddAsync("of the second");
             Assert.Equal((await made.ContentsAsync()).Hash, (await opened.ContentsAsync()).Hash);
         }
@@ -73,7 +72,7 @@ public sealed class TlsTests : IDisposable
             });
         }
         await log.Says("was not issued for this use by a trusted authority");
-        var set = await cluster[0].CreateSetAsync(new SetOptions { Seed = "still here" });
+        var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "still here" });
         await set.AddAsync("yes");
         Assert.False(cluster[0].System.WhenTerminated.IsCompleted);
     }

@@ -32,7 +32,8 @@ public sealed class MovedCopyTests
         await using (var offline = new Peer.LoopPeer(new FileJournal(file), _ => throw new IOException("no network")))
         {
             var parts = new ReplicatedMap<Part>(Map, offline.Device, new(ItemOptions.ForWeb<Part>(null)));
-            photo = await offline.AttachmentWriter.AddAsync(new MemoryStream(new byte[100]), "pen.jpg", null, null, null, default);
+            photo = await offline.AttachmentWriter.AddAsync(
+                new MemoryStream(new byte[100]), "pen.jpg", type: null, preview: null, progress: null, cancel: default);
             await parts.UpdateAsync("pen", part => part with { Stock = part.Stock + 10, Photo = photo });
         }
         await server.PartMaps().ForgetHistoryAsync("a");

@@ -84,8 +84,9 @@ public sealed class EndpointTests
         await Task.WhenAll(messages.Select(async message =>
         {
             using var socket = await ConnectAsync(server, token: TeamServer.TokenOf("bob"));
-            await socket.SendAsync(new LoginMessage.Open("boards/b").ToBytes(), WebSocketMessageType.Binary, true, default);   // before any key is proved
-            await socket.SendAsync(message, WebSocketMessageType.Binary, true, default);
+            // The first message comes before any key is proved.
+            await socket.SendAsync(new LoginMessage.Open("boards/b").ToBytes(), WebSocketMessageType.Binary, endOfMessage: true, CancellationToken.None);
+            await socket.SendAsync(message, WebSocketMessageType.Binary, endOfMessage: true, CancellationToken.None);
             await Record.ExceptionAsync(async () =>
             {
                 while (socket.State == WebSocketState.Open) await socket.ReceiveAsync(new byte[4096], default);

@@ -11,7 +11,7 @@ public sealed class NewReferencesTests
     [Fact]
     public void A_transaction_vouches_only_for_a_reference_that_is_new_in_its_item()
     {
-        var file = Attachment.Create(ContentHash.Of([1]), new byte[32], "plan.pdf", 100, null, null);
+        var file = Attachment.Create(ContentHash.Of([1]), new byte[32], "plan.pdf", size: 100, type: null, preview: null);
         var item = Literal.Map.Of(("file", file.ToLiteral()));
         var write = RecordPayloads.Set(("job/", item));
         var references = new NewReferences();

@@ -20,7 +20,7 @@ public sealed class OtherTeamTests
         await using var bob = await UserDevice.LogInAsync(server, "bob");
         await ann.SaveAsync("secret");
         var ids = ann.Heard.OfType<LoginMessage.Opened>().First().Objects;
-        var open = await server.Node.CreateRecordAsync();
+        var open = await server.Node.Objects.CreateAsync<RecordHandle>();
         foreach (var id in ids.Append(open.Id)) await bob.Peer.FollowAsync(id);
 
         // A session asks in order, so the later object shows that the earlier ones were refused.

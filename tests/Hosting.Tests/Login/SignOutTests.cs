@@ -26,7 +26,8 @@ public sealed partial class SignOutTests : IDisposable
         var board = app.Map("boards/a", SignOutJson.Default.Card);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
         app.Opened.SetOnline(false);
-        var file = await app.Opened.AttachmentWriter.AddAsync(new MemoryStream(new byte[100]), "photo.jpg", null, null, null, Cancel);
+        var file = await app.Opened.AttachmentWriter.AddAsync(
+            new MemoryStream(new byte[100]), "photo.jpg", type: null, preview: null, progress: null, cancel: Cancel);
         await board.PutAsync("late", new("too late", File: file));
         await server.GiveAsync("ann", left);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
@@ -85,7 +86,8 @@ public sealed partial class SignOutTests : IDisposable
         var board = app.Map("boards/a", SignOutJson.Default.Card);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
         app.Opened.SetOnline(false);
-        var file = await app.Opened.AttachmentWriter.AddAsync(new MemoryStream(new byte[100]), "photo.jpg", null, null, null, Cancel);
+        var file = await app.Opened.AttachmentWriter.AddAsync(
+            new MemoryStream(new byte[100]), "photo.jpg", type: null, preview: null, progress: null, cancel: Cancel);
         await Eventually.Holds(() => app.Opened.Peers is [{ IsConnected: false }], "disconnected");
 
         Assert.Contains("not in any item yet", await RefusalAsync(app), StringComparison.Ordinal);

@@ -111,7 +111,7 @@ internal sealed class UserDevice : IAsyncDisposable
     }
 
     public Task<Attachment> AttachAsync(int bytes = 100) =>
-        Peer.AttachmentWriter.AddAsync(new MemoryStream(new byte[bytes]), "plan.pdf", null, null, null, default);
+        Peer.AttachmentWriter.AddAsync(new MemoryStream(new byte[bytes]), "plan.pdf", type: null, preview: null, progress: null, cancel: default);
 
     /// <summary>Asks the server for a file, whether or not anything here names it.</summary>
     public async Task<TransferOutcome> FetchAsync(Attachment file) => (await Peer.AttachmentPeers.FetchAsync(file.Id, 1, Server!.Node.KeyId, default)).Outcome;

@@ -67,11 +67,11 @@ public sealed class ShopAppTests : IAsyncDisposable
         async Task ApartAsync(Sale atAnns, Sale atBobs)
         {
             HhsNode annsNode = anns.Services.GetRequiredService<HhsNode>(), bobsNode = bobs.Services.GetRequiredService<HhsNode>();
-            annsNode.Block(bobsNode.KeyId);
-            await Eventually.Holds(async () => (await annsNode.PeersAsync()).Count == 0, "they are apart");
+            annsNode.Peers.Block(bobsNode.KeyId);
+            await Eventually.Holds(async () => (await annsNode.Peers.ListAsync()).Count == 0, "they are apart");
             await Ok(ann.PostAsJsonAsync("/sales", atAnns));
             await Ok(bob.PostAsJsonAsync("/sales", atBobs));
-            annsNode.Unblock(bobsNode.KeyId);
+            annsNode.Peers.Unblock(bobsNode.KeyId);
             await Eventually.Holds(async () => await ann.GetStringAsync("/sales") == await bob.GetStringAsync("/sales"), "they have met");
         }
 

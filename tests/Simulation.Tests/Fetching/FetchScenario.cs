@@ -18,7 +18,7 @@ public static class FetchScenario
 
     private static void Line(TextWriter to, string name, IEnumerable<Source> sources)
     {
-        var run = new FetchRun(1, 5_000, sources);
+        var run = new FetchRun(seed: 1, entries: 5_000, sources);
         var seconds = run.Fetch();
         var bad = run.Sources.Where(s => s is BadSource).Sum(run.ChargeOf);
         var honest = run.Sources.Where(s => s is not BadSource).Sum(run.ChargeOf);

@@ -10,7 +10,7 @@ public class FetchTests
         double? before = null;
         foreach (int count in new[] { 1, 2, 4, 8 })
         {
-            var run = new FetchRun(1, 5_000, Source.Unequal.Take(count));
+            var run = new FetchRun(seed: 1, entries: 5_000, Source.Unequal.Take(count));
             var seconds = run.Fetch();
             Assert.True(seconds is not null && !(seconds > before * 0.95), $"{count} sources: {seconds} s, one fewer step: {before} s");
             before = seconds;
@@ -27,9 +27,10 @@ public class FetchTests
     [InlineData(nameof(SourceKind.trickles))]
     public void A_bad_source_costs_little_and_is_dropped_and_honest_ones_that_lack_some_are_not(string kind)
     {
-        Source[] honest = [new(100, 40), new(60, 90), new(80, 60, Share: 0.5), new(80, 60, Share: 0)];
-        var alone = new FetchRun(1, 3_000, honest).Fetch();
-        var run = new FetchRun(1, 3_000, [.. honest, new(100, 10, Enum.Parse<SourceKind>(kind))]);
+        Source[] honest = [new(KilobytesPerSecond: 100, LatencyMs: 40), new(KilobytesPerSecond: 60, LatencyMs: 90),
+            new(KilobytesPerSecond: 80, LatencyMs: 60, Share: 0.5), new(KilobytesPerSecond: 80, LatencyMs: 60, Share: 0)];
+        var alone = new FetchRun(seed: 1, entries: 3_000, honest).Fetch();
+        var run = new FetchRun(seed: 1, entries: 3_000, [.. honest, new(KilobytesPerSecond: 100, LatencyMs: 10, Enum.Parse<SourceKind>(kind))]);
         var seconds = run.Fetch();
         Assert.True(seconds < alone + 5, $"{seconds} s, and {alone} s without it");
         Assert.InRange(run.ChargeOf(run.Sources[^1]), 100, 200);
@@ -40,8 +41,8 @@ public class FetchTests
     [Fact]
     public void A_connection_that_breaks_again_and_again_does_not_start_from_nothing()
     {
-        var run = new FetchRun(1, 5_000, [Source.Unequal[0]]);
-        var alone = new FetchRun(1, 5_000, [Source.Unequal[0]]).Fetch();
+        var run = new FetchRun(seed: 1, entries: 5_000, [Source.Unequal[0]]);
+        var alone = new FetchRun(seed: 1, entries: 5_000, [Source.Unequal[0]]).Fetch();
         var link = run.World.Links[0];
         for (int i = 1; i <= 8; i++)
         {

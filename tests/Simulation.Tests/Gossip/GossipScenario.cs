@@ -19,22 +19,23 @@ public static class GossipScenario
     private static void One(TextWriter to, string name, int nodes, List<(int, int)> links, bool tree)
     {
         var settings = SyncSettings.Default with { GossipTree = tree };
-        var run = new GossipRun(1, settings, nodes, links);
-        Line(to, name, "first change", tree, Series(run, 1, 8));
-        Series(run, 20, 3);
-        Line(to, name, "20 changes, 3 s apart", tree, Series(run, 20, 3));
-        Line(to, name, "100 changes, 100 ms apart", tree, Series(run, 100, 0.1));
+        var run = new GossipRun(seed: 1, settings, nodes, links);
+        Line(to, name, "first change", tree, Series(run, changes: 1, apart: 8));
+        Series(run, changes: 20, apart: 3);
+        Line(to, name, "20 changes, 3 s apart", tree, Series(run, changes: 20, apart: 3));
+        Line(to, name, "100 changes, 100 ms apart", tree, Series(run, changes: 100, apart: 0.1));
         if (name.StartsWith("random", StringComparison.Ordinal))
         {
             run.Leave(0.2);
-            Line(to, name, "change after 20 % left", tree, Series(run, 1, 8));
-            Line(to, name, "20 changes, 3 s apart, after that", tree, Series(run, 20, 3));
+            Line(to, name, "change after 20 % left", tree, Series(run, changes: 1, apart: 8));
+            Line(to, name, "20 changes, 3 s apart, after that", tree, Series(run, changes: 20, apart: 3));
             foreach (var how in new[] { Deceit.silent, Deceit.pretends })
             {
                 run = Deceived(settings, nodes, links);
-                Series(run, 10, 3);
+                Series(run, changes: 10, apart: 3);
                 run.Deceive(how);
-                Line(to, name, $"20 changes, 3 s apart, 10 % {(how == Deceit.silent ? "fall silent" : "serve nothing")}", tree, Series(run, 20, 3));
+                Line(to, name, $"20 changes, 3 s apart, 10 % {(how == Deceit.silent ? "fall silent" : "serve nothing")}", tree,
+                    Series(run, changes: 20, apart: 3));
             }
         }
     }
@@ -44,7 +45,7 @@ public static class GossipScenario
     {
         var random = new Random(5);
         var deceitful = Enumerable.Range(0, nodes).Where(_ => random.Next(10) == 0).ToHashSet();
-        return new GossipRun(2, settings, nodes, links, deceitful.Contains);
+        return new GossipRun(seed: 2, settings, nodes, links, deceitful.Contains);
     }
 
     internal static GossipFigures Series(GossipRun run, int changes, double apart)
@@ -64,8 +65,8 @@ public static class GossipScenario
 
     private static IEnumerable<(string, int, List<(int, int)>)> Swarms() =>
     [
-        ("random, 200 x 6", 200, Topology.Random(1, 200, 6)),
-        ("random, 200 x 12", 200, Topology.Random(1, 200, 12)),
+        ("random, 200 x 6", 200, Topology.Random(seed: 1, nodes: 200, degree: 6)),
+        ("random, 200 x 12", 200, Topology.Random(seed: 1, nodes: 200, degree: 12)),
         ("star, 60", 60, Topology.Star(60)),
         ("mesh, 60", 60, Topology.Mesh(60)),
     ];

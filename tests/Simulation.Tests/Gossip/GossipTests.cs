@@ -8,7 +8,7 @@ public class GossipTests
     [Fact]
     public void News_travels_along_the_tree_with_far_fewer_messages_than_flooding_and_not_much_later()
     {
-        var links = Topology.Random(1, 200, 6);
+        var links = Topology.Random(seed: 1, nodes: 200, degree: 6);
         GossipFigures flood = Settled(links, tree: false), tree = Settled(links, tree: true);
         Assert.True(flood.Everywhere && tree.Everywhere, $"{flood} {tree}");
         Assert.InRange(tree.HopsMean, 1, 10);
@@ -30,8 +30,8 @@ public class GossipTests
     [Fact]
     public void Many_writers_at_once_bring_each_payload_once_and_not_once_a_neighbour()
     {
-        var run = new GossipRun(1, SyncSettings.Default, 60, Topology.Star(60));
-        var figures = GossipScenario.Series(run, 60, 0.1);
+        var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 60, Topology.Star(60));
+        var figures = GossipScenario.Series(run, changes: 60, apart: 0.1);
         Assert.True(figures.Everywhere, $"{figures}");
         Assert.InRange(figures.Payloads, 0.9, 2);
         Assert.InRange(figures.SecondsMax, 0, 8);
@@ -40,9 +40,9 @@ public class GossipTests
     [Fact]
     public void Who_write_at_the_same_moment_do_not_cut_each_others_news_off()
     {
-        var run = new GossipRun(1, SyncSettings.Default, 12, Topology.Mesh(12));
-        GossipScenario.Series(run, 10, 3);
-        var figures = GossipScenario.Series(run, 100, 0.1);
+        var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 12, Topology.Mesh(12));
+        GossipScenario.Series(run, changes: 10, apart: 3);
+        var figures = GossipScenario.Series(run, changes: 100, apart: 0.1);
         Assert.True(figures.Everywhere, $"{figures}");
         Assert.InRange(figures.SecondsMax, 0, SyncSettings.Default.LazyAfter.TotalSeconds);
     }
@@ -50,13 +50,13 @@ public class GossipTests
     [Fact]
     public void The_tree_mends_when_a_fifth_of_the_nodes_leave_at_once()
     {
-        var run = new GossipRun(1, SyncSettings.Default, 200, Topology.Random(1, 200, 12));
-        GossipScenario.Series(run, 5, 3);
+        var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 12));
+        GossipScenario.Series(run, changes: 5, apart: 3);
         run.Leave(0.2);
-        var first = GossipScenario.Series(run, 1, 3);
+        var first = GossipScenario.Series(run, changes: 1, apart: 3);
         Assert.True(first.Everywhere, $"{first}");
         Assert.InRange(first.SecondsMax, 0, 12);
-        var later = GossipScenario.Series(run, 5, 3);
+        var later = GossipScenario.Series(run, changes: 5, apart: 3);
         Assert.True(later.Everywhere, $"{later}");
         Assert.InRange(later.SecondsMax, 0, 8);
     }
@@ -66,10 +66,10 @@ public class GossipTests
     [InlineData(nameof(Deceit.pretends), 20)]
     public void Nobody_is_cut_off_by_one_node_in_ten_that_passes_nothing_on(string deceit, double secondsMax)
     {
-        var run = GossipScenario.Deceived(SyncSettings.Default, 200, Topology.Random(1, 200, 6));
-        GossipScenario.Series(run, 5, 3);   // part of the tree leads through them
+        var run = GossipScenario.Deceived(SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 6));
+        GossipScenario.Series(run, changes: 5, apart: 3);   // part of the tree leads through them
         run.Deceive(Enum.Parse<Deceit>(deceit));
-        var figures = GossipScenario.Series(run, 5, 3);
+        var figures = GossipScenario.Series(run, changes: 5, apart: 3);
         Assert.True(figures.Everywhere, $"{figures}");
         Assert.InRange(figures.SecondsMax, 0, secondsMax);
     }
@@ -77,19 +77,19 @@ public class GossipTests
     [Fact]
     public void Four_honest_nodes_among_sixty_silent_ones_hear_of_news_in_two_seconds()
     {
-        var run = new GossipRun(1, SyncSettings.Default, 64, Topology.Mesh(64), node => node >= 4);
-        GossipScenario.Series(run, 5, 3);
+        var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 64, Topology.Mesh(64), node => node >= 4);
+        GossipScenario.Series(run, changes: 5, apart: 3);
         run.Deceive(Deceit.silent);
         run.Pass(60);
-        var figures = GossipScenario.Series(run, 5, 30);
+        var figures = GossipScenario.Series(run, changes: 5, apart: 30);
         Assert.True(figures.Everywhere, $"{figures}");
         Assert.InRange(figures.SecondsMax, 0, 2);
     }
 
     private static GossipFigures Settled(List<(int, int)> links, bool tree)
     {
-        var run = new GossipRun(1, SyncSettings.Default with { GossipTree = tree }, links.Max(l => l.Item2) + 1, links);
-        GossipScenario.Series(run, 5, 3);
-        return GossipScenario.Series(run, 10, 3);
+        var run = new GossipRun(seed: 1, SyncSettings.Default with { GossipTree = tree }, links.Max(l => l.Item2) + 1, links);
+        GossipScenario.Series(run, changes: 5, apart: 3);
+        return GossipScenario.Series(run, changes: 10, apart: 3);
     }
 }

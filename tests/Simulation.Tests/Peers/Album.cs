@@ -96,7 +96,8 @@ internal sealed class Album
         Call(peer, RejectCode.NotStored, async () =>
         {
             using var file = new MemoryStream(bytes);
-            var reference = await tab.AttachmentWriter.AddAsync(file, $"{_added++}.jpg", null, preview?.Reference, null, default).ConfigureAwait(false);
+            var reference = await tab.AttachmentWriter.AddAsync(
+                file, $"{_added++}.jpg", type: null, preview: preview?.Reference, progress: null, cancel: default).ConfigureAwait(false);
             if (!peer.IsUp || peer.Tab != tab) return;
             var photo = new Photo(reference, bytes);
             Photos.Add(photo);

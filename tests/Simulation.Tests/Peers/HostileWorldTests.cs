@@ -6,11 +6,11 @@ public class HostileWorldTests
     [Theory]
     [Trait("Category", "Long")]
     [InlineData(2_002)]
-    public void What_honest_peers_write_gets_to_all_of_them(int first) => Run(first, 3);
+    public void What_honest_peers_write_gets_to_all_of_them(int first) => Run(first, count: 3);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(10_000)]
-    public void So_it_does_with_a_dozen_more_seeds(int first) => Parallel.For(first, first + 12, seed => Run(seed, 1));
+    public void So_it_does_with_a_dozen_more_seeds(int first) => Parallel.For(first, first + 12, seed => Run(seed, count: 1));
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     [InlineData(1_000)]
@@ -19,16 +19,16 @@ public class HostileWorldTests
     [InlineData(11_000)]
     [InlineData(12_000)]
     [InlineData(13_000)]
-    public void And_with_a_hundred_and_twenty_before_a_release(int first) => Parallel.For(first, first + 20, seed => Run(seed, 1));
+    public void And_with_a_hundred_and_twenty_before_a_release(int first) => Parallel.For(first, first + 20, seed => Run(seed, count: 1));
 
     [Theory, Trait("Category", "Long")]
     [InlineData(0)]
-    public void Members_of_a_private_object_read_on_and_nobody_else_does(int first) => Run(Plan.FirstWithDiary + first, 2);
+    public void Members_of_a_private_object_read_on_and_nobody_else_does(int first) => Run(Plan.FirstWithDiary + first, count: 2);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(1_000)]
     public void So_do_they_with_forty_more_seeds(int first) =>
-        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, 1));
+        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, count: 1));
 
     [Theory]
     [InlineData("late-texts ex-manager late-texts late-texts")]
@@ -46,7 +46,7 @@ public class HostileWorldTests
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(0)]
     public void So_does_it_with_forty_seeds(int first) =>
-        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithFamily + seed, 1));
+        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithFamily + seed, count: 1));
 
     [Theory]
     [InlineData("hhs/set_v1@d3c0937?")]

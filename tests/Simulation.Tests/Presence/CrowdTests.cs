@@ -8,10 +8,10 @@ namespace Hhs.Simulation.Tests.Presence;
 public sealed class CrowdTests
 {
     [Fact]
-    public void In_the_end_everybody_sees_who_is_there_and_nobody_else() => Run(1, 8);
+    public void In_the_end_everybody_sees_who_is_there_and_nobody_else() => Run(first: 1, count: 8);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void The_same_holds_for_many_seeds() => Run(1000, Edition.Of(500, inCi: 100));
+    public void The_same_holds_for_many_seeds() => Run(first: 1000, count: Edition.Of(500, inCi: 100));
 
     private static void Run(int first, int count)
     {

@@ -12,13 +12,13 @@ public sealed class PreviewPropertyTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public void No_honest_write_is_refused_and_each_merges_as_previewed() => ForSeeds(0, 10, RunHonestDevices);
+    public void No_honest_write_is_refused_and_each_merges_as_previewed() => ForSeeds(first: 0, count: 10, RunHonestDevices);
 
     [Fact]
-    public void Each_forged_write_is_refused_or_merges_as_previewed() => ForSeeds(0, 10, RunForger);
+    public void Each_forged_write_is_refused_or_merges_as_previewed() => ForSeeds(first: 0, count: 10, RunForger);
 
     [Fact]
-    public void Each_counter_merges_as_previewed_also_over_unchecked_and_ignored_writes() => ForSeeds(0, 10, RunCounter);
+    public void Each_counter_merges_as_previewed_also_over_unchecked_and_ignored_writes() => ForSeeds(first: 0, count: 10, RunCounter);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void Previews_equal_the_merge_for_many_seeds()

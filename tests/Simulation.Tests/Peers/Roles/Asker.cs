@@ -20,7 +20,7 @@ internal sealed class Asker(PeerWorld world, string name, int seed, Team team) :
         {
             0 => new SyncMessage.HeaderRequest(id, line.Object, [.. replica.Log.Frontier], [], int.MaxValue, Random.Next(2) == 0) { Packed = _isPacked },
             1 => new SyncMessage.PayloadRequest(id, line.Object, [.. Enumerable.Range(0, replica.Log.Count).Select(replica.Log.HashOf)]) { Packed = _isPacked },
-            _ => new SyncMessage.HeaderRequest(id, line.Object, [Invented(), .. replica.Log.Frontier], [Invented()], 1, false),
+            _ => new SyncMessage.HeaderRequest(id, line.Object, [Invented(), .. replica.Log.Frontier], [Invented()], MaxHeaders: 1, AutoPayload: false),
         });
         if (Random.Next(2) == 0) line.Say(new SyncMessage.CancelRequest(id));
     }

@@ -26,7 +26,7 @@ internal sealed class Dripper(PeerWorld world, string name, int seed, Team team)
             if (ask.Packed) Later(line, Answer(ask.RequestId, 1, [entry]));
             else
             {
-                line.Say(new SyncMessage.HeaderResponseMeta(ask.RequestId, 1, false, 0));
+                line.Say(new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: 1, Complete: false, PayloadCount: 0));
                 line.Say(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(entry.Hash, entry.Header)]));
             }
         }

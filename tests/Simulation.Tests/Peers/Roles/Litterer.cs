@@ -50,7 +50,8 @@ internal sealed class Litterer(PeerWorld world, string name, int seed, Team team
             2 or 3 => Hollow(),
             _ => Invented(),
         };
-        return Attachment.Create(id, Invented().ToBytes(), "a", Random.Next(2) == 0 ? 1 : Random.Next(1, 4 * PieceCodec.Bytes), null, null).ToLiteral();
+        return Attachment.Create(id, Invented().ToBytes(), "a", Random.Next(2) == 0 ? 1 : Random.Next(1, 4 * PieceCodec.Bytes),
+            type: null, preview: null).ToLiteral();
     }
 
     private ContentHash Hollow()

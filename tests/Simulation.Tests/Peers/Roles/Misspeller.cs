@@ -72,7 +72,7 @@ internal sealed class Misspeller(PeerWorld world, string name, int seed, Team te
         var some = replica.Log.HashOf(Random.Next(replica.Log.Count));
         return Random.Next(5) switch
         {
-            0 => new SyncMessage.HeaderRequest(request, id, [some], [], 10, false),
+            0 => new SyncMessage.HeaderRequest(request, id, [some], [], MaxHeaders: 10, AutoPayload: false),
             1 => new SyncMessage.PayloadRequest(request, id, [some]),
             2 => new SyncMessage.NewFrontier(id, replica.Log.Frontier),
             3 => new SyncMessage.InitRequest(id),
@@ -86,7 +86,8 @@ internal sealed class Misspeller(PeerWorld world, string name, int seed, Team te
         {
             case SyncMessage.HeaderRequest ask:
                 NamedHeader[] headers = [.. ask.Start.Where(_made.ContainsKey).Select(hash => new NamedHeader(hash, _made[hash].Header))];
-                return [new SyncMessage.HeaderResponseMeta(ask.RequestId, headers.Length, true, 0), new SyncMessage.HeaderBatch(ask.RequestId, 0, headers)];
+                return [new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: headers.Length, Complete: true, PayloadCount: 0),
+                    new SyncMessage.HeaderBatch(ask.RequestId, 0, headers)];
             case SyncMessage.PayloadRequest ask:
                 Entry[] entries = [.. ask.Hashes.Where(_made.ContainsKey).Select(hash => _made[hash])];
                 return [new SyncMessage.PayloadResponseMeta(ask.RequestId, entries.Length), .. entries.Select((entry, i) => new SyncMessage.PayloadMsg(ask.RequestId, i, entry.Hash, entry.Payload))];

@@ -42,6 +42,6 @@ internal sealed class Refuser(PeerWorld world, string name, int seed, Team team)
     {
         if (Peek(line.Object) is not { } replica) return;
         line.Say(new SyncMessage.NewFrontier(line.Object, [line.Object]));
-        line.Say(new SyncMessage.HeaderRequest($"{Random.NextInt64():x16}", line.Object, replica.Log.Frontier, [], 1000, true));
+        line.Say(new SyncMessage.HeaderRequest($"{Random.NextInt64():x16}", line.Object, replica.Log.Frontier, [], MaxHeaders: 1000, AutoPayload: true));
     }
 }
