@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -26,6 +27,7 @@ internal static class SpaceCalls
         }),
         Idempotent("space.all", async call =>
             SnapshotToJson(call, await (await GetSpaceAsync(call).ConfigureAwait(false)).ReadAtAsync(call.At).ConfigureAwait(false))),
+        Idempotent("space.values", ReadValuesAsync),
         Idempotent("space.items", ReadItemsAsync),
         Once("space.transact", TransactAsync),
         Idempotent("space.whenFinal", async call =>
@@ -123,8 +125,34 @@ internal static class SpaceCalls
         var members = await space.MembersAsync().ConfigureAwait(false);
         var map = FindMember(members, call.Text("member")) as RecordMember ?? throw CallArguments.InvalidArgument("member", "is not a map");
         var snapshot = await space.ReadAsync(map).ConfigureAwait(false);
+        return Literal.Map.FromPairs([.. ItemsOf(call, snapshot.FieldsOf(map))]);
+    }
+
+    // A counter's sum stays a text, because it can be too large for a JSON number. The page converts it.
+    private static async Task<Literal> ReadValuesAsync(CallArguments call)
+    {
+        var space = await GetSpaceAsync(call).ConfigureAwait(false);
+        var snapshot = await space.ReadAtAsync(call.At).ConfigureAwait(false);
+        // Of two members with one name, the first counts, as in C#.
+        var members = snapshot.Members.DistinctBy(member => member.Name, StringComparer.Ordinal);
+        return CallResults.List(members.Select(member => (Literal)Literal.Map.Of(
+            ("name", member.Name),
+            ("isCounter", member is CounterMember),
+            ("value", member is RecordMember record ? RecordToJson(call, snapshot.FieldsOf(record)) : CallResults.OrNull(snapshot.ValueOf(member))))));
+    }
+
+    // Maps and records have the same type. A map's fields are decoded into its items, and all other fields are returned as they are.
+    private static Literal.Map RecordToJson(CallArguments call, IReadOnlyList<RecordField> fields)
+    {
+        var plain = fields.Where(field => field.Value is not null && StoredItem.Of(field.Name).Key is null);
+        var pairs = ItemsOf(call, fields).Concat(plain.Select(field => KeyValuePair.Create(field.Name, field.Value!)));
+        return Literal.Map.FromPairs([.. pairs.DistinctBy(pair => pair.Key, StringComparer.Ordinal)]);
+    }
+
+    private static IEnumerable<KeyValuePair<string, Literal>> ItemsOf(CallArguments call, IReadOnlyList<RecordField> fields)
+    {
         var json = new PageItems(call);
-        return Literal.Map.FromPairs([.. StoredItem.From(snapshot.FieldsOf(map)).Select(item => KeyValuePair.Create(item.Key, json.ToJson(item)))]);
+        return StoredItem.From(fields).Select(item => KeyValuePair.Create(item.Key, json.ToJson(item)));
     }
 
     private static Literal SnapshotToJson(CallArguments call, SpaceSnapshot snapshot) => Literal.Map.Of(

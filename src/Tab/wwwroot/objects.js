@@ -311,6 +311,11 @@ class Space extends ReplicatedObject {
     return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
   }
   all({ at } = {}) { return this.askAll('space.all', { at }); }
+  async values({ at } = {}) {
+    const members = await this.askAll('space.values', { at });
+    const sumOf = text => Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
+    return Object.fromEntries(members.map(({ name, isCounter, value }) => [name, isCounter ? sumOf(value) : value]));
+  }
   items(member) { return this.ask('space.items', { member }); }
   nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }

@@ -229,6 +229,17 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await it.seal();
             return [one.fate, two.fate, again, (await it.review()).length, (await it.all()).members[0].value, (await it.explain(lost.winners[0])).fate];
             """, """["live","live","condition 0 does not hold: nails atLeast 1; seen: 0",0,"0","live"]"""),
+        ("Space, values", """
+            const it = await a.space('store');
+            for (const [name, type] of [['Stock/pen', 'counter'], ['Orders', 'record'], ['seats', 'record'], ['note', 'register']]) await it.add(name, type);
+            const { version } = await it.all();
+            await it.transact({ do: [['Stock/pen', 'add', 3], ['Orders', 'put', 'eve', { article: 'pen' }], ['Orders', 'put', 'bob', { article: 'ink' }], ['seats', 'set', '12', 'ann']] });
+            await it.transact({ do: [['Orders', 'delete', 'bob']] });
+            const [before, now] = [await it.values({ at: version }), await it.values()];
+            for (let i = 0; i < 2; i++) await it.transact({ do: [['Stock/pen', 'add', 2 ** 52]] });
+            const large = (await it.values())['Stock/pen'];
+            return [before['Stock/pen'], before.Orders, now['Stock/pen'], now.Orders, now.seats, now.note, large === 2n ** 53n + 3n];
+            """, """[0,{},3,{"eve":{"article":"pen"}},{"12":"ann"},null,true]"""),
     ];
 
     public static TheoryData<string> Types => [.. Calls.Select(calls => calls.Type)];
