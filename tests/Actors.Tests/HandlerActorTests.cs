@@ -10,7 +10,7 @@ public sealed class HandlerActorTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_first_handler_that_a_message_is_for_has_it()
+    public async Task A_message_goes_to_the_first_matching_handler()
     {
         var actor = _system.ActorOf(Props.Create(() => new Talker()));
         Assert.Equal("short", await Ask(actor, "hi"));
@@ -20,7 +20,7 @@ public sealed class HandlerActorTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_behaviour_takes_the_place_of_the_one_before_it()
+    public async Task Become_replaces_the_previous_handlers()
     {
         var actor = _system.ActorOf(Props.Create(() => new Talker()));
         Assert.Equal("quiet from now on", await Ask(actor, 'q'));
@@ -28,7 +28,7 @@ public sealed class HandlerActorTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_no_handler_takes_is_told_as_unhandled()
+    public async Task A_message_without_a_handler_is_published_as_unhandled()
     {
         var unhandled = new TaskCompletionSource<object>();
         _system.EventStream.Subscribe(_system.ActorOf(Props.Create(() => new Listener(unhandled))), typeof(UnhandledMessage));

@@ -23,7 +23,7 @@ public sealed class LeakTests
     private static readonly ObjectSettings Hasty = new() { PassivateAfter = TimeSpan.FromMilliseconds(20) };
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_is_started_and_stopped_a_hundred_times_always_resumes_and_leaves_nothing()
+    public async Task Switching_an_object_between_dormant_and_active_100_times_always_resumes_sync_and_leaks_no_memory()
     {
         await using var net = new MeshNet();
         var one = await net.StartAsync("one");
@@ -46,7 +46,7 @@ public sealed class LeakTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Starting_and_stopping_frees_the_port_at_once_and_leaves_nothing()
+    public async Task Starting_and_stopping_a_node_50_times_frees_its_port_and_leaks_no_memory()
     {
         var address = Loopback;
         long before = 0;
@@ -64,7 +64,7 @@ public sealed class LeakTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Sleeping_and_waking_a_hundred_times_leaks_nothing_and_always_resumes()
+    public async Task Passivating_and_waking_an_object_100_times_always_resumes_sync_and_leaks_no_memory()
     {
         await using var alice = await HhsNode.StartAsync(new() { Listen = [Loopback], Objects = Hasty });
         var list = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "list" });
@@ -73,17 +73,17 @@ public sealed class LeakTests
         long heap = 0;
         for (int round = 0; round < 100; round++)
         {
-            await SleepingNodesTests.Asleep(alice, list.Id);
-            await SleepingNodesTests.Asleep(bob, list.Id);
+            await PassivatingNodeTests.Asleep(alice, list.Id);
+            await PassivatingNodeTests.Asleep(bob, list.Id);
             // Woken by turns by an owner's message here, and by the peer's news there.
             await (round % 2 == 0 ? list : copy).AddAsync($"item {round}");
-            await SleepingNodesTests.InStep(alice, bob, list.Id, round + 2);
+            await PassivatingNodeTests.InStep(alice, bob, list.Id, round + 2);
             if (round == 20) heap = GC.GetTotalMemory(forceFullCollection: true);
         }
         Assert.Equal((await list.ContentsAsync()).Hash, (await copy.ContentsAsync()).Hash);
         Assert.True(await copy.ContainsAsync("item 0") && await list.ContainsAsync("item 99"));
-        await SleepingNodesTests.Asleep(alice, list.Id);
-        await SleepingNodesTests.Asleep(bob, list.Id);
+        await PassivatingNodeTests.Asleep(alice, list.Id);
+        await PassivatingNodeTests.Asleep(bob, list.Id);
         Assert.Single(await alice.Peers.ListAsync());   // one connection has carried all of it
         await Eventually.Holds(() => GC.GetTotalMemory(forceFullCollection: true) - heap < 2 << 20, "the memory of eighty more rounds is given back");
     }

@@ -6,7 +6,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class ActorTreeTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_node_shows_the_objects_that_are_there_and_what_every_actor_is_for()
+    public async Task The_actor_trees_of_all_nodes_together_list_each_object_once_and_describe_every_actor()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var sets = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => cluster[0].Objects.CreateAsync<SetHandle>()));

@@ -18,7 +18,7 @@ public sealed class AnnouncementsTests(ITestOutputHelper output)
 {
     /// <summary>Prints what it took; with HHS_CHANGES=200, 310 messages crossed in place of 120,000.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task A_frontier_crosses_once_for_all_sessions_of_a_node()
+    public async Task An_announcement_of_new_heads_is_sent_between_nodes_once_and_not_once_per_session()
     {
         int changes = int.TryParse(Environment.GetEnvironmentVariable("HHS_CHANGES"), CultureInfo.InvariantCulture, out int asked) ? asked : 20;
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Sync = settings.Sync with { PeersMax = Sessions, AnnounceEvery = TimeSpan.FromMilliseconds(1), KeepAliveEvery = TimeSpan.FromMinutes(5) } });

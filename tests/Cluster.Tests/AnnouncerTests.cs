@@ -21,7 +21,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task All_nodes_are_announced_together_and_those_that_are_left_when_one_dies()
+    public async Task The_tracker_gets_one_announcement_with_all_nodes_and_it_is_updated_when_a_node_dies_or_leaves()
     {
         var (tracker, address) = await TrackAsync();
         await using var cluster = await TestCluster.OfAsync(3, settings => settings with { Trackers = [address] });
@@ -43,7 +43,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void An_announcement_has_room_for_some_of_each_node_whatever_their_order()
+    public void An_announcement_takes_addresses_from_each_node_in_turn_regardless_of_the_order_of_nodes()
     {
         string[][] nodes = [[.. Enumerable.Range(0, 9).Select(i => $"ws://a:{i}")], ["ws://b:1", "ws://b:2"], ["ws://c:1"], []];
         var together = AnnouncerActor.MergeAddresses(nodes);

@@ -9,7 +9,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class BundlesTests
 {
     [Fact]
-    public void What_is_said_to_all_is_one_bundle()
+    public void The_same_message_to_many_sessions_is_sent_as_one_bundle()
     {
         var bundles = new MessageBundles();
         for (int route = 1; route <= 300; route++) bundles.Add(new(route, Number: 1, Channel: 1), new byte[] { 1, 2, 3 });
@@ -18,7 +18,7 @@ public sealed class BundlesTests
     }
 
     [Fact]
-    public void Each_session_has_its_own_in_the_order_in_which_it_was_said() =>
+    public void Bundling_keeps_the_messages_of_each_session_in_order() =>
         Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<(byte Route, byte Message)[]>(), said =>
         {
             var bundles = new MessageBundles();
@@ -36,7 +36,7 @@ public sealed class BundlesTests
         }));
 
     [Fact]
-    public void Long_messages_that_end_alike_do_not_meet_in_the_table()
+    public void Long_messages_with_the_same_ending_get_different_hash_codes()
     {
         var messages = Enumerable.Range(0, 1_000).Select(i => new ReadOnlyMemory<byte>([.. BitConverter.GetBytes(i), .. new byte[1_000]]));
         Assert.True(messages.Select(MessageBundles.SameBytes.Instance.GetHashCode).Distinct().Count() > 990);

@@ -11,7 +11,7 @@ public sealed class ClusterAddressTests
     [InlineData("10.0.0.1:4053", "10.0.0.1", 4053)]
     [InlineData("one:0", "one", 0)]
     [InlineData("[fd00::1]:65535", "fd00::1", 65535)]
-    public void It_is_read_and_written(string text, string host, int port)
+    public void A_host_and_port_are_parsed_and_formatted_back_to_the_same_text(string text, string host, int port)
     {
         var address = ClusterAddress.Parse(text, "key");
         Assert.Equal((host, port), (address.Host, address.Port));
@@ -32,11 +32,11 @@ public sealed class ClusterAddressTests
     [InlineData("ws://host:1")]
     [InlineData("two words:1")]
     [InlineData("a\"b:1")]
-    public void Anything_else_is_refused_by_the_name_of_the_key(string text) =>
+    public void An_invalid_address_is_refused_with_an_error_that_names_the_setting(string text) =>
         Assert.Contains("some.key", Assert.Throws<ConfigurationException>(() => ClusterAddress.Parse(text, "some.key")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Rubbish_is_refused_or_read_and_nothing_else() => Prop.ForAll<string>(text =>
+    public void Random_text_either_parses_and_round_trips_or_throws_a_ConfigurationException() => Prop.ForAll<string>(text =>
     {
         try
         {

@@ -25,7 +25,7 @@ public sealed partial class ClusterConfTests
     // Who reads it stands in the sources: as the whole key, or as its last part beside the section's name.
     [Theory]
     [MemberData(nameof(Keys))]
-    public void A_key_of_ours_is_read(string key)
+    public void Every_hhs_key_in_cluster_conf_is_read_by_the_code(string key)
     {
         string tls = $"{ClusterTlsSettings.Section}.";
         string written = key.StartsWith(tls, StringComparison.Ordinal) ? $"{{Section}}.{key[tls.Length..]}\"" : $"\"{key}\"";
@@ -33,7 +33,7 @@ public sealed partial class ClusterConfTests
     }
 
     [Fact]
-    public void A_key_that_is_read_is_there()
+    public void Every_key_that_the_code_reads_is_defined_in_cluster_conf()
     {
         var read = Repository.Tests.Repository.Sources("src/Cluster").SelectMany(file => Repository.Tests.Repository.Code(file))
             .SelectMany(line => ReadKey().Matches(line.Text).Select(m => m.Groups["key"].Value)
@@ -44,7 +44,7 @@ public sealed partial class ClusterConfTests
 
     [Theory]
     [MemberData(nameof(Keys))]
-    public void A_key_with_a_letter_more_is_refused_by_its_name(string key)
+    public void A_misspelled_key_is_refused_with_an_error_that_names_the_key(string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => ClusterNode.Configure(ConfigurationFactory.ParseString($"{key}x = 1")));
         Assert.Contains($"{key}x is not a setting: cluster.conf", refusal.Message, StringComparison.Ordinal);
@@ -55,18 +55,18 @@ public sealed partial class ClusterConfTests
     [InlineData("hhs.cluster.look-again = 0s", "hhs.cluster.look-again")]
     [InlineData("hhs.cluster.lost-after = -1s", "hhs.cluster.lost-after")]
     [InlineData("hhs.cluster.lost-after = soon", "hhs.cluster.lost-after")]
-    public void Nonsense_is_refused_by_the_name_of_the_key_before_a_system_starts(string text, string key) =>
+    public void An_invalid_value_is_refused_with_an_error_that_names_its_key(string text, string key) =>
         Assert.Contains(key, Assert.Throws<ConfigurationException>(() => ClusterNode.Configure(ConfigurationFactory.ParseString(text))).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Every_key_of_Akka_is_one_that_Akka_has()
+    public void Every_Akka_key_in_cluster_conf_is_known_to_Akka()
     {
         Assert.Empty(UnknownToAkka(Text));
         Assert.Equal(["akka.cluster.sharding.remember-entites", "akka.clustr"], UnknownToAkka("akka { cluster.sharding.remember-entites = on, clustr.x = 1 }").Order(StringComparer.Ordinal));
     }
 
     [Fact]
-    public void Every_key_is_explained()
+    public void Every_key_in_cluster_conf_has_a_comment()
     {
         string[] lines = Text.Split('\n');
         int keys = 0;
@@ -85,7 +85,7 @@ public sealed partial class ClusterConfTests
     }
 
     [Fact]
-    public void The_key_of_each_of_ours_has_its_own_comment()
+    public void Every_hhs_key_has_a_comment_directly_above_it()
     {
         string[] lines = Text.Split('\n');
         foreach (string key in OwnKeys)
@@ -97,7 +97,7 @@ public sealed partial class ClusterConfTests
 
     // What Akka makes of its times: it takes 5 s off the one, and adds up the others.
     [Fact]
-    public void Objects_have_30_s_to_be_stored_and_losses_may_follow_one_another()
+    public void Default_timeouts_leave_enough_time_for_shard_handoff_and_for_consecutive_node_failures()
     {
         var sharding = ClusterNode.Reference.GetConfig("akka.cluster.sharding");
         Assert.True(sharding.GetTimeSpan("handoff-timeout") >= TimeSpan.FromSeconds(35));

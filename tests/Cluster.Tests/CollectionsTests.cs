@@ -8,7 +8,7 @@ public sealed class CollectionsTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Nodes_that_are_asked_for_a_new_name_at_once_make_one_map_in_which_their_forms_merge()
+    public async Task Two_nodes_opening_a_new_name_at_once_share_one_map_with_working_forms_and_queries()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var maps = await Task.WhenAll(cluster.Nodes.Select(node => node.MapAsync<string>("todos")));

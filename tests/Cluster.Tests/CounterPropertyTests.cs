@@ -8,7 +8,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class CounterPropertyTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Additions_through_both_nodes_all_count()
+    public async Task Increments_made_through_both_cluster_nodes_all_count()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var maps = await Task.WhenAll(cluster.Nodes.Select(node => node.MapAsync<Till>("tills")));

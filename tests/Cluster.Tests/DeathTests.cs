@@ -14,7 +14,7 @@ public sealed class DeathTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Who_listens_to_an_object_of_a_node_that_dies_is_told_and_who_is_judged_by_it_follows_it_to_its_new_place()
+    public async Task When_a_node_dies_subscribers_to_its_objects_get_an_error_and_permissions_objects_are_followed_to_their_new_node()
     {
         await using var cluster = await TestCluster.OfAsync(3);
         var here = cluster[0];

@@ -88,7 +88,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Commands_arrive_and_what_they_change_is_told()
+    public async Task Every_command_type_reaches_an_object_on_another_node_and_subscribers_get_the_changes()
     {
         var told = new List<(Target Target, Inbox Inbox)>();
         foreach (var target in _targets)
@@ -118,7 +118,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Questions_arrive_and_their_answers_come_back()
+    public async Task Every_query_type_reaches_an_object_on_another_node_and_its_answer_comes_back()
     {
         // No command changes an attachment, so it is a target of questions alone.
         _targets.Add(Of(await ElsewhereAsync(async () => await Here.OpenAsync((await Here.Attachments.AddAsync(new MemoryStream([1]), "file")).Id))));
@@ -132,7 +132,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_pieces_of_an_attachment_go_to_the_other_node_and_come_back()
+    public async Task An_attachment_placed_on_another_node_can_be_read_through_both_nodes()
     {
         byte[] bytes = [.. Enumerable.Range(0, 1_200_000).Select(i => (byte)(i % 251))];
         Attachment file = null!;
@@ -147,14 +147,14 @@ public sealed class EveryMessageTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Deltas_arrive()
+    public async Task Every_subscription_type_works_for_an_object_on_another_node()
     {
         foreach (var type in TypesOf<IObjectDelta>())
             foreach (var target in _targets) Assert.IsType<ObjectProtocol.Subscribed>(await AskAsync(target, new ObjectProtocol.Subscribe((IObjectDelta)Make(type, target))));
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_question_that_cannot_be_sent_is_answered_with_the_reason()
+    public async Task A_query_that_cannot_be_serialized_fails_with_an_error_that_names_its_type()
     {
         var refused = await Assert.ThrowsAsync<HhsException>(() => _targets[0].Object.AskAsync<string>(new OfAnotherAssembly()));
         Assert.Equal(RejectCode.Unsupported, refused.Why.Code);

@@ -25,7 +25,7 @@ public sealed class FacadeTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Counters_registers_and_records()
+    public async Task Counters_registers_and_records_on_another_node_can_be_read_and_written()
     {
         var counter = await ElsewhereAsync(seed => Here.CounterAsync($"counter of {seed}", initial: long.MaxValue), c => c.Object);
         var past = (await counter.Object.StatusAsync()).Frontier;
@@ -59,7 +59,7 @@ public sealed class FacadeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_are_deleted_for_the_whole_cluster()
+    public async Task An_object_dropped_through_one_node_is_gone_on_all_nodes()
     {
         var counter = await ElsewhereAsync(seed => Here.Objects.CreateAsync<CounterHandle>(seed), c => c.Object);
         await Here.Objects.DropAsync(counter.Id);
@@ -69,7 +69,7 @@ public sealed class FacadeTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Collections_of_an_apps_own_types()
+    public async Task Typed_lists_and_maps_on_another_node_can_be_read_and_written()
     {
         IReplicatedList<Step> steps;
         int made = 0;
@@ -92,7 +92,7 @@ public sealed class FacadeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Edits_of_SQL_tables()
+    public async Task The_messages_for_SQL_table_edits_work_on_objects_on_another_node()
     {
         var list = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SequenceHandle>(seed), made => made.Object);
         var (source, before) = (list.Object, (await list.Object.StatusAsync()).Frontier);
@@ -115,7 +115,7 @@ public sealed class FacadeTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Lists_texts_logs_and_sets()
+    public async Task Lists_texts_logs_and_sets_on_another_node_can_be_read_and_written()
     {
         var list = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SequenceHandle>(seed), l => l.Object);
         await list.InsertAsync(0, "a", "b", "c");
@@ -161,7 +161,7 @@ public sealed class FacadeTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Changes_are_told_to_a_subscriber_at_the_other_node()
+    public async Task A_subscriber_gets_the_changes_of_an_object_on_another_node()
     {
         var set = await ElsewhereAsync(seed => Here.Objects.CreateTypeScriptSetAsync(new() { Seed = seed }), s => s.Object);
         await using var changes = set.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
@@ -192,7 +192,7 @@ public sealed class FacadeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_is_judged_by_a_capability_object_at_the_other_node()
+    public async Task An_object_follows_the_grants_of_a_permissions_object_on_another_node()
     {
         var caps = await ElsewhereAsync(seed => Here.CapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);
         var counter = await AtAsync(0, seed => Here.Objects.CreateAsync<CounterHandle>(seed, authority: caps.Require(("add", "vote"))), c => c.Object);

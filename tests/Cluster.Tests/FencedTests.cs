@@ -13,7 +13,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class FencedTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_is_fenced_leaves_the_object_to_the_other_for_a_while_and_takes_it_back_when_asked_after_that()
+    public async Task A_fenced_node_refuses_the_write_and_takes_the_object_back_only_after_a_delay()
     {
         await using var one = await TestCluster.OfAsync(1);
         await using var other = await TestCluster.OfAsync(1, settings => settings with { Store = one.Store.Open() });
@@ -34,7 +34,7 @@ public sealed class FencedTests
 
     /// <summary>The region hears of it a moment later, and passes on until then.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_for_an_object_that_was_lost_is_not_said_to_the_registry_that_lost_it()
+    public async Task Messages_for_a_lost_object_are_not_forwarded_to_the_registry_that_lost_it()
     {
         using var system = ActorSystem.Create("lost");
         var said = Channel.CreateUnbounded<object>();

@@ -8,7 +8,7 @@ public sealed class FilesTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_file_goes_through_each_node_into_the_same_objects()
+    public async Task File_import_and_export_work_on_the_same_objects_through_either_node()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-cluster-files-").FullName;
         string file = Path.Combine(folder, "rows.csv"), archive = Path.Combine(folder, "all.hhs");

@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class GrowthTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Both_nodes_hear_that_an_object_on_one_of_them_has_grown()
+    public async Task Both_nodes_are_notified_when_an_object_on_one_of_them_gets_new_entries()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var map = await cluster[0].MapAsync<int>("numbers");

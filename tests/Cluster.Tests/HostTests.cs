@@ -19,7 +19,7 @@ public sealed class HostTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_node_runs_as_a_child_of_a_host_apps_actor_in_the_hosts_clustered_system()
+    public async Task A_node_runs_as_a_child_actor_in_an_apps_own_clustered_actor_system()
     {
         using var certificates = new Certificates();
         var systems = new List<ActorSystem>();
@@ -63,7 +63,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_that_forgot_to_configure_its_system_is_told_so()
+    public async Task An_actor_system_built_without_ClusterNode_Configure_gets_an_error_that_says_so()
     {
         using var certificates = new Certificates();
         string tls = Certificates.Hocon(certificates.For("one"));

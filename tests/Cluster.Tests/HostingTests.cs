@@ -16,7 +16,7 @@ public sealed class HostingTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_one_node_is_asked_to_host_is_had_from_any()
+    public async Task Objects_uploaded_to_one_node_of_a_relay_cluster_can_be_fetched_from_another()
     {
         await using var cluster = await StartAsync(3, new());
         var ids = new List<ContentHash>();
@@ -44,7 +44,7 @@ public sealed class HostingTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_keys_share_counts_over_all_nodes_also_when_the_one_that_decides_dies()
+    public async Task A_keys_quota_applies_across_all_relay_nodes_also_after_the_coordinating_node_dies()
     {
         await using var cluster = await StartAsync(3, new() { Quotas = new() { ObjectsPerKeyMax = 3 } });
         var (alice, bob) = (SecretKey.Generate(SystemRandom.Instance), SecretKey.Generate(SystemRandom.Instance));
@@ -74,7 +74,7 @@ public sealed class HostingTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_nobody_uses_is_dropped_once_wherever_it_is()
+    public async Task A_relay_cluster_drops_each_unused_object_once_on_whichever_node_it_runs()
     {
         await using var cluster = await StartAsync(2, new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
         var dropped = Inbox.Create(cluster[0].System);
@@ -102,7 +102,7 @@ public sealed class HostingTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_a_private_relay_hosts_is_for_its_keys_alone_at_every_node()
+    public async Task Every_node_of_a_private_relay_serves_objects_only_to_keys_on_the_allow_list()
     {
         var (alice, bob) = (SecretKey.Generate(SystemRandom.Instance), SecretKey.Generate(SystemRandom.Instance));
         await using var cluster = await StartAsync(2, new() { Allow = [alice.KeyId, bob.KeyId] });

@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class KeptAttachmentsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Photos_come_and_go_through_a_node_that_is_not_the_keepers_also_after_that_one_has_left()
+    public async Task Attachments_sync_through_a_node_that_does_not_manage_them_also_after_the_managing_node_leaves()
     {
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Attachments = new() { FetchMax = 1000 } });
         var younger = cluster[1];
@@ -38,7 +38,7 @@ public sealed class KeptAttachmentsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_is_not_the_keepers_serves_a_file_only_to_those_on_the_allow_list()
+    public async Task A_node_that_does_not_manage_attachments_serves_a_file_only_to_peers_on_the_allow_list()
     {
         await using var cluster = await TestCluster.OfAsync(2, settings => settings);
         var younger = cluster[1];

@@ -32,7 +32,7 @@ public sealed class MovingTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_comes_takes_over_its_part_and_peers_of_the_other_go_on()
+    public async Task A_joining_node_takes_over_some_objects_while_peers_keep_syncing()
     {
         await using var cluster = await TestCluster.OfAsync(1);
         var sets = await SetsAsync(cluster[0], 10);
@@ -52,14 +52,14 @@ public sealed class MovingTests(SharedPostgres postgres)
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task What_a_dead_node_had_comes_back_at_the_others_whole_and_without_forks()
+    public async Task Objects_of_a_dead_node_recover_on_other_nodes_without_lost_writes_or_forks()
     {
         await using var cluster = await TestCluster.OfAsync(3);
         await ANodeDiesAsync(cluster);
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_dead_node_over_a_database()
+    public async Task Objects_of_a_dead_node_recover_on_other_nodes_with_a_PostgreSQL_store()
     {
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(SharedPostgres.NewSchema()) };
         await using var cluster = await TestCluster.OfAsync(3, node => node with { Store = null, Journal = settings });
@@ -68,7 +68,7 @@ public sealed class MovingTests(SharedPostgres postgres)
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_dead_node_over_a_journal_of_Akkas()
+    public async Task Objects_of_a_dead_node_recover_on_other_nodes_with_an_Akka_Persistence_store()
     {
         using var database = new Journal.AkkaPostgres(postgres);
         var settings = new JournalSettings { Provider = JournalProvider.AkkaPersistence, AkkaPersistence = database.Settings };

@@ -15,7 +15,7 @@ public sealed class NodeCompatibilityTests
     [InlineData("identity")]
     [InlineData("store")]
     [InlineData("number of shards")]
-    public async Task A_node_that_differs_from_those_that_are_there_stops_and_says_in_what(string what)
+    public async Task A_joining_node_with_another_identity_store_or_shard_count_stops_and_names_the_difference(string what)
     {
         await using var cluster = await TestCluster.OfAsync(1);
         HhsSettings settings = new()
@@ -43,7 +43,7 @@ public sealed class NodeCompatibilityTests
     [InlineData("hhs-kin-2 key store 100 1", "incompatible")]
     [InlineData("hhs-kin-1 key", "incompatible")]
     [InlineData("", "incompatible")]
-    public void What_another_version_says_can_be_read(string theirs, string? difference)
+    public void The_compatibility_check_ignores_added_fields_and_names_a_differing_version_or_shard_count(string theirs, string? difference)
     {
         string? found = new NodeCompatibility("key", "store", 100, 1).DifferenceFrom(theirs);
         if (difference is null) Assert.Null(found);

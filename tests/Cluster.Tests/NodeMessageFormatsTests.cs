@@ -30,7 +30,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Numbers))]
-    public void What_is_written_reads_back(int number)
+    public void Each_message_between_nodes_survives_a_serialization_round_trip(int number)
     {
         object message = Messages[number];
         object back = _relay.FromBinary(_relay.ToBinary(message), _relay.Manifest(message));
@@ -40,7 +40,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void An_entry_keeps_the_spelling_that_its_payload_is_hashed_in()
+    public void A_serialized_entry_keeps_its_hash_with_either_JSON_canonicalization()
     {
         var payload = Literal.Map.Of(("text", "one\ntwo"), ("long", new Literal.Array([.. Enumerable.Range(0, 12).Select(i => (Literal)i)])));
         foreach (var spelling in new[] { Spelling.Ours, Spelling.Rfc8785 })
@@ -52,7 +52,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void The_status_of_a_removed_device_keeps_who_removed_it_and_how()
+    public void The_serialized_status_of_a_removed_device_keeps_who_removed_it_and_why()
     {
         var status = new ObjectProtocol.Status(Id, "any", 2, [Other])
         {
@@ -64,7 +64,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void The_time_that_an_asker_has_left_crosses_and_an_older_node_reads_the_question_alone()
+    public void A_serialized_query_carries_its_remaining_timeout_and_stays_readable_by_older_nodes()
     {
         var patience = TimeSpan.FromHours(1);
         var question = new ObjectProtocol.GetLog(1, 2);
@@ -76,14 +76,14 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void Every_message_between_nodes_is_among_those_tried()
+    public void The_serialization_tests_cover_every_message_type_between_nodes()
     {
         var all = typeof(IRelayMessage).Assembly.GetTypes().Where(t => t.IsAssignableTo(typeof(IRelayMessage)) && !t.IsInterface);
         Assert.Empty(all.Except(Messages.Select(m => m.GetType())));
     }
 
     [Fact]
-    public void Bytes_that_are_no_message_are_refused_and_nothing_else_happens()
+    public void Corrupted_message_bytes_are_either_read_or_refused_without_an_unexpected_exception()
     {
         string[] manifests = [.. Messages.Select(_relay.Manifest).Distinct(), "", "carried-2", "to-entity-1/", "to-entity-1/to-entity-1/open-1", "System.Version"];
         var mutated = from message in Gen.Elements(Messages)
@@ -104,10 +104,11 @@ public sealed class NodeMessageFormatsTests : IDisposable
     [InlineData(typeof(List<Uri>))]
     [InlineData(typeof(Dictionary<string, FileInfo[]>))]
     [InlineData(typeof(System.Diagnostics.Process))]
-    public void Types_that_no_message_is_made_of_are_not_read(Type type) => Assert.False(new AllowedTypes([]).IsAllowed(type.AssemblyQualifiedName!));
+    public void Types_that_no_message_uses_are_not_allowed_in_deserialization(Type type) =>
+        Assert.False(new AllowedTypes([]).IsAllowed(type.AssemblyQualifiedName!));
 
     [Fact]
-    public void A_type_of_the_host_app_is_read_where_its_assembly_is_named()
+    public void A_type_of_the_host_app_is_allowed_only_if_its_assembly_is_listed()
     {
         string name = typeof(NodeMessageFormatsTests).AssemblyQualifiedName!;
         Assert.False(new AllowedTypes([]).IsAllowed(name));
@@ -115,7 +116,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void A_forbidden_type_inside_an_allowed_one_is_not_read()
+    public void A_forbidden_type_nested_in_an_allowed_message_is_refused()
     {
         var open = new Hyperion.Serializer(Hyperion.SerializerOptions.Default.WithTypeFilter(Hyperion.DisabledTypeFilter.Instance));
         using var bytes = new MemoryStream();
@@ -124,7 +125,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void In_the_place_of_what_cannot_travel_comes_the_reason()
+    public void An_answer_that_is_too_large_or_cannot_be_serialized_is_replaced_by_a_refusal()
     {
         using var small = ActorSystem.Create("small", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.maximum-frame-size = 64 KiB").WithFallback(_system.Settings.Config));
         var facade = new FacadeSerializer((ExtendedActorSystem)small);
@@ -135,7 +136,7 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
-    public void All_commands_questions_and_deltas_are_allowed()
+    public void All_command_query_and_delta_types_are_allowed_in_deserialization()
     {
         var filter = new AllowedTypes([]);
         var said = typeof(ObjectProtocol).Assembly.GetTypes().Where(t => !t.IsAbstract && (

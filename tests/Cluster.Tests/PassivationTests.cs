@@ -16,7 +16,7 @@ public sealed class PassivationTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_nobody_uses_is_let_go_of_and_comes_back_with_the_next_question()
+    public async Task Idle_objects_are_passivated_and_reload_at_the_next_request()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
         var sets = new List<SetHandle>();
@@ -33,7 +33,7 @@ public sealed class PassivationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_peer_takes_part_in_stays_asleep_where_it_is()
+    public async Task An_idle_object_that_a_peer_syncs_is_unloaded_but_keeps_its_shard_entity_until_the_peer_leaves()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
         var used = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "used" });
@@ -52,7 +52,7 @@ public sealed class PassivationTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task No_write_is_lost_or_doubled_while_an_object_is_let_go_of()
+    public async Task No_write_is_lost_or_duplicated_while_an_object_is_passivated()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
         var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "set" });

@@ -11,7 +11,7 @@ public sealed class PeersTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_peer_of_one_node_syncs_the_objects_of_all_both_ways()
+    public async Task A_peer_connected_to_one_node_syncs_the_objects_of_all_nodes_in_both_directions()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var sets = new List<SetHandle>();
@@ -33,7 +33,7 @@ public sealed class PeersTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_of_one_node_holds_parts_of_the_objects_of_all()
+    public async Task A_peer_connected_to_one_node_syncs_partial_copies_of_the_objects_of_all_nodes()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         await using var peer = await HhsNode.StartAsync(new() { Peers = [cluster[0].Address()] });
@@ -49,7 +49,7 @@ public sealed class PeersTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whom_an_object_is_offered_to_and_who_is_blocked_counts_at_every_node()
+    public async Task Allow_lists_and_blocked_keys_set_on_one_node_apply_on_every_node()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "for friends" });

@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class PresenceTests
 {
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_node_of_a_cluster_refuses_presence_by_name()
+    public async Task A_cluster_node_refuses_presence_as_unsupported()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.OfAsync(1);

@@ -16,7 +16,7 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
     private const string On = "akka.cluster.sharding { remember-entities = on, updating-state-timeout = 30s }";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_dead_node_had_comes_back_at_another_without_anybody_asking()
+    public async Task Objects_of_a_dead_node_restart_on_other_nodes_without_a_request()
     {
         string schema = SharedPostgres.NewSchema();
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(schema) };
@@ -52,7 +52,7 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_last_node_had_comes_back_when_it_is_started_again()
+    public async Task Objects_of_the_last_node_restart_without_a_request_when_the_cluster_starts_again()
     {
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(SharedPostgres.NewSchema()) };
         await using var cluster = await TestCluster.OfAsync(1, node => node with { Store = null, Journal = settings }, On);

@@ -43,7 +43,7 @@ public sealed class SessionsTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_peer_says_is_released_when_the_channel_has_processed_it()
+    public async Task A_peers_message_is_released_from_back_pressure_when_the_channel_has_processed_it()
     {
         var (_, proxy) = await JoinedAsync();
         Say(1, 2, 3);
@@ -60,7 +60,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_channel_sends_is_reported_to_it_when_it_has_left_the_sessions_node()
+    public async Task A_channel_is_told_when_its_own_sent_bytes_have_left_the_sessions_node()
     {
         var (_, proxy) = await JoinedAsync();
         proxy.Tell(new MeshProtocol.SendOnTopic(Topic, new byte[100]), _channel.Ref);
@@ -84,7 +84,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_said_before_the_channel_is_there_waits_and_a_charge_finds_the_session()
+    public async Task Messages_wait_until_the_channel_exists_and_penalty_points_reach_the_session()
     {
         Join();
         Say(7);
@@ -96,7 +96,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_channel_that_goes_leaves_nothing_unreleased()
+    public async Task A_channel_that_stops_releases_its_unprocessed_messages()
     {
         await JoinedAsync();
         Say(1, 2);
@@ -107,7 +107,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stand_in_that_is_lost_or_parts_or_never_answers_makes_peers_join_anew()
+    public async Task Peers_rejoin_a_topic_if_their_session_proxy_is_removed_stops_or_never_answers()
     {
         _remote = Remote(lostAfter: TimeSpan.FromSeconds(1));
         var (_, proxy) = await JoinedAsync();
@@ -129,7 +129,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_channel_that_is_behind_is_given_longer_each_time_until_it_has_processed_something()
+    public async Task The_timeout_for_an_unresponsive_channel_doubles_after_each_rejoin()
     {
         var first = TimeSpan.FromMilliseconds(500);
         _remote = Remote(lostAfter: first);
@@ -148,7 +148,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_session_that_ends_takes_its_stand_in_with_it()
+    public async Task A_sessions_proxy_stops_when_the_session_ends()
     {
         var (_, proxy) = await JoinedAsync();
         var watcher = new Probe(_system, "watcher");
@@ -160,7 +160,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_leaves_gives_its_region_no_joins_to_wait_for()
+    public async Task A_leaving_node_sends_no_new_joins_to_its_shard_region()
     {
         var region = new Probe(_system, "region");
         _remote = _system.ActorOf(RemoteSessionsActor.Props(region.Ref, _topics.Ref, new(10, Hang.Wait, Hang.Wait, Hang.Wait)));

@@ -20,7 +20,7 @@ public sealed class SingletonFormatsTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Every_message_comes_back_as_it_was(string name)
+    public void Every_singleton_message_survives_a_serialization_round_trip(string name)
     {
         var messages = All.Where(m => m.GetType().Name == name).ToList();
         Assert.NotEmpty(messages);
@@ -33,7 +33,7 @@ public sealed class SingletonFormatsTests
     }
 
     [Fact]
-    public void What_is_no_message_is_refused_by_its_name_or_its_bytes()
+    public void An_unknown_manifest_is_refused_and_corrupted_bytes_throw_only_InvalidDataException()
     {
         Assert.Throws<InvalidDataException>(() => SingletonFormats.All.Read([], "hello-2"));
         Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<(byte At, byte Value, byte Cut, byte Which)>(), mutation =>

@@ -21,7 +21,7 @@ public sealed class SpaceTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Members_of_every_type_are_written_by_transactions_and_read()
+    public async Task Transactions_write_and_read_every_object_type_in_a_space_on_another_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         var counter = await space.AddCounterAsync("counter", 5);
@@ -57,7 +57,7 @@ public sealed class SpaceTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Refusals_reviews_and_fates_come_whole()
+    public async Task Refusals_and_outcomes_of_transactions_arrive_intact_from_another_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         var seats = await space.AddRecordAsync("seats");
@@ -77,7 +77,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Nodes_that_share_an_identity_and_pass_a_space_on_never_contradict_one_another()
+    public async Task Finalizing_a_space_through_all_nodes_never_conflicts_even_when_the_space_moves_to_another_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         await SealThroughAllAsync();
@@ -92,7 +92,7 @@ public sealed class SpaceTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Capabilities_of_a_space_hold_through_every_node()
+    public async Task Permissions_of_a_space_on_another_node_can_be_granted_and_required_in_transactions()
     {
         var space = await ElsewhereAsync(seed => Here.SpaceAsync(seed, options => options with
         {

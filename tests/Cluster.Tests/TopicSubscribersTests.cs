@@ -6,7 +6,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class TopicSubscribersTests
 {
     [Fact]
-    public void A_session_that_ends_is_looked_for_in_its_own_topics_alone()
+    public void Removing_a_session_searches_only_the_topics_that_it_subscribed_to()
     {
         var members = new TopicSubscribers<Session>();
         Session stays = new(), ends = new();

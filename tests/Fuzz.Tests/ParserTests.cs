@@ -7,12 +7,12 @@ public class ParserTests
     [Theory]
     [Trait("Category", "Long")]
     [MemberData(nameof(Rows))]
-    public void Takes_or_refuses_whatever_comes(string row) => Run(row, seed: 1, share: 0.05);
+    public void Each_parser_accepts_or_refuses_fuzzed_input_without_crashing(string row) => Run(row, seed: 1, share: 0.05);
 
     [Theory]
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Rows))]
-    public void Takes_or_refuses_much_more(string row) => Run(row, seed: 2, share: 0.5);
+    public void Each_parser_accepts_or_refuses_fuzzed_input_without_crashing_in_a_long_run(string row) => Run(row, seed: 2, share: 0.5);
 
     // As many inputs each time, whatever the machine: see Parser.Pace.
     private static void Run(string row, int seed, double share)

@@ -8,7 +8,7 @@ namespace Hhs.Fuzz.Tests;
 public partial class TableTests
 {
     [Fact]
-    public void Every_parser_is_in_a_row_or_excepted_with_its_reason()
+    public void Every_parser_is_in_the_fuzzing_table_or_listed_as_an_exception_with_a_reason()
     {
         var covered = Parsers.All.SelectMany(parser => parser.Covers).ToHashSet(StringComparer.Ordinal);
         string[] parsers = [.. Sources().SelectMany(assembly => assembly.GetTypes()).SelectMany(ParsersOf).Distinct().Order(StringComparer.Ordinal)];
@@ -18,7 +18,7 @@ public partial class TableTests
     }
 
     [Fact]
-    public void Every_method_that_a_row_names_exists()
+    public void Every_method_named_in_the_fuzzing_table_exists()
     {
         var all = Sources().SelectMany(assembly => assembly.GetTypes()).SelectMany(type => type.GetMembers(Declared).Select(member => $"{NameOf(type)}.{member.Name}")).ToHashSet(StringComparer.Ordinal);
         None(Parsers.All.SelectMany(parser => parser.Covers).Where(name => !all.Contains(name)));

@@ -22,7 +22,7 @@ public sealed class AkkaTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_node_lives_in_the_hosts_actor_system_and_ends_with_it(bool isAkkaFirst)
+    public async Task The_node_runs_in_the_hosts_actor_system_and_stops_with_the_host(bool isAkkaFirst)
     {
         using var folder = new DataFolder();
         var builder = Host.CreateEmptyApplicationBuilder(new());
@@ -44,7 +44,7 @@ public sealed class AkkaTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_cannot_start_ends_the_hosts_start_and_its_actor_system()
+    public async Task If_the_node_cannot_start_the_host_fails_to_start_and_its_actor_system_terminates()
     {
         using var folder = new DataFolder();
         await using var holder = await HhsNode.StartAsync(new() { DataDirectory = folder.Path });
@@ -60,7 +60,7 @@ public sealed class AkkaTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task WithHhs_says_that_it_needs_AddHhs()
+    public async Task WithHhs_without_AddHhs_fails_at_startup_and_names_the_missing_call()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         AddAkka(builder.Services);
@@ -69,7 +69,7 @@ public sealed class AkkaTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_system_without_the_node_is_left_alone()
+    public async Task Without_WithHhs_the_node_does_not_use_the_hosts_actor_system()
     {
         var builder = TestHost.Builder();
         builder.Services.AddAkka("app", akka => { });
@@ -79,7 +79,7 @@ public sealed class AkkaTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_of_a_cluster_is_ready_once_it_is_up()
+    public async Task A_cluster_node_is_healthy_only_after_it_has_joined_its_cluster()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration.AddInMemoryCollection([new("Hhs:cluster:listen", "127.0.0.1:4053"), new("Hhs:cluster:seeds:0", "127.0.0.1:4053")]);
@@ -104,7 +104,7 @@ public sealed class AkkaTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_section_for_a_cluster_is_not_passed_over()
+    public async Task Cluster_settings_without_a_call_of_ClusterNode_Join_fail_the_start()
     {
         using var host = TestHost.Builder(("cluster:listen", "127.0.0.1:0")).Build();
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());

@@ -14,7 +14,7 @@ public sealed class AttachmentTests
     private sealed record Plant(string Name, Attachment? Photo = null);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_upload_becomes_a_property_and_is_served_in_ranges()
+    public async Task An_uploaded_attachment_is_stored_in_an_item_and_served_for_HTTP_range_requests()
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();

@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class BlazorTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_component_is_prerendered_with_its_items_and_follows_what_other_threads_write()
+    public async Task A_component_is_prerendered_with_its_items_and_updates_after_writes_from_other_threads()
     {
         using var host = await TestHost.StartAsync();
         var todos = host.Services.GetRequiredService<IReplicatedMap<Todo>>();

@@ -12,7 +12,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class FormTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Forms_by_http_merge_or_are_refused_with_the_status_that_says_why()
+    public async Task Forms_saved_over_HTTP_are_merged_or_refused_with_a_matching_status_code()
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();

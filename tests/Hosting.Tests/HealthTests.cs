@@ -23,7 +23,7 @@ public sealed class HealthTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_is_unhealthy_once_its_node_cannot_store_what_is_written()
+    public async Task A_host_is_unhealthy_after_a_write_fails_on_a_full_disk()
     {
         var journal = DispatchProxy.Create<IJournal, FullDisk>();
         using var host = Build(journal);

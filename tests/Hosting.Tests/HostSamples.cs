@@ -12,7 +12,7 @@ namespace Hhs.Hosting.Tests;
 public sealed partial class HostSamples
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Settings_in_code_come_on_top_of_those_in_the_configuration()
+    public async Task Settings_made_in_code_apply_in_addition_to_the_configuration()
     {
         var identity = SecretKey.Generate(SystemRandom.Instance);
         var builder = TestHost.Builder(("listen", "ws://127.0.0.1:0"));
@@ -23,7 +23,7 @@ public sealed partial class HostSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_takes_what_a_source_generator_has_made()
+    public async Task A_map_works_with_source_generated_JSON_metadata()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHhs(_ => { }).AddMap("todos", AppJson.Default.Todo);

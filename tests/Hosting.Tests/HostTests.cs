@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class HostTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Lists_and_logs_are_injected_as_maps_are()
+    public async Task Lists_and_logs_can_be_resolved_from_dependency_injection()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddList<Todo>("todos").AddLog<string>("events");
@@ -23,7 +23,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_one_run_of_an_app_writes_the_next_one_has()
+    public async Task Items_in_the_data_directory_survive_a_restart_of_the_host()
     {
         using var folder = new DataFolder();
         string key;
@@ -49,7 +49,7 @@ public sealed class HostTests
 
     /// <summary>Hosts make these before they start anything, start them in turn, and stop them in the opposite order.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task Services_of_the_host_use_the_node_from_their_start_to_their_end_wherever_they_stand()
+    public async Task A_hosted_service_registered_before_the_node_can_use_it_while_starting_and_stopping()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHostedService<Worker>();
@@ -63,7 +63,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_listens_for_changes_hears_the_end_when_the_host_stops()
+    public async Task A_change_stream_ends_without_an_error_when_the_host_stops()
     {
         var builder = TestHost.Builder();
         builder.Services.AddHostedService<Listener>();
@@ -76,7 +76,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_ends_in_order_where_others_have_used_up_the_hosts_time()
+    public async Task The_node_shuts_down_even_if_the_hosts_shutdown_timeout_has_expired()
     {
         using var host = await TestHost.StartAsync();
         var system = host.Services.GetRequiredService<HhsNode>().System;
@@ -85,7 +85,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_folder_that_another_node_holds_is_named_when_the_host_does_not_start()
+    public async Task A_host_fails_to_start_on_a_data_directory_in_use_and_the_error_names_the_directory()
     {
         using var folder = new DataFolder();
         await using (await HhsNode.StartAsync(new() { DataDirectory = folder.Path }))
@@ -98,7 +98,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_start_that_is_cancelled_leaves_the_folder_to_the_next()
+    public async Task A_cancelled_start_releases_the_data_directory()
     {
         using var folder = new DataFolder();
         using var giveUp = new CancellationTokenSource();
@@ -125,7 +125,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Maps_of_one_type_are_told_apart_by_their_names()
+    public async Task Two_maps_of_one_item_type_are_resolved_by_name_as_keyed_services()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddHhs(_ => { }).AddMap<Todo>("todos").AddMap<Todo>("archive");
@@ -137,11 +137,11 @@ public sealed class HostTests
     }
 
     [Fact]
-    public void A_name_that_cannot_be_one_is_refused_where_it_stands() =>
+    public void An_invalid_collection_name_is_refused_at_registration() =>
         Assert.Throws<ArgumentException>(() => new ServiceCollection().AddHhs(_ => { }).AddMap<Todo>("-todos"));
 
     [Fact]
-    public void A_name_is_one_collection_of_one_type()
+    public void Registering_a_name_again_with_another_collection_kind_or_item_type_is_refused()
     {
         var hhs = new ServiceCollection().AddHhs(_ => { }).AddMap<Todo>("todos").AddMap<Todo>("todos").AddMap<Todo>("caf\u00e9");
         Assert.Contains("'todos' is a map of Todo already, and cannot be a map of String, too", Assert.Throws<ArgumentException>(() => hhs.AddMap<string>("todos")).Message, StringComparison.Ordinal);
@@ -150,7 +150,7 @@ public sealed class HostTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_host_the_node_starts_with_the_first_use_and_ends_with_the_services()
+    public async Task Without_a_host_the_node_starts_at_first_use_and_stops_when_the_service_provider_is_disposed()
     {
         var services = new ServiceCollection();
         services.AddHhs(_ => { }).AddMap<Todo>("todos");

@@ -11,7 +11,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class LogTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_host_tells_where_its_node_is_and_that_its_data_is_in_memory()
+    public async Task The_host_logs_the_nodes_address_and_warns_that_data_is_only_in_memory()
     {
         using var host = await TestHost.StartAsync(("listen", "ws://127.0.0.1:0"));
         var node = host.Services.GetRequiredService<HhsNode>();
@@ -23,7 +23,7 @@ public sealed class LogTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_comes_and_goes_is_told_where_the_host_asks_for_it(bool isAsked)
+    public async Task Information_messages_of_the_node_are_logged_only_if_a_log_filter_enables_them(bool isAsked)
     {
         var builder = TestHost.Builder();
         if (isAsked) builder.Logging.AddFilter("Hhs.Actors", LogLevel.Information);

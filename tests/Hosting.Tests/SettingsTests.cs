@@ -11,7 +11,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class SettingsTests
 {
     [Fact]
-    public void JSON_has_the_keys_of_the_reference_with_arrays_numbers_and_truths()
+    public void Settings_are_read_from_JSON_with_arrays_numbers_and_booleans()
     {
         var settings = OfJson("""
             {
@@ -34,20 +34,21 @@ public sealed class SettingsTests
     [InlineData("data_directory")]
     [InlineData("DATA_DIRECTORY")]
     [InlineData("DataDirectory")]
-    public void A_key_is_known_however_its_words_are_joined(string key) => Assert.Equal("elsewhere", Of((key, "elsewhere")).DataDirectory);
+    public void A_settings_key_can_be_written_in_kebab_snake_or_Pascal_case(string key) => Assert.Equal("elsewhere", Of((key, "elsewhere")).DataDirectory);
 
     [Fact]
-    public void A_list_in_the_environment_is_one_value_or_several_with_numbers()
+    public void A_list_setting_accepts_a_single_value_or_indexed_keys()
     {
         Assert.Equal(["ws://127.0.0.1:4000/"], Of(("listen", "ws://127.0.0.1:4000")).Listen.Select(address => $"{address}"));
         Assert.Equal(["ws://127.0.0.1:4000/", "ws://127.0.0.1:4001/"], Of(("listen:0", "ws://127.0.0.1:4000"), ("listen:1", "ws://127.0.0.1:4001")).Listen.Select(address => $"{address}"));
     }
 
     [Fact]
-    public void Text_is_taken_as_it_stands() => Assert.Equal("""C:\apps\"my" ${data} # 1""", Of(("data-directory", """C:\apps\"my" ${data} # 1""")).DataDirectory);
+    public void Backslashes_quotes_and_substitution_syntax_in_a_setting_are_read_literally() =>
+        Assert.Equal("""C:\apps\"my" ${data} # 1""", Of(("data-directory", """C:\apps\"my" ${data} # 1""")).DataDirectory);
 
     [Fact]
-    public void The_whole_configuration_has_a_section_for_the_node()
+    public void Settings_are_read_from_the_Hhs_section_when_the_whole_configuration_is_passed()
     {
         var configuration = new ConfigurationBuilder().AddInMemoryCollection([new("Logging:LogLevel:Default", "Information"), new("Hhs:data-directory", "data")]).Build();
         Assert.Equal("data", Of(configuration).DataDirectory);
@@ -60,7 +61,7 @@ public sealed class SettingsTests
     [InlineData("listen:0", "4000", "hhs.listen")]
     [InlineData("journal", "memory", "hhs.journal")]
     [InlineData("data-directory:path", "data", "hhs.data-directory")]
-    public async Task A_host_with_a_wrong_setting_does_not_start_and_names_it(string key, string value, string told)
+    public async Task A_wrong_setting_fails_the_hosts_start_with_an_error_that_names_the_setting(string key, string value, string told)
     {
         using var host = TestHost.Builder((key, value)).Build();
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(TestContext.Current.CancellationToken));

@@ -12,7 +12,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class StockTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Sales_and_forms_of_two_shops_that_were_apart_merge_in_the_live_list_and_the_report()
+    public async Task Sales_and_edits_of_two_disconnected_shops_merge_in_the_live_list_and_the_report()
     {
         using DataFolder annsData = new(), bobsData = new();
         await using var bobs = new App(bobsData);

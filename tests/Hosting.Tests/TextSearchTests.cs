@@ -9,7 +9,7 @@ public sealed class TextSearchTests
     public sealed record Note(string? Text);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_searches_texts_ignoring_case_as_a_string_does()
+    public async Task A_case_insensitive_text_query_on_a_map_matches_the_same_items_as_string_Contains()
     {
         string[] texts = ["", "Müller", "MÜLLER & Co", "muller", "ΣΊΣΥΦΟΣ", "σίσυφος", "a \"b\"\n\0", "\"B", "ＡＢ", "ａ", "\uE000", "😀\U0010FFFD", "😀"];
         await using var node = await HhsNode.StartAsync(new());

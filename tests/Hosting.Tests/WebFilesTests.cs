@@ -37,7 +37,7 @@ public sealed class WebFilesTests : IAsyncLifetime
     [InlineData("offline.js", "text/javascript", "no-cache")]
     [InlineData("_framework/dotnet.js", "text/javascript", "no-cache")]
     [InlineData(Versioned, "application/wasm", "max-age=31536000, immutable")]
-    public async Task A_file_has_its_type_and_is_cached_for_good_only_if_its_name_has_a_version(string file, string type, string caching)
+    public async Task A_web_file_has_its_content_type_and_is_cached_as_immutable_only_if_its_name_has_a_version(string file, string type, string caching)
     {
         using var answer = await _http.GetAsync($"/sync/{file}");
         Assert.Equal((file, type, caching), (await answer.Content.ReadAsStringAsync(), $"{answer.Content.Headers.ContentType}", $"{answer.Headers.CacheControl}"));

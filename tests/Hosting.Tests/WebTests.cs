@@ -41,7 +41,7 @@ public sealed class WebTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_hears_of_changes_until_the_app_stops()
+    public async Task Server_sent_events_report_changes_until_the_app_stops()
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
@@ -61,7 +61,7 @@ public sealed class WebTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("/join?invitation=bread", "invitation")]
     [InlineData("/join", null)]
-    public async Task The_to_do_app_says_what_is_wrong_with_a_request(string request, string? reason)
+    public async Task The_to_do_app_answers_an_invalid_request_with_400_and_problem_details(string request, string? reason)
     {
         await using var app = new App();
         using var http = app.CreateClient();
@@ -74,7 +74,7 @@ public sealed class WebTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(RejectCode.InvalidOperation, HttpStatusCode.BadRequest)]
     [InlineData(RejectCode.NotStored, HttpStatusCode.ServiceUnavailable)]
-    public async Task A_request_that_the_node_refuses_is_answered_with_the_reason(RejectCode code, HttpStatusCode status)
+    public async Task An_HhsException_in_an_endpoint_becomes_problem_details_with_its_reason_and_a_matching_status_code(RejectCode code, HttpStatusCode status)
     {
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();

@@ -12,7 +12,7 @@ public sealed class AddressTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_listener_on_all_addresses_prints_the_machines_own_and_invites_by_it()
+    public async Task A_listener_on_all_interfaces_prints_the_machines_own_address_and_uses_it_in_invitations()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using var network = new HostsOnOneNetwork();
@@ -29,7 +29,7 @@ public sealed class AddressTests : IDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData("ws")]
     [InlineData("tcp")]
-    public async Task A_name_whose_IPv6_address_leads_nowhere_is_reached_over_IPv4(string scheme)
+    public async Task A_host_name_with_an_unreachable_IPv6_address_is_reached_over_IPv4(string scheme)
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using var network = new HostsOnOneNetwork();
@@ -46,7 +46,7 @@ public sealed class AddressTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_whose_link_comes_back_with_the_same_address_stands_by_again_without_a_pause()
+    public async Task A_node_reconnects_to_its_relay_without_back_off_when_its_network_link_comes_back()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using var network = new HostsOnOneNetwork();

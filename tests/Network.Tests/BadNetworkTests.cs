@@ -6,7 +6,7 @@ namespace Hhs.Network.Tests;
 public sealed class BadNetworkTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_slow_and_lossy_link_only_takes_longer()
+    public async Task Two_nodes_converge_over_a_slow_and_lossy_link()
     {
         await using var pair = await NetworkPair.MakeAsync(seed: 1);
         pair.Link.Latency = TimeSpan.FromMilliseconds(60);
@@ -18,7 +18,7 @@ public sealed class BadNetworkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_cable_that_is_unplugged_and_plugged_in_again_delays_what_was_under_way()
+    public async Task Two_nodes_converge_after_their_link_is_cut_during_a_sync_and_restored()
     {
         await using var pair = await NetworkPair.MakeAsync(seed: 3);
         await Task.WhenAll(pair.Left.WriteAsync(400, seed: 1), pair.Right.WriteAsync(400, seed: 2));
@@ -37,7 +37,7 @@ public sealed class BadNetworkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_gets_another_address_goes_on_from_there()
+    public async Task A_node_keeps_syncing_after_its_IP_address_changes()
     {
         await using var pair = await NetworkPair.MakeAsync(seed: 4);
         await pair.Right.ConnectAsync(pair.Left.Address);

@@ -6,7 +6,7 @@ namespace Hhs.Network.Tests;
 public sealed class DyingConnectionTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connection_that_dies_at_any_packet_is_made_again() =>
+    public async Task Nodes_reconnect_and_converge_after_the_connection_dies_at_various_packets() =>
         await Task.WhenAll(Packets.Select((packets, i) => DieAtAsync(packets, seed: 10 * i)));
 
     private static async Task DieAtAsync(int[] packets, int seed)

@@ -17,7 +17,7 @@ public sealed class FamilyTests(ITestOutputHelper output) : IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Each_change_reaches_two_homes_while_their_laptops_are_off_by_turns(bool isHosting, bool isPrivate)
+    public async Task Changes_reach_devices_on_two_networks_through_a_relay_while_laptops_are_switched_off_in_turn(bool isHosting, bool isPrivate)
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using HostsOnOneNetwork east = new(), west = new();
@@ -63,7 +63,7 @@ public sealed class FamilyTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_guests_on_one_network_sync_without_any_address_while_the_inviter_is_off()
+    public async Task Two_invited_devices_on_one_LAN_find_each_other_and_sync_while_the_inviter_is_offline()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using var home = new HostsOnOneNetwork();

@@ -6,7 +6,7 @@ public sealed class IntroductionTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Friends_of_a_friend_go_on_when_she_has_left_and_find_each_other_again_without_her()
+    public async Task Peers_introduced_by_a_third_peer_keep_syncing_after_it_leaves_and_reconnect_after_a_restart()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         string folder = Directory.CreateTempSubdirectory("hhs-friends-").FullName;

@@ -12,7 +12,7 @@ public sealed class SlowLineTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_change_passes_the_transfer(bool isRelayed)
+    public async Task A_small_change_overtakes_a_large_file_transfer_on_a_slow_connection(bool isRelayed)
     {
         var cancel = TestContext.Current.CancellationToken;
         var settings = new HhsSettings { Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } };

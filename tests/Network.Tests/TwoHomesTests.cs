@@ -8,10 +8,10 @@ namespace Hhs.Network.Tests;
 public sealed class TwoHomesTests
 {
     [Fact(Timeout = Hang.Test)]
-    public Task They_sync_and_the_relay_sees_no_word_of_it() => SyncAsync(null);
+    public Task Devices_on_two_separate_networks_sync_through_a_relay_that_sees_no_plaintext() => SyncAsync(null);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Compatibility")]
-    public Task So_they_do_when_the_caller_runs_a_released_version() => SyncAsync(ReleasedProgram.Any());
+    public Task Devices_on_two_separate_networks_sync_through_a_relay_if_the_dialling_one_runs_an_earlier_release() => SyncAsync(ReleasedProgram.Any());
 
     private static async Task SyncAsync(string? released)
     {

@@ -15,12 +15,13 @@ public sealed class AlbumThroughServerTests : IAsyncDisposable
     [InlineData("relay")]
     [InlineData("serve")]
     [Trait("Category", "Release")]
-    public Task A_small_album_arrives(string server) => PassAsync(server, photos: 10, videoBytes: 600_000, fetchMax: 200_000, bytesPerSecond: 2_000_000);
+    public Task A_small_album_reaches_another_device_through_a_server_that_loses_its_disk(string server) =>
+        PassAsync(server, photos: 10, videoBytes: 600_000, fetchMax: 200_000, bytesPerSecond: 2_000_000);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Soak")]
     [InlineData("relay")]
     [InlineData("serve")]
-    public Task Two_hundred_photos_and_two_videos_of_50_MB_arrive(string server) =>
+    public Task Two_hundred_photos_and_two_videos_of_50_MB_reach_another_device_through_a_server_that_loses_its_disk(string server) =>
         PassAsync(server, photos: 200, videoBytes: 50_000_000, fetchMax: 10 << 20, bytesPerSecond: 2_000_000);
 
     public async ValueTask DisposeAsync()

@@ -12,7 +12,7 @@ public sealed class DashboardTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Every_panel_has_something_to_show_and_can_change_nothing()
+    public async Task Every_dashboard_panel_returns_data_and_the_Grafana_user_cannot_delete_rows()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();
@@ -43,7 +43,7 @@ public sealed class DashboardTests
     }
 
     [Fact]
-    public void Its_files_are_there_its_images_have_versions_and_only_this_machine_reaches_it()
+    public void The_Compose_file_mounts_existing_files_pins_its_images_and_publishes_ports_only_on_loopback()
     {
         string[] files = [.. Regex.Matches(Compose, @"- \./(\S+?):/").Select(file => file.Groups[1].Value)];
         Assert.Equal(4, files.Length);

@@ -7,7 +7,7 @@ public sealed class ExecutableTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task What_a_command_answers_is_what_it_answers_in_a_process_of_its_own()
+    public async Task Commands_give_the_same_results_in_the_test_process_as_in_a_separate_process()
     {
         using var data = new DataFolder();
         Assert.Equal(0, (await HhsProcess.RunAsync("create", "counter", "visits", "--seed", "s", "--data", data.Path)).Code);
@@ -23,7 +23,7 @@ public sealed class ExecutableTests
     }
 
     [Fact]
-    public void One_command_is_asked_for_help_by_the_same_words_as_all()
+    public void The_stub_of_the_help_option_has_the_same_name_and_aliases_as_the_real_option()
     {
         var help = new HelpOption();
         Assert.Equal(help.Name, CommandCall.HelpOptionStub.Name);
@@ -31,7 +31,7 @@ public sealed class ExecutableTests
     }
 
     [Fact]
-    public async Task What_could_be_typed_is_listed_and_nothing_done()
+    public async Task The_suggest_directive_for_shell_completion_does_not_execute_the_command()
     {
         using var data = new DataFolder();
         var listed = await HhsProcess.RunAsync("[suggest]", "create", "set", "s", "--data", data.Path);
@@ -40,7 +40,7 @@ public sealed class ExecutableTests
     }
 
     [Fact]
-    public async Task A_folder_named_as_a_command_is_not_taken_for_it()
+    public async Task A_data_folder_named_like_a_command_is_not_parsed_as_that_command()
     {
         Assert.Contains("  hhs add ", (await HhsProcess.RunAsync("--data", "list", "--help")).Output, StringComparison.Ordinal);
     }

@@ -17,7 +17,7 @@ public sealed partial class HelpTests
     }
 
     [Fact]
-    public async Task Every_command_has_an_example_or_is_in_one_group()
+    public async Task The_main_help_lists_every_command_once_as_an_example_or_in_a_group()
     {
         string help = await HelpAsync("--help");
         List<string> named = [.. ExamplesIn(help).Select(words => words[0])];
@@ -35,7 +35,7 @@ public sealed partial class HelpTests
     }
 
     [Fact]
-    public async Task Help_with_the_name_of_a_command_is_the_help_of_that_command()
+    public async Task Help_followed_by_a_command_name_prints_the_help_of_that_command()
     {
         string[][] all = [.. CommandCall.Root.Value.Subcommands.Where(command => !command.Hidden).Select(command => (string[])[command.Name])];
         foreach (string[] words in all.Append(["create", "set"]).Append(["members", "undo"]))
@@ -51,7 +51,7 @@ public sealed partial class HelpTests
     [InlineData("The groups are: edit, files, private,", "frobnicate")]
     [InlineData("The groups are: edit, files, private,", "none")]
     [InlineData("'create' has no subcommand 'house'", "create", "house")]
-    public async Task An_unknown_name_is_refused(string says, params string[] topic)
+    public async Task Help_refuses_an_unknown_group_or_subcommand(string says, params string[] topic)
     {
         var outcome = await InProcess.RunAsync(["help", .. topic]);
         Assert.Equal((ExitCode.BadInput, ""), (outcome.Code, outcome.Output));

@@ -79,5 +79,6 @@ public sealed class KillSecondTests : KillTests
     public Task No_acknowledged_write_is_lost_in_thirteen_kills() => KillAndReopenAsync(13, Random.Shared.Next());
 
     [Fact(Timeout = Hang.Test)]
-    public Task No_acknowledged_write_is_lost_in_twelve_kills_of_a_node_whose_object_sleeps_and_wakes() => KillAndReopenAsync(12, Random.Shared.Next(), sleepy: true);
+    public Task No_acknowledged_write_is_lost_in_twelve_kills_of_a_node_that_keeps_passivating_its_object() =>
+        KillAndReopenAsync(12, Random.Shared.Next(), sleepy: true);
 }

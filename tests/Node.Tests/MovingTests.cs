@@ -8,7 +8,7 @@ namespace Hhs.Node.Tests;
 public sealed class MovingTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tracker_a_relay_and_a_node_go_on_elsewhere_and_the_relay_takes_up_a_renewed_certificate()
+    public async Task A_tracker_a_relay_and_a_node_work_after_their_folders_are_moved_and_the_relay_loads_a_renewed_certificate()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using DataFolder work = new(), bob = new();

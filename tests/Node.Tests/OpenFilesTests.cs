@@ -13,7 +13,7 @@ public sealed class OpenFilesTests
     [InlineData(200, "demo")]
     [InlineData(200, "serve --listen ws://127.0.0.1:0")]
     [InlineData(200, "tracker --listen ws://127.0.0.1:0")]
-    public async Task What_needs_more_says_so_before_it_begins(int files, string command)
+    public async Task Commands_refuse_to_start_if_the_limit_of_open_files_is_too_low_and_suggest_ulimit(int files, string command)
     {
         Platform.NeedsLinux("elsewhere the limit of open files is not known");
         using var data = new DataFolder();
@@ -26,7 +26,7 @@ public sealed class OpenFilesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Connections_leave_enough_for_a_node_to_read_and_write()
+    public async Task A_node_flooded_with_connections_keeps_enough_file_descriptors_to_read_and_write()
     {
         Platform.NeedsLinux("elsewhere the limit of open files is not known");
         using var data = new DataFolder();

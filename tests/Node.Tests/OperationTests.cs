@@ -12,7 +12,7 @@ public sealed class OperationTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_new_node_exports_its_counters_as_0_and_dates_its_log()
+    public async Task A_new_node_exports_its_counters_as_0_and_writes_timestamps_in_its_log()
     {
         using var data = new DataFolder();
         await using var relay = data.Start("relay", "--listen", "ws://127.0.0.1:0", "--health", "127.0.0.1:0", "--verbose", "--json");
@@ -34,7 +34,7 @@ public sealed class OperationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_version_names_the_commit_of_a_checkout()
+    public async Task The_version_includes_the_commit_when_built_from_a_Git_checkout()
     {
         var shown = await HhsProcess.RunAsync("--version");
         Assert.Matches(await IsCheckoutAsync() ? @"^\d+\.\d+\.\d+\S*\+[0-9a-f]{12}\s*$" : @"^\d+\.\d+\.\d+\S*(?<!\+)\s*$", shown.Output);
@@ -51,7 +51,7 @@ public sealed class OperationTests
     [InlineData("0.0.0.0", null)]
     [InlineData("node.example:4080", null)]
     [InlineData("0.0.0.0:65536", null)]
-    public void Health_is_on_this_machine_unless_an_address_is_given_in_full(string typed, string? address) =>
+    public void The_health_option_binds_to_loopback_unless_a_full_address_is_given(string typed, string? address) =>
         Assert.Equal(address, HealthOption.Read(typed)?.ToString());
 
     [Theory]
@@ -63,7 +63,8 @@ public sealed class OperationTests
     [InlineData("0.0.0.0", "127.0.0.1", "page.example", "/actors", false)]
     [InlineData("::", "::ffff:127.0.0.1", "localhost", "/actors", true)]
     [InlineData("127.0.0.1", "127.0.0.1", "page.example", "/metrics", false)]
-    public void Other_machines_get_health_and_metrics_and_no_more(string listening, string caller, string host, string path, bool isAnswered) =>
+    public void Remote_callers_can_read_health_and_metrics_but_not_actors_or_cluster_members(
+        string listening, string caller, string host, string path, bool isAnswered) =>
         Assert.Equal(isAnswered, HealthEndpoint.WhyForbidden(IPAddress.Parse(listening), IPAddress.Parse(caller), new HostString(host), path) is null);
 
     private static async Task<bool> IsCheckoutAsync()

@@ -10,7 +10,7 @@ public sealed class RecoveryTests
     private const string Page = "data.md";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_page_says_about_backup_restore_and_damage_works()
+    public async Task The_procedures_of_the_manual_for_backup_restore_and_damage_work()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
@@ -25,7 +25,7 @@ public sealed class RecoveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_the_loss_of_a_disk_the_backup_and_the_identity_make_the_same_node()
+    public async Task After_a_disk_is_lost_the_backup_and_the_identity_file_restore_the_same_node()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
@@ -38,7 +38,7 @@ public sealed class RecoveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_that_an_upgrade_has_migrated_has_a_backup_for_the_release_before()
+    public async Task The_upgrade_procedure_leaves_a_backup_in_the_format_of_the_previous_release()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
@@ -52,7 +52,7 @@ public sealed class RecoveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_backup_that_is_put_back_by_hand_is_whole()
+    public async Task A_backup_copied_over_the_store_by_hand_opens_and_the_old_write_ahead_log_is_set_aside()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
@@ -64,7 +64,7 @@ public sealed class RecoveryTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Two_copies_of_a_folder_that_both_seal_are_told_everywhere_and_the_page_has_the_way_out()
+    public async Task Conflicting_seals_from_two_copies_of_one_identity_are_reported_on_both_nodes_and_the_documented_repair_works()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();

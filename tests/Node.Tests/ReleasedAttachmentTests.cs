@@ -14,7 +14,7 @@ public sealed class ReleasedAttachmentTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("relay")]
     [InlineData("serve")]
-    public async Task It_passes_references_on_and_gets_no_attachment(string command)
+    public async Task A_node_of_an_older_release_forwards_attachment_references_but_receives_no_attachment(string command)
     {
         string released = ReleasedProgram.Before(1645, "attachments");
         var cancel = TestContext.Current.CancellationToken;

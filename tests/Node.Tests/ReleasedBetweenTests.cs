@@ -15,7 +15,7 @@ public sealed class ReleasedBetweenTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Stamped_edits_and_undos_pass_and_all_three_show_one_text(bool isPrivate)
+    public async Task Text_edits_and_undos_pass_through_a_node_of_an_earlier_release_and_all_three_nodes_show_the_same_text(bool isPrivate)
     {
         string released = ReleasedProgram.Any();
         var cancel = TestContext.Current.CancellationToken;

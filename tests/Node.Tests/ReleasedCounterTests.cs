@@ -15,7 +15,7 @@ public sealed class ReleasedCounterTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_released_version_shows_one_of_the_totals_and_its_sales_are_counts()
+    public async Task An_older_release_shows_one_total_of_concurrent_increments_and_its_own_writes_count_as_assignments()
     {
         _released = ReleasedProgram.Before(1534, "additions to cells");
         await RunAsync(_oslo, "import", _oslo.Write("products.csv", "key,Stock\npen,10\n"));

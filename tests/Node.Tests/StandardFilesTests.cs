@@ -10,7 +10,7 @@ public sealed class StandardFilesTests
     [InlineData("add s --stdin <&-")]
     [InlineData("import - --into s <&-")]
     [InlineData("device add <&-")]
-    public async Task A_command_that_reads_a_closed_input_says_so(string command)
+    public async Task A_command_that_needs_standard_input_fails_with_a_message_if_the_input_is_closed(string command)
     {
         Platform.NeedsUnix("a shell that closes standard files");
         using var data = new DataFolder();
@@ -26,7 +26,7 @@ public sealed class StandardFilesTests
     [InlineData("add s bread <&- >&- 2>&-", ExitCode.Ok)]
     [InlineData("remove s butter 2>&-", ExitCode.Refused)]
     [InlineData("remove s butter 2>/dev/full", ExitCode.Refused)]
-    public async Task What_nobody_hears_of_is_done_and_answered_by_the_same_code(string command, int code)
+    public async Task Closed_or_full_output_streams_change_neither_the_effect_nor_the_exit_code_of_a_command(string command, int code)
     {
         Platform.NeedsLinux("/dev/full");
         using var data = new DataFolder();
@@ -41,7 +41,7 @@ public sealed class StandardFilesTests
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("serve --listen ws://127.0.0.1:0 >/dev/full 2>/dev/full")]
     [InlineData("serve --listen ws://127.0.0.1:0 <&- >&- 2>&-")]
-    public async Task A_node_runs_on_when_the_disk_of_its_log_is_full(string command)
+    public async Task A_node_keeps_running_when_its_output_streams_are_full_or_closed(string command)
     {
         Platform.NeedsLinux("/dev/full");
         using var data = new DataFolder();

@@ -6,7 +6,7 @@ namespace Hhs.Packages.Tests;
 public sealed class HostSolutionTests(Release release)
 {
     [Fact]
-    public async Task A_checkout_within_another_solution_keeps_to_its_own_rules_and_leaves_the_host_its_own()
+    public async Task A_checkout_inside_another_solution_builds_without_mixing_the_build_settings_of_the_two()
     {
         await release.Outside.DotnetAsync("host", "build", "Host.slnx");
         Assert.NotEmpty(await release.Outside.DotnetAsync("host/Shop", "run", "--no-build"));

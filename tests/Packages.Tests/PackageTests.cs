@@ -11,13 +11,13 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void There_are_ten_libraries_the_templates_the_tool_and_nothing_else() => Assert.Equal(
+    public void Packing_produces_exactly_ten_libraries_the_templates_and_the_tool() => Assert.Equal(
         ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas",
             "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
-    public void All_have_the_number_of_commits_in_their_version_and_need_each_other_in_that_version()
+    public void All_packages_have_the_commit_count_in_their_version_and_depend_on_each_other_at_that_version()
     {
         string series = XDocument.Load(Repository.Tests.Repository.At("Directory.Build.props")).Descendants("VersionSeries").Single().Value;
         string version = $"{series}.{packed.Commits}-{Packed.Suffix}";
@@ -39,7 +39,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Sql")]
     [InlineData("Hhs.Templates")]
     [InlineData("hhs")]
-    public void A_package_says_what_it_is_and_under_which_licence(string id)
+    public void Each_package_has_a_description_tags_a_readme_and_the_MIT_licence(string id)
     {
         var package = packed.Packages[id];
         Assert.Equal("MIT", package.Text("license"));
@@ -53,7 +53,8 @@ public sealed partial class PackageTests(Packed packed)
 
     // That one is run outside the checkout: see SampleTests.
     [Fact]
-    public void The_package_has_the_sample_that_is_run() => Assert.Contains(SampleTests.ProgramsOf("src/Actors/README.md")[0], packed.Packages["Hhs.Actors"].Read("README.md"), StringComparison.Ordinal);
+    public void The_readme_in_the_package_contains_the_tested_sample() =>
+        Assert.Contains(SampleTests.ProgramsOf("src/Actors/README.md")[0], packed.Packages["Hhs.Actors"].Read("README.md"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("Hhs.Model", "Hhs.Model.Types.Set.SetOptions")]
@@ -64,7 +65,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Hosting", "Microsoft.Extensions.DependencyInjection.HhsServiceCollectionExtensions")]
     [InlineData("Hhs.Files", "Hhs.Files.ObjectFiles")]
     [InlineData("Hhs.Sql", "Hhs.Sql.NodeQueries")]
-    public void An_editor_shows_the_comments_of_a_library(string id, string type) => Assert.NotEmpty(packed.Packages[id].SummaryOf(type));
+    public void Each_library_package_includes_its_XML_documentation(string id, string type) => Assert.NotEmpty(packed.Packages[id].SummaryOf(type));
 
     // A version alone is the lowest that will do, so a host may have its own newer one.
     [Theory]
@@ -80,7 +81,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Files", "CsvHelper", "ExcelDataReader", "Hhs.Actors")]
     [InlineData("Hhs.Sql", "Hhs.Actors", "Microsoft.Data.Sqlite", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("hhs")]
-    public void A_library_needs_only_what_it_uses_in_any_newer_version(string id, params string[] needed)
+    public void Each_package_has_exactly_the_expected_dependencies_without_upper_version_bounds(string id, params string[] needed)
     {
         var dependencies = packed.Packages[id].Dependencies;
         Assert.Equal(needed, dependencies.Keys.Order(StringComparer.Ordinal));
@@ -90,7 +91,7 @@ public sealed partial class PackageTests(Packed packed)
     [Theory]
     [InlineData("e_sqlite3")]
     [InlineData("libsodium")]
-    public void The_tool_has_its_native_libraries_for_every_desktop_and_server(string library)
+    public void The_tool_package_includes_native_libraries_for_Linux_macOS_and_Windows(string library)
     {
         var files = packed.Packages["hhs"].Files;
         Assert.All((string[])["linux-arm64", "linux-musl-x64", "linux-x64", "osx-arm64", "osx-x64", "win-arm64", "win-x64"],
@@ -101,7 +102,7 @@ public sealed partial class PackageTests(Packed packed)
     [Theory]
     [InlineData("PublishTrimmed")]
     [InlineData("PublishAot")]
-    public async Task An_app_that_would_be_trimmed_is_refused_when_it_is_published(string property)
+    public async Task Publishing_a_trimmed_or_NativeAOT_app_with_Hhs_Actors_fails_and_points_to_Hhs_Peer(string property)
     {
         using var outside = new Outside();
         outside.Write("app.proj", packed.Packages["Hhs.Actors"].Read("buildTransitive/Hhs.Actors.targets").Replace("</Project>", "<Target Name=\"PrepareForPublish\" /></Project>", StringComparison.Ordinal));
@@ -112,7 +113,7 @@ public sealed partial class PackageTests(Packed packed)
     }
 
     [Fact]
-    public void The_hosting_package_has_the_scripts_and_their_runtime_and_no_page()
+    public void The_hosting_package_includes_the_browser_scripts_and_runtime_but_no_HTML_page()
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
         var files = packed.Packages["Hhs.Hosting"].Files;
@@ -122,13 +123,13 @@ public sealed partial class PackageTests(Packed packed)
     }
 
     [Fact]
-    public void The_tool_has_the_notices_of_its_packages() =>
+    public void The_tool_package_includes_third_party_notices() =>
         Assert.Contains("\nAkka.Remote ", packed.Packages["hhs"].Read($"tools/net10.0/any/{Notices}"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("hhs", "tools/net10.0/any/playground")]
     [InlineData("Hhs.Hosting", "hhs-web")]
-    public void The_runtime_of_pages_comes_with_its_notices(string id, string folder)
+    public void The_packaged_browser_runtime_includes_third_party_notices(string id, string folder)
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
         Assert.Contains("@noble/ciphers", packed.Packages[id].Read($"{folder}/{Notices}"), StringComparison.Ordinal);
@@ -136,14 +137,14 @@ public sealed partial class PackageTests(Packed packed)
     }
 
     [Fact]
-    public void The_tool_has_the_playground()
+    public void The_tool_package_includes_the_playground()
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
         Assert.All(["index.html", "_framework/dotnet.js"], file => Assert.Contains($"tools/net10.0/any/playground/{file}", packed.Packages["hhs"].Files));
     }
 
     [Fact]
-    public void The_same_command_makes_the_npm_package_in_the_same_version()
+    public void Dotnet_pack_also_builds_the_npm_package_with_the_same_version()
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);   // then there may be no npm
@@ -158,7 +159,7 @@ public sealed partial class PackageTests(Packed packed)
     [Theory]
     [InlineData("Microsoft.NET.Sdk.Web", true)]
     [InlineData("Microsoft.NET.Sdk.Worker", false)]
-    public async Task Only_web_projects_get_the_scripts_beside_the_app(string sdk, bool getsThem)
+    public async Task Only_web_projects_get_the_browser_scripts_copied_to_their_output(string sdk, bool getsThem)
     {
         using var outside = new Outside();
         outside.Write("package/buildTransitive/Hhs.Hosting.targets", packed.Packages["Hhs.Hosting"].Read("buildTransitive/Hhs.Hosting.targets"));

@@ -10,7 +10,7 @@ namespace Hhs.Packages.Tests;
 public sealed class SampleAppTests(Packed packed)
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_to_do_apps_agree_again_after_one_was_stopped()
+    public async Task Two_to_do_apps_sync_again_after_one_was_restarted()
     {
         await SampleApp.BuildAsync(packed, "Todo");
         await using var bobs = Todo("bob", "ws://127.0.0.1:0");
@@ -45,7 +45,7 @@ public sealed class SampleAppTests(Packed packed)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Workers_know_of_each_others_disks()
+    public async Task Two_instances_of_the_worker_sample_receive_each_others_disk_reports()
     {
         await SampleApp.BuildAsync(packed, "Worker");
         await using var ann = SampleApp.Start(packed, "Worker", "--machine", "ann", "--Hhs:data-directory", "ann", "--Hhs:listen:0", "ws://127.0.0.1:0");
@@ -57,7 +57,7 @@ public sealed class SampleAppTests(Packed packed)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task People_chat_and_read_later_what_was_said()
+    public async Task The_chat_sample_delivers_messages_both_ways_including_those_sent_before_a_user_joined()
     {
         await SampleApp.BuildAsync(packed, "Chat");
         await using var ann = SampleApp.Start(packed, "Chat", "ann", "ws://127.0.0.1:0");

@@ -23,7 +23,7 @@ public sealed partial class SampleTests(Packed packed)
 
     [Theory]
     [MemberData(nameof(Programs))]
-    public async Task A_sample_runs_letter_for_letter(string document, int index)
+    public async Task Each_sample_program_of_the_manual_runs_unchanged_against_the_packages(string document, int index)
     {
         string name = $"Sample{Programs.TakeWhile(row => row.Data != (document, index)).Count()}";
         Assert.NotEmpty(await packed.RunProgramAsync(name, "Hhs.Actors", ProgramsOf(document)[index]));
@@ -32,7 +32,7 @@ public sealed partial class SampleTests(Packed packed)
     // The tests that these samples are copied from run them, against a server.
     [Theory]
     [MemberData(nameof(PartsOfApps))]
-    public async Task A_part_of_an_app_compiles_with_its_package_alone(string document)
+    public async Task Each_app_snippet_of_the_manual_compiles_with_only_its_own_package(string document)
     {
         var (package, sdk, declarations) = Parts[document];
         string sample = Assert.Single(ProgramsOf(document));
@@ -44,7 +44,7 @@ public sealed partial class SampleTests(Packed packed)
     }
 
     [Fact]
-    public void The_readme_of_the_package_has_a_program() => Assert.NotEmpty(ProgramsOf("src/Actors/README.md"));
+    public void The_readme_of_the_main_package_contains_a_sample_program() => Assert.NotEmpty(ProgramsOf("src/Actors/README.md"));
 
     [Fact]
     public async Task The_sample_of_the_cluster_starts_a_node()

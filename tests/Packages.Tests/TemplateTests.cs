@@ -11,7 +11,7 @@ public sealed class TemplateTests(Packed packed, SharedChromium chromium)
     [Theory]
     [InlineData("Team", "Hhs.Hosting")]
     [InlineData("Desktop", "Hhs.Peer")]
-    public void A_template_is_its_sample_on_the_package_of_the_same_version(string sample, string library)
+    public void Each_template_equals_its_sample_and_references_the_packages_of_the_same_version(string sample, string library)
     {
         var templates = packed.Packages["Hhs.Templates"];
         string from = $"samples/{sample}/", to = $"content/{sample}/", project = $"Hhs.Samples.{sample}.csproj";

@@ -17,7 +17,7 @@ public sealed class ToolTests(Release release)
 
     [Fact]
     [Trait("Category", "Soak")]
-    public async Task The_tool_can_be_compiled_ahead_for_this_platform()
+    public async Task The_tool_can_be_packed_precompiled_for_this_platform_and_runs_the_demo()
     {
         var outside = release.Outside;
         await outside.DotnetAsync(Release.Checkout, "pack", "src/Node", "-p:CompileAhead=true", "--version-suffix", "ahead", "-o", outside.At("ahead"), "-p:RunAnalyzers=false", Packed.WithWebFolder);

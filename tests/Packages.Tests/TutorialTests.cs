@@ -13,7 +13,7 @@ namespace Hhs.Packages.Tests;
 public sealed class TutorialTests(Packed packed, SharedChromium chromium)
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_board_syncs_works_offline_carries_a_photo_is_reported_and_runs_published()
+    public async Task The_tutorial_app_syncs_works_offline_shares_a_photo_serves_its_report_and_runs_when_published()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the page is written for bash");
         Visitor.SkipWithoutBrowser();

@@ -12,7 +12,7 @@ public sealed class VersionTests : IDisposable
     public void Dispose() => _outside.Dispose();
 
     [Fact]
-    public async Task A_clone_counts_its_commits_unless_it_is_shallow_or_is_told_otherwise()
+    public async Task The_package_version_uses_the_commit_count_except_in_a_shallow_clone_or_when_overridden()
     {
         await MakeRepositoryAsync("whole", "whole");
         Assert.Equal(("0.1.3", ""), await PackedAsync("whole"));
@@ -25,7 +25,7 @@ public sealed class VersionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_in_another_repository_takes_nothing_from_that()
+    public async Task A_copy_inside_another_Git_repository_uses_neither_its_commit_count_nor_its_URL()
     {
         await MakeRepositoryAsync("host", "host/libs/hhs");
         await GitAsync("host", "remote", "add", "origin", "https://git.example/shop.git");
@@ -39,7 +39,7 @@ public sealed class VersionTests : IDisposable
     [InlineData("ann@laptop.example:code/hhs", "")]
     [InlineData("http://127.0.0.1:3000/ann/hhs", "")]
     [InlineData("/data/hhs.git", "")]
-    public async Task A_package_names_its_repository_without_credentials_and_never_a_folder(string remote, string named)
+    public async Task The_repository_URL_of_a_package_never_contains_credentials_or_a_local_path(string remote, string named)
     {
         await MakeRepositoryAsync("clone", "clone");
         await GitAsync("clone", "remote", "add", "origin", remote);

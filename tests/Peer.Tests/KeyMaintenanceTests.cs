@@ -35,7 +35,7 @@ public sealed class KeyMaintenanceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_call_that_waits_after_its_write_is_refused_if_the_write_found_no_room_meanwhile()
+    public async Task A_call_that_is_still_running_when_its_write_fails_on_a_full_store_is_refused()
     {
         var file = new DiskFile(_path);
         await using var tab = NewTab(file);
@@ -53,7 +53,7 @@ public sealed class KeyMaintenanceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_was_joined_and_had_not_come_is_looked_for_after_a_reload_and_a_deleted_one_is_not()
+    public async Task A_reload_resumes_an_unfinished_join_unless_the_object_was_deleted()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         CounterHandle wanted = await node.CounterAsync("wanted", initial: 1), deleted = await node.CounterAsync("deleted", initial: 2);
@@ -73,7 +73,7 @@ public sealed class KeyMaintenanceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_has_called_its_own_door_is_in_no_hurry_to_call_it_again()
+    public async Task A_page_that_has_dialled_its_own_blind_relay_address_does_not_redial_it_at_once()
     {
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
         int called = 0;

@@ -22,7 +22,7 @@ namespace Hhs.Peer.Tests;
 public sealed class LoopPeerTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_node_and_a_tab_write_while_they_are_apart_is_on_both_when_they_meet()
+    public async Task Offline_writes_of_a_node_and_a_tab_reach_each_other_after_reconnecting()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var set = await node.Objects.CreateAsync<SetHandle>();
@@ -49,7 +49,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_was_looked_for_only_to_judge_a_deleted_object_is_looked_for_no_longer()
+    public async Task Dropping_an_object_also_closes_the_missing_permissions_object_that_it_waited_for()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var create = RecordPayloads.Create("guarded").With("capabilityRef", ContentHash.Of([1]).ToString()).With("capRequirements", Literal.Map.Of(("set", "write")));
@@ -61,7 +61,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connected_peer_that_follows_another_version_of_the_original_has_a_note_that_says_so()
+    public async Task A_connected_peer_that_follows_another_TypeScript_version_is_reported_as_not_syncing_the_object()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         await using var node = await HhsNode.StartAsync(new() { Identity = tab.Identity, Listen = [new("ws://127.0.0.1:0")] });   // the object's id names its creator
@@ -77,7 +77,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_of_a_log_is_kept_up_written_offline_and_there_after_a_restart()
+    public async Task A_partial_copy_of_a_log_is_written_offline_survives_a_restart_and_stays_in_sync()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var log = await node.Objects.CreateAsync<LogHandle>();
@@ -107,7 +107,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_written_to_a_part_after_a_write_that_found_no_room_is_there_after_a_restart()
+    public async Task A_write_to_a_partial_copy_survives_a_restart_although_the_previous_write_failed_on_a_full_store()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var log = await node.Objects.CreateAsync<LogHandle>();
@@ -135,7 +135,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_takes_a_part_of_what_a_tab_alone_has_and_is_kept_up()
+    public async Task A_node_gets_a_partial_copy_from_a_tab_and_both_stay_in_sync()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var log = new LogHandle(await tab.CreateAsync(LogPayloads.Create("diary")));
@@ -151,7 +151,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Another_part_of_an_object_takes_the_place_of_the_first_on_the_same_connection()
+    public async Task A_new_selection_replaces_the_partial_copy_without_reconnecting()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var log = await node.Objects.CreateAsync<LogHandle>();
@@ -186,7 +186,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_hundred_objects_come_at_once_and_go_back_changed()
+    public async Task A_tab_downloads_two_hundred_objects_at_once_and_syncs_its_changes_back()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var counters = await Task.WhenAll(Enumerable.Range(0, 200).Select(i => node.CounterAsync($"counter {i}", initial: i)));
@@ -202,7 +202,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_connection_could_not_bring_before_it_died_comes_with_the_next()
+    public async Task A_download_interrupted_by_a_lost_connection_is_completed_after_reconnecting()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var set = await node.Objects.CreateAsync<SetHandle>();
@@ -227,7 +227,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_without_room_refuses_a_write_keeps_all_before_and_goes_on_when_there_is_room()
+    public async Task A_full_store_refuses_a_write_keeps_earlier_writes_and_works_again_when_there_is_room()
     {
         string path = Path.GetTempFileName();
         try
@@ -264,7 +264,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_is_kept_from_all_peers_but_those_that_it_is_offered_to()
+    public async Task An_object_with_an_allow_list_is_sent_only_to_the_listed_peers()
     {
         await using var friend = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -286,7 +286,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_has_invited_a_tab_is_offered_the_object_whatever_others_are_not()
+    public async Task The_inviter_still_receives_the_writes_of_a_tab_whose_allow_list_is_empty()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var counter = await node.CounterAsync("shared", initial: 1);
@@ -300,7 +300,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connection_that_looks_open_and_is_dead_has_to_answer_when_the_page_wakes()
+    public async Task DialNow_pings_a_silently_dead_connection_and_replaces_it()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var set = await node.Objects.CreateAsync<SetHandle>();

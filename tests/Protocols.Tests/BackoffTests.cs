@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Tests;
 public sealed class BackoffTests
 {
     [Fact]
-    public void Pauses_double_up_to_the_longest_however_many_there_were()
+    public void Backoff_delays_double_up_to_the_maximum_without_overflow()
     {
         TimeSpan first = TimeSpan.FromSeconds(1), longest = TimeSpan.FromSeconds(10), pause = first;
         foreach (var (pauses, seconds) in new[] { (0, 1), (1, 2), (2, 4), (3, 8), (4, 10), (5, 10) })
@@ -18,7 +18,7 @@ public sealed class BackoffTests
     }
 
     [Fact]
-    public void Who_lost_the_same_peer_comes_back_at_another_time()
+    public void Jitter_spreads_a_delay_between_50_and_150_percent()
     {
         var random = new TestRandom(1);
         var pauses = Enumerable.Range(0, 100).Select(_ => Backoff.WithJitter(TimeSpan.FromSeconds(1), random).TotalSeconds).ToList();

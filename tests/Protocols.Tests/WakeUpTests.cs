@@ -12,7 +12,7 @@ public class WakeUpTests
 {
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_swarm_is_woken_only_when_there_is_something_to_do(int seed)
+    public void A_swarm_does_not_busy_loop_on_its_timer_under_random_inputs(int seed)
     {
         var random = new Random(seed);
         var settings = SwarmSettings.Default with { TargetPeers = random.Next(1, 4), PeersMax = random.Next(1, 6), DialsMax = random.Next(1, 4) };
@@ -62,7 +62,7 @@ public class WakeUpTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void What_is_said_to_a_tracker_is_woken_only_when_there_is_something_to_say(int seed)
+    public void A_tracker_client_does_not_busy_loop_on_its_timer_under_random_inputs(int seed)
     {
         var random = new Random(seed);
         var schedule = new TrackerSchedule(new(TrackerRegistryTests.Key(0), ["ws://me.example:1"]), new(), new SeededRandom(seed));

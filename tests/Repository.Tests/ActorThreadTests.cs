@@ -30,7 +30,7 @@ public sealed class ActorThreadTests
     [InlineData("void Open() => Receive<int>(_ => Sender.Tell(Self));", null)]
     [InlineData("void Open() { var self = Self; Task.Run(() => self.Tell(setup.Self)); }", null)]
     [OwnSamples]
-    public void The_check_finds_each_way_to_another_thread(string members, string? used)
+    public void The_thread_check_detects_each_way_that_actor_state_can_reach_another_thread(string members, string? used)
     {
         var found = Faults([("src/Some/SomeActor.cs", $"class SomeActor : HandlerActor {{ {members} }}")]);
         if (used is null) Assert.Empty(found);

@@ -10,12 +10,12 @@ public sealed partial class ApiOverviewTests
     [Fact]
     [Refuses(Types, "  frobnicate(): void;\n")]
     [Refuses(Page, "`gone`", Instead = "`onChange`")]
-    public void The_overview_names_each_method_of_JavaScript() =>
+    public void The_API_overview_lists_every_JavaScript_method() =>
         NoneOf(Methods().Select(method => method.Groups["name"].Value).Except(Named()), $"name it in {Page}");
 
     [Fact]
     [Refuses(Types, "\n  add(): void;\n")]
-    public void Each_method_of_JavaScript_has_a_comment() =>
+    public void Every_JavaScript_method_has_a_doc_comment() =>
         NoneOf(Methods().Where(method => !method.Groups["comment"].Success).Select(method => method.Groups["name"].Value), "say what it does");
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed partial class ApiOverviewTests
 
     [Fact]
     [Refuses(Page, "`node.FrobnicateAsync`")]
-    public void Each_call_of_CSharp_in_the_overview_is_public()
+    public void Every_CSharp_method_in_the_API_overview_is_public()
     {
         string approved = string.Concat(Repository.Files.Where(file => file.Contains("/Approved/", StringComparison.Ordinal)).Select(Repository.Read));
         var calls = Named().Where(name => name.EndsWith("Async", StringComparison.Ordinal)).Some();

@@ -16,7 +16,7 @@ public sealed class BadSampleTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_rule_refuses_each_of_its_bad_samples(string rule)
+    public void Each_repository_rule_fails_on_its_bad_samples(string rule)
     {
         foreach (var sample in SamplesOf(rule))
         {
@@ -29,7 +29,7 @@ public sealed class BadSampleTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_rule_fails_where_there_is_nothing_to_look_at(string rule)
+    public void Each_repository_rule_fails_on_an_empty_repository(string rule)
     {
         var sample = SamplesOf(rule)[0];
         using var empty = Repository.PretendEmpty();

@@ -10,7 +10,7 @@ public sealed partial class CommandTests
     [Fact]
     [Refuses("README.md", "`hhs frobnicate`")]
     [Refuses("Dockerfile", "CMD [\"frobnicate\"]")]
-    public void Every_command_that_is_told_exists()
+    public void Every_CLI_command_mentioned_in_docs_and_container_files_exists()
     {
         var told = Texts().SelectMany(file => Call().Matches(Repository.Read(file)).Select(m => (File: file, Command: m.Groups["command"].Value)))
             .Concat(ContainerCalls().Select(call => (File: "docker-compose.yml, Dockerfile", Command: call[0]))).ToArray();
@@ -21,7 +21,7 @@ public sealed partial class CommandTests
 
     [Fact]
     [Refuses("README.md", "`hhs serve --frobnicate`")]
-    public void Every_option_that_is_told_exists()
+    public void Every_CLI_option_mentioned_in_docs_and_container_files_exists()
     {
         var told = Texts().SelectMany(file => Call().Matches(Repository.Read(file)).SelectMany(m => OptionName().Matches(m.Groups["rest"].Value).Select(o => (File: file, Option: o.Value))))
             .Concat(ContainerCalls().SelectMany(call => call.Where(word => word.StartsWith("--", StringComparison.Ordinal)).Select(word => (File: "docker-compose.yml, Dockerfile", Option: word)))).ToArray();

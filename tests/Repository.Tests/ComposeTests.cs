@@ -16,7 +16,7 @@ public sealed partial class ComposeTests
     [Fact]
     [Refuses("Dockerfile", "COPY missing missing\n")]
     [Refuses(".dockerignore", "\nsrc\n")]
-    public void All_that_is_copied_into_the_image_exists_and_is_not_ignored()
+    public void Every_path_that_the_Dockerfile_copies_exists_and_is_not_in_dockerignore()
     {
         string[] ignored = Repository.Read(".dockerignore").Split('\n');
         string[] sources = [.. CopyLine().Matches(Dockerfile).SelectMany(m => m.Groups["from"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
@@ -27,7 +27,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("Dockerfile", "", Instead = "COPY hocon hocon")]
-    public void What_the_projects_of_the_image_import_is_copied_into_it()
+    public void The_Dockerfile_copies_every_folder_that_the_projects_reference()
     {
         var copied = CopyLine().Matches(Dockerfile).SelectMany(m => m.Groups["from"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToHashSet();
         foreach (string project in Repository.Files.Where(f => f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".csproj", StringComparison.Ordinal)).Some())
@@ -60,7 +60,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("Dockerfile", "EXPOSE 4001", Instead = "EXPOSE 4000")]
-    public void One_port_is_listened_on_exposed_published_and_announced()
+    public void The_Dockerfile_and_the_Compose_file_use_the_same_peer_port_everywhere()
     {
         string port = Regex.Match(Dockerfile, @"(?m)^EXPOSE (\d+)$").Groups[1].Value;
         string[] named =
@@ -74,7 +74,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "127.0.0.1/4081", Instead = "127.0.0.1/4080")]
-    public void The_port_that_is_checked_is_the_one_that_answers_about_health()
+    public void Health_checks_use_the_port_on_which_the_health_endpoint_listens()
     {
         string[] served = [.. Regex.Matches(Dockerfile + Compose, @"""--health"", ""(\d+)""").Select(m => m.Groups[1].Value)];
         string[] asked = [.. Regex.Matches(Compose, @"/dev/tcp/127\.0\.0\.1/(\d+)").Select(m => m.Groups[1].Value)];
@@ -84,7 +84,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "0.0.0.0:4001", Instead = "127.0.0.1:4001")]
-    public void Ports_are_published_on_this_machine_only_and_each_once()
+    public void Compose_publishes_each_port_once_and_only_on_loopback()
     {
         string[] published = [.. Regex.Matches(Compose, @"(?m)^\s+- ""([\d.:]+)""$").Select(m => m.Groups[1].Value)];
         Assert.Equal(3, published.Length);
@@ -94,7 +94,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "one-data:/other", Instead = "one-data:/data")]
-    public void Every_volume_is_declared_and_mounted_where_the_image_has_a_folder_of_the_user()
+    public void Every_volume_is_declared_and_mounted_on_a_folder_that_the_containers_user_owns()
     {
         string declared = Compose[Compose.LastIndexOf("\nvolumes:", StringComparison.Ordinal)..];
         string[] owned = Regex.Match(Dockerfile, @"mkdir (?<folders>.*?) && chown \$APP_UID (?<owned>.*)").Groups["owned"].Value.Split(' ');
@@ -110,7 +110,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "./hocon/missing.conf", Instead = "./hocon/compose.conf")]
-    public void Files_that_are_mounted_exist_and_commands_name_the_places_that_they_are_mounted_at()
+    public void Mounted_files_exist_and_config_options_point_to_their_mount_paths()
     {
         foreach (var (name, text) in Services.Some())
         {
@@ -124,7 +124,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "      database:", Instead = "      db:")]
-    public void Services_depend_on_services_that_exist_and_all_that_go_on_have_a_health_check()
+    public void Services_depend_only_on_existing_services_and_each_long_running_one_has_a_health_check()
     {
         string[] names = [.. Services.Select(s => s.Name)];
         Assert.Equal(["identity", "db", "tracker", "one", "two", "three"], names);
@@ -136,7 +136,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("hocon/compose.conf", "four:4053", Instead = "two:4053")]
-    public void Each_node_is_in_the_cluster_under_its_own_name_and_the_first_of_the_seeds_is_one_of_them()
+    public void Each_node_uses_its_service_name_as_its_address_and_the_seeds_list_all_nodes()
     {
         string[] seeds = [.. Shared.GetStringList("hhs.cluster.seeds")];
         string[] places = [.. Nodes.Select(n => Regex.Match(n.Text, @"""--cluster"", ""([^""]+)""").Groups[1].Value)];
@@ -147,7 +147,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("hocon/compose.conf", "Host=database", Instead = "Host=db")]
-    public void What_the_nodes_share_is_a_configuration_that_a_node_takes()
+    public void The_shared_node_configuration_is_valid_and_matches_the_database_and_tracker_services()
     {
         var settings = HhsSettings.FromConfig(Shared);
         Assert.Equal(JournalProvider.PostgreSql, settings.Journal.Provider);

@@ -19,7 +19,7 @@ public sealed partial class DocumentTests
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
     [Refuses("README.md", "app.Frobnicate(", Instead = "app.MapHhs(", For = "README.md")]
-    public void Every_line_of_a_sample_stands_in_the_test_that_runs_it(string document)
+    public void Every_line_of_a_documented_sample_appears_in_the_test_that_runs_it(string document)
     {
         string text = Repository.Read(document);
         var samples = Sample().Matches(text);
@@ -35,13 +35,13 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("README.md", "```\nls\n```\n")]
     [Refuses("README.md", "```csharp\nRun();\n```\n")]
-    public void Every_block_names_its_language_and_every_block_of_CSharp_its_test() =>
+    public void Every_code_block_names_its_language_and_every_CSharp_block_names_its_test() =>
         NoneOf(InPages(Block()).Where(block => !IsAccountedFor(block.Match.Groups["language"].Value, block.Match.Groups["test"])).Select(Shown),
             "name the block's language, and above C# the file that tests it");
 
     [Fact]
     [Refuses("tests/Actors.Tests/Samples/PollType.cs", "\n", Times = 150)]
-    public void The_type_of_the_tutorial_takes_fewer_than_150_lines()
+    public void The_custom_type_of_the_tutorial_has_fewer_than_150_lines()
     {
         int lines = ((string[])["PollType.cs", "PollMessages.cs"]).Sum(file => Repository.Lines($"tests/Actors.Tests/Samples/{file}").Count());
         Assert.InRange(lines, 1, 149);
@@ -50,7 +50,7 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("README.md", "[gone](docs/gone.md)")]
     [Refuses("README.md", "[gone](#gone)")]
-    public void Every_link_between_documents_leads_somewhere()
+    public void Every_link_between_documents_points_to_an_existing_page_and_heading()
     {
         var broken = InPages(Link())
             .Select(link => (link.File, To: link.Match.Groups["to"].Value))
@@ -66,12 +66,12 @@ public sealed partial class DocumentTests
 
     [Fact]
     [Refuses("src/Bad.cs", "//" + " Source: hearsay.")]
-    public void Every_source_of_a_rule_is_a_page_of_the_documents_a_paper_or_a_standard() =>
+    public void Every_Source_comment_cites_a_manual_page_a_paper_or_a_standard() =>
         NoneOf(InComments(Source()).Where(source => !Citation().IsMatch(source.Match.Value)).Select(Shown), "name a page, a paper or a standard");
 
     [Fact]
     [Refuses("docs/protocol/numbers.md", "`0x7e`", Instead = "`0x10`")]
-    public void The_table_of_numbers_is_that_of_the_code()
+    public void The_documented_protocol_numbers_match_the_code()
     {
         var table = Repository.Read("docs/protocol/numbers.md").Split('\n').Where(line => line.StartsWith('|')).Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToArray();
 
@@ -106,7 +106,7 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("docs/peer-to-peer/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     [Refuses("docs/server/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
-    public void Every_message_that_is_explained_is_one_of_the_code()
+    public void Every_message_on_the_troubleshooting_pages_exists_in_the_code()
     {
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
         string code = string.Concat(Repository.Sources("src").Concat(scripts).Select(Repository.Read));
@@ -131,7 +131,7 @@ public sealed partial class DocumentTests
 
     [Fact]
     [Refuses("src/Bad.cs", "meter.CreateCounter<long>(\"hhs.undocumented\")")]
-    public void The_metrics_that_are_documented_are_the_metrics_that_there_are()
+    public void The_documented_metrics_match_the_metrics_in_the_code()
     {
         var made = Repository.Sources("src").SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md").Split("## Instruments")[1], @"`(hhs\.[a-z._]+)`").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);

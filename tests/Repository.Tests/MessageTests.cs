@@ -9,7 +9,7 @@ public sealed partial class MessageTests
     [Fact]
     [Refuses("src/Replicas/Bad.cs", "throw HhsException.Invalid(\"run 'hhs verify'\");")]
     [Refuses("src/Peer/Bad.cs", "why = \"give --peer with an address\";")]
-    public void A_message_of_an_app_advises_no_shell_command()
+    public void Error_messages_for_apps_mention_no_CLI_command_or_option()
     {
         string[] layers = ["src/Model", "src/Protocols", "src/Replicas", "src/Peer", "src/Hosting"];
         string[] onlyForOperators = ["src/Replicas/Handles/ObjectCopy.cs", "src/Replicas/Features/Transactions/SpaceText.cs"];

@@ -7,7 +7,7 @@ public sealed class MutationTests
 {
     [Fact]
     [Refuses("bench/Tools/Mutations/Mutations.txt", "\nlost: agreement\nsrc/Actors/HandlerActor.cs\n- Nowhere();\n+ Anywhere();\n")]
-    public void Every_deliberate_fault_has_its_place()
+    public void Every_listed_mutation_still_applies_to_its_source_file()
     {
         var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/Mutations.txt"));
         Assert.True(all.Count >= 30, "there were thirty");
@@ -17,7 +17,7 @@ public sealed class MutationTests
 
     [Fact]
     [Refuses("bench/Tools/Mutations/Situations.txt", "\nlost: src/Actors/HandlerActor.cs: Nowhere();\n")]
-    public void Every_situation_that_is_counted_has_its_place()
+    public void Every_statement_listed_in_Situations_txt_occurs_exactly_once_in_its_source_file()
     {
         foreach (var (name, file, statement) in Mutation.Situations(Repository.Read("bench/Tools/Mutations/Situations.txt")).Some())
             Assert.True(Repository.Read(file).Split(statement) is [[.., ' '], _], name);   // once, and whole

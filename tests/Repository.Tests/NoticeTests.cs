@@ -12,7 +12,7 @@ public sealed partial class NoticeTests
 
     [Fact]
     [Refuses(OfTool, "Akka.Gone ", Instead = "Akka.Remote ")]
-    public void The_notices_of_the_tool_are_those_of_its_packages() => Compare(OfTool, Notices("src/Node", [], """
+    public void The_third_party_notices_of_the_tool_match_its_packages() => Compare(OfTool, Notices("src/Node", [], """
         Third-party notices of hhs
 
         hhs is part of Hhs.Actors, which has the MIT licence. It holds the packages below.
@@ -25,7 +25,7 @@ public sealed partial class NoticeTests
     [Fact]
     [Refuses(OfSite, "", Instead = "Paul Miller")]
     [Refuses("src/Tab/Hhs.Tab.csproj", "<PackageReference Include='Any' />")]
-    public void The_notices_of_the_site_are_those_of_its_packages_and_scripts()
+    public void The_third_party_notices_of_the_browser_runtime_match_its_packages_and_scripts()
     {
         Assert.DoesNotContain("<PackageReference", Repository.Read("src/Tab/Hhs.Tab.csproj"), StringComparison.Ordinal);
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/wwwroot/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));

@@ -10,7 +10,7 @@ public sealed class PublicApiTests
     [Theory]
     [MemberData(nameof(Libraries))]
     [Refuses("tests/Repository.Tests/Approved/Hhs.Cluster.txt", "    void Gone()\n", For = "Hhs.Cluster")]
-    public void The_public_surface_is_the_approved_one(string library)
+    public void The_public_API_matches_the_approved_file(string library)
     {
         string approved = ApprovedFile(library);
         string[] now = [.. PublicApi.Of(Assembly.Load(library)).Some()];
@@ -28,7 +28,7 @@ public sealed class PublicApiTests
     // What the sync machine reads has been otherwise before, and nobody passes it a replica but ourselves.
     [Fact]
     [OwnSamples]
-    public void Public_interfaces_have_public_members_alone()
+    public void Public_interfaces_have_no_internal_members()
     {
         var interfaces = Packages().SelectMany(library => Assembly.Load(library).GetExportedTypes()).Where(type => type.IsInterface).Some();
         Assert.Empty(interfaces.Where(type => type.Name != "ISyncReplica").SelectMany(InternalMethods));

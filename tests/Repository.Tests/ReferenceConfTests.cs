@@ -22,7 +22,7 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "redial-min = 600ms", Instead = "redial-min = 500ms")]
-    public void The_defaults_of_the_file_are_the_defaults_of_the_code()
+    public void The_defaults_in_reference_conf_equal_the_defaults_in_the_code()
     {
         Assert.NotEmpty(AllKeys);
         Assert.Equal(Describe(new HhsSettings()), Describe(HhsSettings.FromConfig(Config.Empty)));
@@ -32,11 +32,11 @@ public sealed partial class ReferenceConfTests
     [Theory]
     [MemberData(nameof(Keys))]
     [OwnSamples]
-    public void A_key_sets_one_setting_and_no_other(string key) => Assert.Single(ChangedBy(key));
+    public void Each_key_changes_exactly_one_setting(string key) => Assert.Single(ChangedBy(key));
 
     [Fact]
     [OwnSamples]
-    public void A_key_that_the_settings_do_not_read_changes_none_of_them() =>
+    public void A_key_that_only_Akka_reads_changes_no_setting() =>
         Assert.Empty(ChangedBy("hhs.objects.dispatcher.dedicated-thread-pool.thread-count"));
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed partial class ReferenceConfTests
     [Theory]
     [MemberData(nameof(Keys))]
     [OwnSamples]
-    public void Nonsense_is_refused_by_the_name_of_the_key(string key)
+    public void An_invalid_value_is_refused_with_an_error_that_names_its_key(string key)
     {
         if (IsPath(key) || key == "hhs.name") return;   // any text names a file, a folder or a person
         foreach (string nonsense in NonsenseFor(key, HhsSettings.Reference.GetString(key), IsList(key)))
@@ -65,7 +65,7 @@ public sealed partial class ReferenceConfTests
     [InlineData("hhs.mesh.redail-min = 1s", "hhs.mesh.redail-min")]
     [InlineData("hhs.jounal { commit-entries-max = 5 }", "hhs.jounal")]
     [OwnSamples]
-    public void A_mistyped_key_is_refused_by_its_name(string text, string key)
+    public void A_mistyped_key_is_refused_with_an_error_that_names_the_key(string text, string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => HhsSettings.FromConfig(ConfigurationFactory.ParseString(text)));
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "\nhhs.unexplained = 1\n")]
-    public void Every_key_is_explained_above_it()
+    public void Every_key_has_a_comment_above_it()
     {
         string[] lines = Text.Split('\n');
         Assert.Contains(lines, KeyLine().IsMatch);
@@ -91,7 +91,7 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "  # Keeps your data", Instead = "  # To keep your data")]
-    public void The_file_begins_with_fifteen_settings_and_what_to_set_each_for()
+    public void Reference_conf_begins_with_fifteen_settings_that_each_state_their_purpose()
     {
         string first = Text[..Text.IndexOf("\n}", StringComparison.Ordinal)];
         string[] lines = first.Split('\n');
@@ -101,11 +101,11 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "hhs.name = Ann\n")]
-    public void No_key_is_there_twice() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
+    public void No_key_is_defined_twice() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
 
     [Fact]
     [Refuses("hocon/node.conf", "hhs.no-such-key = 1\n")]
-    public void The_annotated_example_holds_known_keys_and_is_accepted()
+    public void The_example_configuration_has_only_known_keys_and_loads()
     {
         var example = ConfigurationFactory.ParseString(Repository.Read("hocon/node.conf"));
         var keys = Leaves("hhs", example.Root.GetObject().GetKey("hhs")).ToArray();

@@ -12,16 +12,17 @@ public sealed class ServiceTests
 
     [Fact]
     [Refuses("deploy/nginx.conf", ":4001;", Instead = ":4000;")]
-    public void The_proxy_passes_on_to_where_the_service_listens() =>
+    public void The_nginx_configuration_forwards_to_the_address_on_which_the_service_listens() =>
         Assert.Equal(Find(Unit, @"--listen ws://(\S+)"), Find(Proxy, "proxy_pass http://(.+);"));
 
     [Fact]
     [Refuses("deploy/hhs.service", "StateDirectory=other", Instead = "StateDirectory=hhs")]
-    public void The_data_folder_is_the_one_that_systemd_makes() => Assert.Equal($"/var/lib/{Find(Unit, "StateDirectory=(.+)")}", Find(Unit, @"--data (\S+)"));
+    public void The_services_data_folder_is_its_systemd_state_directory() =>
+        Assert.Equal($"/var/lib/{Find(Unit, "StateDirectory=(.+)")}", Find(Unit, @"--data (\S+)"));
 
     [Fact]
     [Refuses("deploy/nginx.conf", "timeout 45s", Instead = "timeout 120s")]
-    public void The_proxy_keeps_an_idle_connection_over_two_pings()
+    public void The_nginx_idle_timeout_is_longer_than_two_keep_alive_intervals()
     {
         var idle = TimeSpan.FromSeconds(int.Parse(Find(Proxy, @"proxy_read_timeout (\d+)s;"), CultureInfo.InvariantCulture));
         Assert.True(idle > 2 * new HhsSettings().Transport.KeepAlive);

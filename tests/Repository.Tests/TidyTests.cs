@@ -12,7 +12,7 @@ public sealed partial class TidyTests
     [InlineData("src/Protocols")]
     [Refuses("src/Model/Bad.cs", "var now = DateTime.UtcNow;", For = "src/Model")]
     [Refuses("src/Protocols/Bad.cs", "await Send();", For = "src/Protocols")]
-    public void The_pure_layers_name_no_clock_randomness_thread_or_input_output(string layer)
+    public void Model_and_Protocols_use_no_clock_randomness_threads_or_IO(string layer)
     {
         var found = Repository.Sources(layer).Some().SelectMany(file => Repository.Code(file)
             .Where(line => Impure().IsMatch(line.Text))
@@ -28,7 +28,7 @@ public sealed partial class TidyTests
     [InlineData("File.ReadAllBytes(path)")]
     [InlineData("using System.IO;")]
     [OwnSamples]
-    public void The_rule_of_purity_finds_what_it_forbids(string line) => Assert.Matches(Impure(), line);
+    public void The_purity_check_detects_clocks_randomness_async_code_and_IO(string line) => Assert.Matches(Impure(), line);
 
     [Theory]
     [InlineData("effects.Add(new SyncEffect.ArmTimer(timer, after));")]
@@ -36,11 +36,11 @@ public sealed partial class TidyTests
     [InlineData("IRandomSource random")]
     [InlineData("using System.IO.Compression;")]   // of bytes in memory
     [OwnSamples]
-    public void The_rule_of_purity_lets_the_injected_ones_pass(string line) => Assert.DoesNotMatch(Impure(), line);
+    public void The_purity_check_allows_injected_time_and_randomness(string line) => Assert.DoesNotMatch(Impure(), line);
 
     [Fact]
     [Refuses("src/Replicas/Bad.cs", "using Akka.Actor;")]
-    public void What_all_runtimes_share_names_no_actor_socket_file_or_database()
+    public void Code_shared_with_the_browser_uses_no_actors_sockets_files_or_databases()
     {
         const string Disk = "src/Replicas/Disk/";   // for nodes and apps. It is the highest folder, so nothing that a page runs uses it
         var found = Repository.Sources("src/Replicas").Some().Where(file => !file.StartsWith(Disk, StringComparison.Ordinal)).SelectMany(file => Repository.Code(file)
@@ -51,7 +51,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("tests/Bad.cs", "await Task." + "Delay(100);")]
-    public void Tests_wait_for_what_happens_and_not_for_a_time()
+    public void No_test_sleeps_for_a_fixed_time()
     {
         // The helper that looks again and again until something has happened needs a pause; nobody else does.
         var found = Repository.Sources("tests").Some().Where(file => Path.GetFileName(file) != "Eventually.cs").SelectMany(file => Repository.Code(file)
@@ -62,7 +62,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("tests/Bad.cs", "[Fact(Time" + "out = 1000)]")]
-    public void Only_a_test_that_hangs_is_ended()
+    public void No_test_sets_a_timeout_of_its_own_instead_of_the_shared_one()
     {
         var found = Repository.Sources("tests").Some().SelectMany(file => Repository.Code(file)
             .Where(line => OwnLimit().IsMatch(line.Text))
@@ -79,7 +79,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("Directory.Build.props", ";", Instead = ";Hhs.Files;")]
-    public void Rules_of_style_are_checked_wherever_one_fails_a_build()
+    public void Style_rules_are_enforced_for_the_same_projects_in_editorconfig_and_the_build_properties()
     {
         var folders = StyleFolders().Match(Repository.Read(".editorconfig")).Groups["folders"].Value.Split(',').Select(folder => $"Hhs.{folder}");
         Assert.Equal(folders, StyleProjects().Match(Repository.Read("Directory.Build.props")).Groups["projects"].Value.Split(';'));
@@ -87,7 +87,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("src/Bad.cs", "// TO" + "DO")]
-    public void Nothing_is_left_for_later_in_the_code()
+    public void The_code_has_no_markers_of_unfinished_work()
     {
         var found = Code().SelectMany(file => Repository.Lines(file)
             .Select((text, index) => (text, index))
@@ -99,7 +99,7 @@ public sealed partial class TidyTests
     [Fact]
     [Refuses("src/Actors/Mesh/MeshActor.cs", "Begin(", Instead = "ActorNote.Begin(")]
     [Refuses("src/Cluster/BadActor.cs", "internal sealed class BadActor(int size)\n    : ReceiveActor, IWithTimers")]
-    public void Every_actor_of_a_node_says_what_it_is_for()
+    public void Every_actor_of_a_node_registers_a_description_for_the_actors_command()
     {
         var actors = Repository.Sources("src/Actors").Concat(Repository.Sources("src/Cluster")).Where(file => ActorOfANode().IsMatch(Repository.Read(file)));
         var found = actors.Some().Except(ActorsWithoutNote).Where(file => !Repository.Read(file).Contains("ActorNote.Begin(", StringComparison.Ordinal));
@@ -121,7 +121,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("README.md", "https:" + "//packages.invalid/")]
-    public void Every_address_in_a_file_is_one_that_we_mean_to_name()
+    public void Every_URL_in_the_repository_has_an_allowed_host()
     {
         var found = Texts().SelectMany(file => Url().Matches(Repository.Read(file))
             .Where(match => !IsKnown(file, match.Groups["host"].Value))
@@ -131,7 +131,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("README.md", " /home" + "/ann/data")]
-    public void No_file_names_a_folder_of_somebodys_machine()
+    public void No_file_contains_a_path_from_a_developers_machine()
     {
         var found = Texts().SelectMany(file => MachinePath().Matches(Repository.Read(file)).Select(match => $"{file}: {match.Value}"));
         NoneOf(found, "write it relative to the repository, or under a neutral name such as /data");
@@ -139,7 +139,7 @@ public sealed partial class TidyTests
 
     [Fact]
     [Refuses("src/Replicas/Hhs.Replicas.csproj", "../Actors/", Instead = "../Protocols/")]
-    public void References_between_projects_only_point_down()
+    public void Projects_reference_only_projects_in_lower_layers()
     {
         var found = new List<string>();
         foreach (var (project, allowed) in Layers)

@@ -22,7 +22,7 @@ public sealed partial class VersionTests
 
     [Fact]
     [Refuses("src/Bad.csproj", "<PackageReference Include='Akka' Version='1.0.0' />")]
-    public void Versions_are_written_in_the_one_central_place()
+    public void Package_versions_are_set_only_in_the_central_props_file()
     {
         var elsewhere = Projects().SelectMany(file => XDocument.Parse(Repository.Read(file)).Descendants("PackageReference")
             .Where(r => r.Attribute("Version") is not null || r.Attribute("VersionOverride") is not null)

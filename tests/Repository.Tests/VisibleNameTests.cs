@@ -12,7 +12,7 @@ public sealed partial class VisibleNameTests
 {
     [Fact]
     [OwnSamples]
-    public void A_node_shows_at_most_35_names()
+    public void HhsNode_shows_at_most_35_member_names_in_IntelliSense()
     {
         // A method and its asynchronous form, such as Map and MapAsync, are one name to learn.
         string[] names = [.. VisibleNames(typeof(HhsNode)).DistinctBy(name => name.Replace("Async", "", StringComparison.Ordinal))];
@@ -25,7 +25,7 @@ public sealed partial class VisibleNameTests
     [Refuses("README.md", "Call `CreateSetAsync`.")]
     [Refuses("samples/Todo/Program.cs", "node.Block(key);")]
     [Refuses("tests/Actors.Tests/Samples/PrivateSample.cs", "bob.CardAsync", Instead = "bob.Devices.CardAsync")]
-    public void The_manual_and_its_samples_use_no_former_name()
+    public void The_manual_and_its_samples_use_no_former_API_names()
     {
         var former = typeof(HhsNode).GetMembers().Where(IsHidden).Select(member => member.Name).Except(VisibleNames(typeof(HhsNode))).ToHashSet();
         var ofOthers = Types().SelectMany(VisibleNames).ToHashSet();
@@ -45,7 +45,7 @@ public sealed partial class VisibleNameTests
     [Fact]
     [Refuses("README.md", "`InitiatorHandshake`")]
     [Refuses("docs/platforms/dotnet.md", "`Gone`", Instead = "`ExactNumberConverter`")]
-    public void A_type_is_visible_if_the_manual_names_it_or_leads_to_it()
+    public void IntelliSense_shows_exactly_the_public_types_that_the_manual_names_or_leads_to()
     {
         string code = string.Join('\n', ManualCode().Select(file => file.Code));
         var uses = Member().Matches(code).ToLookup(use => use.Groups["name"].Value);

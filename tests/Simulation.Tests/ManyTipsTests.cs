@@ -12,7 +12,7 @@ public class ManyTipsTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public void A_further_entry_takes_less_time_than_putting_all_names_in_order()
+    public void Adding_an_entry_to_a_log_with_30000_heads_is_faster_than_sorting_all_heads()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("wide"));
         var log = replica.Log;

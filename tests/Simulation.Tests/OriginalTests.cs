@@ -14,17 +14,17 @@ public class OriginalTests
     [Theory]
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
-    public void Native_and_original_replicas_agree_after_links_have_broken(int seed) => AgreeAfterLinksHaveBroken(seed, _ => false);
+    public void Replicas_converge_with_simulated_TypeScript_peers_after_broken_connections(int seed) => AgreeAfterLinksHaveBroken(seed, _ => false);
 
     [Theory]
     [Trait("Category", "Long")]
     [MemberData(nameof(FewSeeds))]
-    public void They_agree_with_newer_originals_too(int seed) => AgreeAfterLinksHaveBroken(seed, _ => true);
+    public void Replicas_converge_with_simulated_peers_of_the_newer_TypeScript_version(int seed) => AgreeAfterLinksHaveBroken(seed, _ => true);
 
     [Theory]
     [Trait("Category", "Long")]
     [MemberData(nameof(FewSeeds))]
-    public void They_agree_where_originals_of_both_versions_are(int seed) => AgreeAfterLinksHaveBroken(seed, i => i % 2 == seed % 2);
+    public void Replicas_converge_with_a_mix_of_both_TypeScript_versions(int seed) => AgreeAfterLinksHaveBroken(seed, i => i % 2 == seed % 2);
 
     private static void AgreeAfterLinksHaveBroken(int seed, Func<int, bool> isNew)
     {
@@ -57,7 +57,7 @@ public class OriginalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_original_that_refuses_an_entry_does_not_keep_us_busy(bool isNew)
+    public void A_TypeScript_peer_that_refuses_an_entry_causes_only_a_bounded_number_of_requests(bool isNew)
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
@@ -75,7 +75,7 @@ public class OriginalTests
     }
 
     [Fact]
-    public void A_host_that_tells_us_nothing_still_takes_what_we_write()
+    public void A_TypeScript_peer_that_serves_nothing_still_receives_our_writes()
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
@@ -98,7 +98,7 @@ public class OriginalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_original_pulls_a_long_history_without_one_timeout(bool isNew)
+    public void A_TypeScript_peer_fetches_a_long_history_without_a_timeout(bool isNew)
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);
@@ -114,7 +114,7 @@ public class OriginalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_long_history_is_pulled_from_an_original_in_one_walk(bool isNew)
+    public void A_long_history_is_fetched_from_a_TypeScript_peer_within_ten_simulated_seconds(bool isNew)
     {
         var world = new World(1);
         var native = new NativeNode(world, "n", 1, SyncSettings.Default);

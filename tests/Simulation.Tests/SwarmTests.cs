@@ -43,7 +43,7 @@ public class SwarmTests
     }
 
     [Fact]
-    public void A_history_larger_than_one_stage_is_pulled_in_stages_and_never_held_whole()
+    public void A_long_history_is_fetched_in_stages_with_a_bounded_number_of_pending_entries()
     {
         var world = new World(1);
         var settings = SyncSettings.Default with { NativeStageEntries = 500 };
@@ -64,7 +64,7 @@ public class SwarmTests
     }
 
     [Fact]
-    public void Two_copies_with_more_tips_than_a_frontier_can_tell_agree()
+    public void Two_copies_converge_even_if_they_have_more_heads_than_one_announcement_can_list()
     {
         var world = new World(1);
         NativeNode one = new(world, "one", 1, SyncSettings.Default), other = new(world, "other", 2, SyncSettings.Default);

@@ -25,7 +25,7 @@ public sealed class AddressTests
     [InlineData("keepalives=1&keepalives_idle=30&keepalives_interval=5&keepalives_count=3", "TCP Keepalive=true;TCP Keepalive Time=30;TCP Keepalive Interval=5")]
     [InlineData("user=me@corp&port=6432&client_encoding=UTF8&target_session_attrs=read-write", "Username=me@corp;Port=6432")]
     [InlineData("SslMode=VerifyFull&Command%20Timeout=9", "SSL Mode=VerifyFull;Command Timeout=9")]
-    public void Options_have_the_names_that_libpq_gives_them(string options, string npgsql) =>
+    public void URL_options_of_libpq_are_converted_to_Npgsql_settings(string options, string npgsql) =>
         Same($"Host=db.example;Database=shop;{npgsql}", $"postgresql://db.example/shop?{options}");
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class AddressTests
     [InlineData("host=db.example dbname=shop user=me password='Sec ret;7' sslmode=verify-full connect_timeout=3")]
     [InlineData("Host=db.example;Database=shop;Username=me;Password=Secret;sslmode=verify-full;connect_timeout=3")]
     [InlineData("Host=db.example;Database=shop;User ID=me;Password=Secret;SSL Mode=VerifyFull")]
-    public void The_store_takes_them_too(string address) =>
+    public void The_store_settings_accept_URL_libpq_and_Npgsql_connection_strings(string address) =>
         Assert.Equal("postgresql://db.example:5432/shop, schema hhs", new PostgresSettings { ConnectionString = address }.ToString());
 
     [Theory]
@@ -71,7 +71,7 @@ public sealed class AddressTests
     [InlineData("jdbc:postgresql://127.0.0.1/shop?password=Secret", "postgresql://USER@HOST")]
     [InlineData("User ID=me;Password=Secret;Host=127.0.0.1", "postgresql://USER@HOST")]
     [InlineData("dbname=shop password=Secret", "postgresql://USER@HOST")]
-    public async Task A_wrong_address_is_refused_without_a_part_of_its_password(string address, string says)
+    public async Task An_invalid_address_is_refused_without_revealing_any_part_of_its_password(string address, string says)
     {
         await using var node = await HhsNode.StartAsync(new());
         string refusal = (await Assert.ThrowsAsync<HhsException>(() => node.TablesAsync(address, []))).Message;

@@ -51,7 +51,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Decimals_compare_as_numbers_also_divided_and_nested_ones()
+    public async Task Decimals_compare_as_numbers_including_repeating_fractions_and_nested_values()
     {
         var goods = await _node.MapAsync<Good>("goods");
         await goods.PutAsync("ink", Of(7.25m));
@@ -73,7 +73,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_rebuild_notes_the_kinds_that_columns_have_by_then()
+    public async Task A_rebuild_updates_the_column_types_from_the_current_values()
     {
         var versions = await _node.MapAsync<Setting>("versions");
         await versions.PutAsync("a", new("shop", "1.10"));
@@ -87,7 +87,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_app_reads_what_EF_Core_and_Dapper_have_written_and_nothing_else_is_taken()
+    public async Task Values_written_by_EF_Core_and_Dapper_reach_the_app_and_invalid_values_are_refused()
     {
         var noon = new DateTime(2026, 1, 2, 12, 0, 0, DateTimeKind.Utc);
         var first = new Order(5, Kind.Normal, Guid.NewGuid(), noon, noon, new(2026, 12, 31), TimeSpan.FromMinutes(5), 1.10m, Paid: false);
@@ -116,7 +116,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_property_of_the_next_version_gets_its_column_while_edits_wait()
+    public async Task A_new_property_gets_its_column_without_losing_pending_edits()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
         var todos = await _node.MapAsync<NextTodo>("todos");
@@ -134,7 +134,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_property_does_not_take_a_column_that_somebody_has_added()
+    public async Task A_new_property_is_refused_if_the_user_has_added_a_column_of_that_name()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
         await (await _node.TablesAsync(File, ["todos"])).DisposeAsync();

@@ -29,7 +29,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_that_are_written_are_items_with_the_values_that_apps_expect()
+    public async Task SQL_inserts_updates_and_deletes_become_correctly_typed_map_items()
     {
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", Done: false, Hours: 1, ["shop"]));
@@ -54,7 +54,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Lists_have_places_logs_only_grow_and_sets_have_no_changed_elements()
+    public async Task SQL_can_reorder_a_list_and_add_to_sets_and_logs_but_not_delete_log_rows_or_update_set_rows()
     {
         var list = await _node.ListAsync<string>("list");
         await list.AddRangeAsync(["a", "b", "c"]);
@@ -79,7 +79,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Keys_are_texts_however_they_are_written()
+    public async Task Numeric_keys_become_strings_and_empty_or_binary_keys_are_refused()
     {
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", Done: false));
@@ -94,7 +94,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Numbers_at_the_ends_of_64_bits_are_kept_as_texts()
+    public async Task The_smallest_and_largest_Int64_values_are_stored_as_text()
     {
         var map = await _node.MapAsync<Dictionary<string, object>>("map");
         await map.PutAsync("a", new() { ["n"] = 1 });
@@ -106,7 +106,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_first_row_of_an_empty_object_can_be_written_there()
+    public async Task SQL_can_insert_the_first_row_of_an_empty_set_log_or_map()
     {
         var set = await _node.Objects.CreateAsync<SetHandle>();
         var log = await _node.Objects.CreateAsync<LogHandle>();
@@ -172,7 +172,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_object_refuses_goes_back_with_the_reason_and_the_rest_is_written()
+    public async Task A_refused_row_is_reverted_and_listed_with_the_reason_while_the_other_rows_are_written()
     {
         await _node.RecordAsync("todos", schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
         var map = await _node.MapAsync<Todo>("todos");
@@ -222,7 +222,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_was_written_is_taken_although_nothing_may_be_written_from_now_on()
+    public async Task Pending_edits_are_applied_even_if_the_table_is_reopened_as_read_only()
     {
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", Done: false));
@@ -236,7 +236,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_edit_stands_beside_what_its_author_has_not_seen_and_the_next_one_settles_it()
+    public async Task A_SQL_edit_conflicts_with_a_concurrent_write_and_the_next_edit_resolves_the_conflict()
     {
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", Done: false));
@@ -258,7 +258,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_takes_the_difference_a_text_the_part_that_changed_and_a_register_the_value()
+    public async Task A_SQL_edit_adds_the_difference_to_a_counter_splices_a_text_and_replaces_a_register()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         var text = await _node.Objects.CreateAsync<TextHandle>();
@@ -303,7 +303,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_becomes_of_each_edit_is_told_live()
+    public async Task EditsAsync_reports_whether_each_edit_was_accepted_or_refused()
     {
         var (map, seats) = (await _node.MapAsync<Todo>("todos"), await _node.Objects.CreateAsync<CounterHandle>());
         new LocalNames(_node.Journal).Assign("seats", seats.Id);
@@ -324,7 +324,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_listens_and_never_reads_is_ended_with_the_reason()
+    public async Task An_edit_subscriber_that_never_reads_is_ended_with_an_OverLimit_error()
     {
         var listeners = new EditListeners();
         var told = listeners.Subscribe(CancellationToken.None, CancellationToken.None);
@@ -335,7 +335,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_come_back_where_the_file_was_deleted_before_a_transaction()
+    public async Task Tables_are_recreated_if_their_file_was_deleted_before_a_transaction()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("milk", Done: false));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);

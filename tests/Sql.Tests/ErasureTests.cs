@@ -32,7 +32,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [InlineData("sqlite", false)]
     [InlineData("postgres", true)]
     [InlineData("postgres", false)]
-    public async Task A_table_follows_a_forgetting_a_deletion_and_the_next_use_of_the_name(string kind, bool isTyped)
+    public async Task A_table_stays_in_sync_through_forgetting_history_deleting_the_collection_and_reusing_its_name(string kind, bool isTyped)
     {
         _database = databases.New(kind);
         await StartAsync(Choose("jobs/north", isTyped), Choose("jobs/south", isTyped));
@@ -61,7 +61,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_deleted_text_leaves_the_shared_table_without_any_call()
+    public async Task A_deleted_text_is_removed_from_the_shared_values_table_automatically()
     {
         await StartAsync("notes/a", "notes/b");
         var notes = _app!.Services.GetRequiredService<IReplicatedTexts>();
@@ -78,7 +78,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_start_catches_up_with_missed_erasures_and_keeps_the_own_columns_of_remaining_rows(bool isTyped)
+    public async Task A_restart_applies_missed_erasures_and_keeps_the_user_columns_of_remaining_rows(bool isTyped)
     {
         string[] teams = ["east", "north", "south", "west"];
         TableChoice[] chosen = [.. teams.Select(team => Choose($"jobs/{team}", isTyped))];
@@ -119,7 +119,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_insert_that_overlaps_a_forgetting_counts_once_or_is_listed_as_refused()
+    public async Task Each_insert_concurrent_with_ForgetHistoryAsync_is_applied_once_or_listed_as_refused()
     {
         await StartAsync(TableChoice.Of<Job>("jobs/north"));
         var forgetting = Task.Run(async () =>
@@ -146,7 +146,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [InlineData("visits", 2)]
     [InlineData("plans", 1)]
     [InlineData("jobs", 1)]
-    public async Task An_insert_that_was_written_before_a_forgetting_but_is_still_pending_counts_once(string family, int forgettings)
+    public async Task An_insert_that_is_still_pending_when_history_is_forgotten_is_applied_once(string family, int forgettings)
     {
         var (choice, table) = (Choose($"{family}/north", isTyped: true), $"{family}_north");
         await StartAsync(choice);
@@ -175,7 +175,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_updater_that_is_two_forgettings_behind_does_not_take_them_for_a_deletion()
+    public async Task A_table_that_has_missed_two_ForgetHistoryAsync_calls_does_not_treat_them_as_a_deletion()
     {
         await StartAsync(Choose("jobs/north", isTyped: true));
         await Jobs["north"].PutAsync("1", new("boiler"));

@@ -11,7 +11,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
     private sealed record Todo(string Text);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_are_there_for_a_constructor_before_the_start_and_end_with_the_host()
+    public async Task ObjectTables_can_be_resolved_before_the_host_starts_and_stops_with_the_host()
     {
         var (one, other, builder) = (databases.New("sqlite"), databases.New("sqlite"), Host.CreateEmptyApplicationBuilder(null));
         builder.Services.AddTables(one.Target, [TableChoice.Typed<Todo>("todos")], takeEdits: true).AddTables(other.Target, ["todos"]);
@@ -29,7 +29,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_does_not_start_without_its_tables()
+    public async Task A_host_fails_to_start_if_a_table_names_an_unknown_object()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHhs(_ => { }).Services.AddTables(databases.New("sqlite").Target, ["todos"]);

@@ -33,7 +33,7 @@ public sealed class LibpqEnvironmentTests : IDisposable
     [InlineData("PGDATABASE=other", "postgresql://db.example", "Database", "other")]
     [InlineData("PGDATABASE=other", Address, "Database", "shop")]
     [InlineData("PGPORT=6432 PGSERVICE=other", "Host=db.example", "Port", "5432")]
-    public void A_variable_counts_where_the_address_says_nothing(string variables, string address, string setting, string value) =>
+    public void An_environment_variable_applies_only_if_the_address_omits_that_setting(string variables, string address, string setting, string value) =>
         Assert.Equal(value, $"{Read(address, variables)[setting]}");
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class LibpqEnvironmentTests : IDisposable
     [InlineData("", Address + "?gssencmode=prefer", GssEncryptionMode.Prefer)]
     [InlineData("", "Host=db.example;GSS Encryption Mode=Require", GssEncryptionMode.Require)]
     [InlineData("PGGSSENCMODE=require", Address, GssEncryptionMode.Require)]
-    public void Kerberos_is_off_until_somebody_asks_for_it(string variables, string address, GssEncryptionMode mode) =>
+    public void GSS_encryption_is_disabled_unless_it_is_requested(string variables, string address, GssEncryptionMode mode) =>
         Assert.Equal(mode, new NpgsqlConnectionStringBuilder(Read(address, variables).ConnectionString).GssEncryptionMode);
 
     [Theory]
@@ -54,11 +54,11 @@ public sealed class LibpqEnvironmentTests : IDisposable
     [InlineData("PGREQUIREPEER=postgres")]
     [InlineData("PGSSLROOTCERT=system")]
     [InlineData("PGHOSTADDR=192.0.2.7")]
-    public void A_variable_that_cannot_be_followed_is_refused_by_its_name(string variable) =>
+    public void An_invalid_or_unsupported_environment_variable_is_refused_by_name(string variable) =>
         Assert.Contains(variable.Split('=')[0], Assert.Throws<ArgumentException>(() => Read(Address, variable)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void The_authority_in_the_home_folder_is_checked_and_its_revocation_list_is_not_passed_over()
+    public void A_root_certificate_in_the_home_folder_enables_verification_and_a_revocation_list_there_is_refused()
     {
         const string Required = Address + "?sslmode=require";
         Assert.Equal(SslMode.Require, Read(Required).SslMode);

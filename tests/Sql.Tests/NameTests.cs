@@ -17,7 +17,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_is_chosen_by_its_seed_or_its_id_and_another_with_that_seed_takes_nothing_over()
+    public async Task A_space_is_selected_by_its_seed_or_id_and_a_second_space_with_that_seed_does_not_take_over_its_tables()
     {
         var (database, theatre) = (databases.New("sqlite"), await _node.CreateSpaceAsync("theatre"));
         await theatre.AddRecordAsync("seats");
@@ -50,7 +50,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_without_a_name_is_refused_with_the_call_that_gives_it_one()
+    public async Task The_error_for_an_object_without_a_name_suggests_NameAsync()
     {
         await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });

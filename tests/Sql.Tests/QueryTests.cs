@@ -34,7 +34,7 @@ public sealed class QueryTests : IAsyncLifetime
         await AskAsync($"select p.name, round(sum(o.total), 2), count(*) from people p join order_ o on o.person = p.key group by 1 order by 2 desc"));
 
     [Fact]
-    public async Task Keys_are_found_by_numbers_of_another_table_and_texts_by_numbers_that_people_type()
+    public async Task Text_keys_and_columns_match_numbers_in_joins_and_conditions()
     {
         var (clients, bills) = (await _node.MapAsync<Person>("clients"), await _node.MapAsync<Dictionary<string, int>>("bills"));
         await clients.PutAsync("7", new("Ann", "3600", "0471"));
@@ -45,14 +45,14 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_object_without_items_answers_with_no_rows()
+    public async Task An_empty_object_returns_no_rows()
     {
         new LocalNames(_node.Journal).Assign("shopping", (await _node.Objects.CreateAsync<SetHandle>()).Id);
         Assert.Empty(await AskAsync($"select value from shopping"));
     }
 
     [Fact]
-    public async Task Names_are_found_as_people_type_them()
+    public async Task Table_and_column_names_match_regardless_of_Unicode_normalization()
     {
         var sizes = await _node.MapAsync<Dictionary<string, string>>("Gro\u0308\u00dfen");
         await sizes.PutAsync("a", new() { ["\u0928\u093e\u092e"] = "Ann", ["\ufffe"] = "odd" });
@@ -60,7 +60,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_people_have_typed_stays_text()
+    public async Task Interpolated_strings_are_passed_as_parameters_and_numeric_looking_strings_stay_text()
     {
         string city = "Hasselt; drop table people";
         Assert.Equal(["Bob 0472"], await AskAsync($"select name, phone from people where city = {city}"));
@@ -68,14 +68,14 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Values_have_their_types_and_columns_names_that_need_no_quotes() => Assert.Equal(["real 1 "],
+    public async Task Values_keep_their_SQL_types_and_keyword_column_names_get_an_underscore() => Assert.Equal(["real 1 "],
         await AskAsync($"select typeof(total), paid, group_ from order_ where key = '1'"));
 
     [Fact]
-    public async Task Nothing_is_put_into_files_while_a_question_is_answered() => Assert.Equal(["2"], await AskAsync($"select * from pragma_temp_store"));
+    public async Task Queries_keep_their_temporary_data_in_memory() => Assert.Equal(["2"], await AskAsync($"select * from pragma_temp_store"));
 
     [Fact]
-    public async Task Lists_sets_logs_and_single_values_are_there_too()
+    public async Task Lists_sets_and_counters_can_be_queried()
     {
         var todo = await _node.ListAsync<Person>("to do");
         await todo.AddAsync(new("second", "", ""));
@@ -96,7 +96,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Letters_of_all_languages_are_found_and_sorted()
+    public async Task LIKE_upper_lower_and_NOCASE_handle_letters_outside_ASCII()
     {
         var names = new SetHandle(await _node.Objects.CreateAsync(SetPayloads.Create(new SetOptions { Seed = "names" }, forOriginals: true)));
         new LocalNames(_node.Journal).Assign("names", names.Id);
@@ -113,7 +113,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Members_of_a_space_are_tables_by_its_name_and_theirs()
+    public async Task Objects_in_a_space_are_tables_named_after_the_space_and_the_object()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>("theatre");
         new LocalNames(_node.Journal).Assign("theatre", space.Id);
@@ -127,7 +127,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_question_that_makes_no_sense_is_refused_by_name()
+    public async Task An_invalid_query_is_refused_with_the_cause()
     {
         Assert.Contains("there are order_, people, hhs_values", await WhyNotAsync("select * from persons"), StringComparison.Ordinal);
         Assert.Contains("no such column: nme", await WhyNotAsync("select nme from people"), StringComparison.Ordinal);
@@ -138,7 +138,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_question_without_end_can_be_ended()
+    public async Task An_endless_query_can_be_cancelled()
     {
         using var soon = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
@@ -148,7 +148,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_question_can_be_ended_while_it_looks_for_its_second_row(bool byTheRead)
+    public async Task A_query_can_be_cancelled_while_it_computes_its_second_row(bool byTheRead)
     {
         using var soon = new CancellationTokenSource();
         await using var rows = await _node.QueryRawAsync($"{Endless} select i from n where i = 1", cancel: byTheRead ? default : soon.Token);
@@ -158,7 +158,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Closing_the_rows_ends_the_statements_behind_them()
+    public async Task Closing_the_reader_does_not_wait_for_a_remaining_endless_statement()
     {
         var rows = await _node.QueryRawAsync($"select 1; {Endless} select count(*) from n");
         await Task.Run(rows.Close);
@@ -169,7 +169,7 @@ public sealed class QueryTests : IAsyncLifetime
     [InlineData("select i, printf('%2000d', i) from n order by 2")]
     [InlineData("select distinct printf('%2000d', i) from n")]   // rows come, and all are remembered
     [InlineData("select group_concat(printf('%2000d', i)) from n, people")]
-    public async Task A_question_that_needs_ever_more_memory_is_refused(string sql)
+    public async Task A_query_that_exceeds_the_memory_limit_is_refused(string sql)
     {
         await using var tables = await MemoryTables.OpenAsync(_node);
         tables.BytesMax = 8 << 20;
@@ -185,7 +185,7 @@ public sealed class QueryTests : IAsyncLifetime
     private const string Endless = "with recursive n(i) as (select 1 union all select i + 1 from n)";
 
     [Fact]
-    public async Task A_records_own_key_and_author_do_not_take_the_place_of_the_entrys()
+    public async Task Log_record_properties_named_key_and_author_get_an_underscore_instead_of_replacing_the_entry_columns()
     {
         var log = await _node.Objects.CreateAsync<LogHandle>("books");
         var entry = await log.AppendAsync(Literal.Map.Of(("author", "Lispector"), ("key", "A 12"), ("title", "Agua viva")));
@@ -198,7 +198,7 @@ public sealed class QueryTests : IAsyncLifetime
     private sealed record Visit(Guid Id, DateTimeOffset At, Size Size, decimal Price, string Version, bool Done = false, string[]? Tags = null);
 
     [Fact]
-    public async Task Values_in_braces_are_compared_as_the_app_has_written_them()
+    public async Task Interpolated_parameters_of_many_types_match_the_values_that_the_app_stored()
     {
         var visits = await _node.MapAsync<Visit>("visits");
         Assert.Empty(await visits.QueryAsync($"done = {true} and price > {1}"));
@@ -218,7 +218,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Maps_of_any_type_can_be_asked_also_private_ones_and_those_of_lists()
+    public async Task QueryAsync_works_on_private_maps_maps_of_primitives_and_the_items_of_a_list()
     {
         var notes = await _node.MapAsync<Person>("my notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk", ""));

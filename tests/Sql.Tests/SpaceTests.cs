@@ -36,7 +36,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task All_members_are_tables_at_one_version()
+    public async Task All_objects_of_a_space_are_shown_as_tables_at_the_same_version()
     {
         var (seats, stock, guests) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddCounterAsync("stock", initial: 3), await _theatre.AddSetAsync("guests"));
         var (plays, queue, notes) = (await _theatre.AddMapAsync<Play>("plays"), await _theatre.AddListAsync("queue"), await _theatre.AddLogAsync("notes"));
@@ -59,7 +59,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_of_SQL_is_one_of_the_space()
+    public async Task A_marked_SQL_transaction_becomes_one_transaction_of_the_space()
     {
         var (seats, guests) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddSetAsync("guests"));
         var (plays, queue) = (await _theatre.AddMapAsync<Play>("plays"), await _theatre.AddListAsync("queue"));
@@ -88,7 +88,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_was_changed_meanwhile_is_not_overridden_and_the_reason_names_who_did()
+    public async Task A_SQL_edit_of_a_concurrently_changed_value_is_refused_and_the_reason_names_the_other_writer()
     {
         var (seats, guests) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddSetAsync("guests"));
         await using (await _node.TablesAsync(File, ["theatre"], takeEdits: true))
@@ -114,7 +114,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_last_seat_is_sold_once_and_who_has_lost_is_told_to_whom()
+    public async Task When_two_offline_nodes_sell_one_seat_by_SQL_the_losing_node_is_told_the_winner()
     {
         string bobs = Path.Combine(_folder, "bob.db");
         HhsSettings here = new() { DataDirectory = Path.Combine(_folder, "ann"), Listen = [new("ws://127.0.0.1:0")] }, there = new() { DataDirectory = Path.Combine(_folder, "bob") };
@@ -150,7 +150,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Counters_registers_and_texts_change_together_with_the_rest()
+    public async Task Counter_register_and_text_edits_commit_or_fail_together_with_the_rest_of_a_transaction()
     {
         var (seats, stock) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddCounterAsync("stock", initial: 2));
         var (play, diary) = (await _theatre.AddRegisterAsync("play", true), await _theatre.AddTextAsync("diary"));
@@ -177,7 +177,7 @@ public sealed class SpaceTests : IAsyncLifetime
     private void Write(string sql) => Read(sql);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_people_have_written_apart_is_listed_and_settled_by_an_update()
+    public async Task Concurrent_writes_are_listed_in_hhs_conflicts_and_resolved_by_an_update()
     {
         var seats = await _theatre.AddRecordAsync("seats");
         var seen = _theatre.At((await _theatre.Object.StatusAsync()).Frontier);
@@ -191,7 +191,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_of_an_earlier_version_goes_on_with_what_was_written_there()
+    public async Task A_database_of_an_earlier_version_is_upgraded_and_its_pending_edits_are_applied()
     {
         var people = await _node.MapAsync<Order>("people");
         await people.PutAsync("ann", new("Ann", 1));
@@ -207,7 +207,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_of_a_list_goes_to_the_place_that_is_written()
+    public async Task Updating_the_place_column_moves_a_list_item()
     {
         var queue = await _theatre.AddListAsync("queue");
         await _theatre.TransactAsync(tx => tx.Insert(queue, -1, "a", "b", "c", "d"));
@@ -253,7 +253,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_row_refers_to_is_there_when_it_is_written_and_listed_when_it_is_gone()
+    public async Task A_reference_to_a_missing_row_is_refused_and_a_dangling_reference_is_listed()
     {
         var (people, orders) = (await _theatre.AddMapAsync<Play>("people"), await _theatre.AddMapAsync<Order>("orders"));
         var notes = await _node.MapAsync<Order>("notes");
@@ -277,7 +277,7 @@ public sealed class SpaceTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public async Task Tables_show_the_members_after_any_history_edits_and_crashes(int seed)
+    public async Task Tables_match_the_space_after_random_transactions_SQL_edits_and_crashes(int seed)
     {
         var random = new Random(seed);
         var (seats, guests, notes) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddSetAsync("guests"), await _theatre.AddLogAsync("notes"));
@@ -326,7 +326,7 @@ public sealed class SpaceTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [InlineData(1), InlineData(2)]
-    public async Task Two_nodes_that_write_apart_show_the_same_in_the_end_and_nothing_is_lost_unsaid(int seed)
+    public async Task Two_nodes_that_edit_offline_by_SQL_converge_and_report_every_lost_edit(int seed)
     {
         var random = new Random(seed);
         string bobs = Path.Combine(_folder, "bob.db");

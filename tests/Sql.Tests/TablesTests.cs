@@ -26,7 +26,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Every_kind_of_object_is_a_table_that_follows_it()
+    public async Task Maps_lists_sets_logs_and_counters_are_tables_that_follow_their_objects()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk", "0471"));
@@ -64,7 +64,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_go_on_where_they_were_and_nobody_else_writes_them()
+    public async Task Read_only_tables_refuse_writes_resume_after_reopening_and_do_not_replace_user_tables()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -84,7 +84,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_object_is_followed_too()
+    public async Task The_table_of_a_private_map_follows_its_changes()
     {
         var notes = await _node.MapAsync<Person>("notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk"));
@@ -96,7 +96,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_that_people_have_shut_lags_by_itself_until_they_open_it()
+    public async Task A_table_blocked_by_a_user_constraint_lags_alone_and_catches_up_when_the_constraint_is_dropped()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -113,7 +113,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Others_go_on_at_once_while_a_table_waits_for_its_next_try()
+    public async Task Other_tables_are_updated_at_once_while_a_failed_table_waits_for_its_retry()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -136,7 +136,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_can_be_disposed_of_by_several_at_once()   // WebApplicationFactory and app.Run both stop a hosted service
+    public async Task Tables_can_be_disposed_from_several_threads_at_once()   // WebApplicationFactory and app.Run both stop a hosted service
     {
         await _node.MapAsync<Person>("people");
         for (int round = 0; round < 10; round++)
@@ -147,7 +147,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_that_a_program_puts_in_the_place_of_ours_is_told_and_left_alone()
+    public async Task A_foreign_table_that_replaces_a_synced_table_is_reported_and_left_unchanged()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -168,7 +168,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_whose_object_is_deleted_says_so_and_holds_up_no_other()
+    public async Task A_table_whose_object_was_deleted_reports_an_error_and_blocks_no_other_table()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -182,7 +182,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_question_is_asked_again_after_each_change_and_tells_what_differs()
+    public async Task WatchAsync_reruns_its_query_after_each_change_and_emits_only_different_results()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk", "0471"));
@@ -207,7 +207,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_no_database_is_refused_by_name_and_left_alone()
+    public async Task A_file_that_is_not_a_database_is_refused_by_name_and_left_unchanged()
     {
         await File.WriteAllTextAsync(Path, "this is a letter, and no database, and longer than the header of one would be: it has to be left alone as it is.");
         Assert.Contains("shop.db cannot have tables: file is not a database", (await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(Path, []))).Message, StringComparison.Ordinal);
@@ -216,7 +216,7 @@ public sealed class TablesTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1), InlineData(2)]
-    public async Task Tables_show_what_questions_answer_after_any_history(int seed)
+    public async Task Tables_match_direct_queries_after_random_changes(int seed)
     {
         var random = new Random(seed);
         var map = await _node.MapAsync<Dictionary<string, string>>("map");

@@ -20,7 +20,7 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task A_long_keeps_its_digits(bool isOfType)
+    public async Task An_Int64_keeps_all_its_digits_in_tables_queries_and_edits(bool isOfType)
     {
         // The first three are stored as doubles, which have these digits. Two of them have another value.
         long[] ids = [1_234_567_890_123_456_800, -1_234_567_890_123_456_800, 1L << 53, (1L << 53) + 1, long.MaxValue, long.MinValue];
@@ -41,7 +41,7 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Times_as_EF_Core_spells_them_leave_an_item_readable_also_in_a_table_that_began_empty()
+    public async Task Times_in_the_formats_of_EF_Core_are_read_correctly_even_in_a_table_that_began_empty()
     {
         var (database, visits) = (databases.New("sqlite"), await _node.MapAsync<Visit>("visits"));
         await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Of<Visit>("visits")], takeEdits: true);
@@ -57,7 +57,7 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_number_that_two_have_changed_to_the_same_value_is_a_conflict_until_it_is_written_again()
+    public async Task Concurrent_edits_of_a_number_to_the_same_value_are_a_conflict_until_the_next_write()
     {
         var payments = await _node.MapAsync<Payment>("payments");
         await payments.PutAsync("a", new(10));

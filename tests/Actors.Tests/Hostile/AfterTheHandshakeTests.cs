@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Hostile;
 public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest(fixture)
 {
     [Fact]
-    public async Task A_frame_that_does_not_open_closes_the_connection()
+    public async Task A_frame_that_cannot_be_decrypted_closes_the_connection()
     {
         long before = Under.Metrics[Faults("BadCiphertext")];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
@@ -24,7 +24,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     [InlineData(new byte[] { 1, 255, 255, 65 }, "truncated topic")]
     [InlineData(new byte[] { 2 }, "empty control frame")]
     [InlineData(new byte[] { 2, 9, 65 }, "unknown control frame")]
-    public async Task What_is_no_frame_is_ignored_and_counted(byte[] frame, string reason)
+    public async Task A_malformed_frame_is_ignored_and_counted(byte[] frame, string reason)
     {
         long before = Under.Metrics[$"hhs.peers.frames_dropped {reason}"];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
@@ -34,7 +34,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_first_frame_that_is_no_hello_closes_the_connection()
+    public async Task A_first_frame_other_than_hello_closes_the_connection()
     {
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
         await peer.HandshakeAsync(KeyAgreement.Native);
@@ -44,7 +44,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_first_frame_of_an_original_that_is_no_interest_closes_the_connection()
+    public async Task A_first_frame_from_a_TypeScript_peer_that_is_not_a_topic_request_closes_the_connection()
     {
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.SendTextAsync("{}", Under.Set.Id.ToString());
@@ -53,7 +53,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Interest_in_an_unknown_topic_is_rejected_and_a_peer_that_shares_none_is_closed_as_idle()
+    public async Task A_request_for_an_unknown_topic_is_rejected_and_a_peer_without_topics_is_closed_as_idle()
     {
         string unknown = ContentHash.Of([1]).ToString();
         await using var peer = await RawPeer.WithChannelAsync(Under.Address);
@@ -64,7 +64,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Interest_of_an_original_in_an_unknown_topic_first_is_rejected_and_closes_the_connection()
+    public async Task A_first_request_from_a_TypeScript_peer_for_an_unknown_topic_is_rejected_and_closes_the_connection()
     {
         string unknown = ContentHash.Of([1]).ToString();
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
@@ -75,7 +75,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_flood_of_interests_is_declined_and_forgotten()
+    public async Task A_flood_of_requests_for_unknown_topics_is_declined_and_only_a_limited_number_is_remembered()
     {
         const string Counter = "hhs.peers.frames_dropped interest in a topic that is not here";
         long before = Under.Metrics[Counter];
@@ -87,7 +87,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Interests_in_what_is_no_object_id_close_the_connection()
+    public async Task Topic_requests_with_invalid_object_ids_close_the_connection()
     {
         long before = Under.Metrics[Faults("Malformed")];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
@@ -108,7 +108,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Answers_that_nobody_asked_for_change_nothing()
+    public async Task Unsolicited_accept_and_reject_frames_are_ignored()
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 100; i++)
@@ -121,7 +121,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_flood_of_the_smallest_frames_is_read_at_the_pace_of_its_processing()
+    public async Task A_connection_still_works_after_a_flood_of_empty_frames()
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 50_000; i++) await peer.SendSealedAsync([]);

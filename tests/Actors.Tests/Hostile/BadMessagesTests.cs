@@ -53,7 +53,7 @@ public sealed class BadMessagesTests(HostileFixture fixture) : HostileTest(fixtu
     [Theory]
     [Trait("Category", "Long")]
     [MemberData(nameof(Messages), DisableDiscoveryEnumeration = true)]
-    public async Task Is_charged_each_time_and_closes_the_connection_at_last(string what, string message, string kind)
+    public async Task Repeated_malformed_or_unsolicited_messages_count_as_faults_and_close_the_connection(string what, string message, string kind)
     {
         long before = Under.Metrics[Faults(kind)];
         string json = message.Replace("HASH", Hash, StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class BadMessagesTests(HostileFixture fixture) : HostileTest(fixtu
     [InlineData("{\"type\":\"cancel-request\",\"requestId\":\"never made\"}")]
     [InlineData("{\"type\":\"init-response\",\"objectId\":\"HASH\",\"createPayload\":{\"action\":\"create\"}}")]
     [InlineData("{\"type\":\"new-frontier\",\"dagId\":\"HASH\",\"frontier\":[\"HASH\"]}")]   // of another object
-    public async Task What_a_newer_or_older_peer_might_say_is_ignored(string message)
+    public async Task Unknown_or_irrelevant_messages_from_another_protocol_version_are_ignored(string message)
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 50; i++) await peer.SendTextAsync(message.Replace("HASH", Hash, StringComparison.Ordinal));

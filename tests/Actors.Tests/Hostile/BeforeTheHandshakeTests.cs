@@ -14,7 +14,7 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     [InlineData("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000000\r\n\r\n")]
     [InlineData("GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 12\r\nSec-WebSocket-Key: AAAA\r\n\r\n")]
     [InlineData("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")]
-    public async Task What_is_no_WebSocket_request_is_answered_with_an_error_or_closed_and_counted(string request)
+    public async Task A_request_that_is_not_a_WebSocket_upgrade_is_refused_and_counted(string request)
     {
         long before = Under.Metrics[Refused];
         using var socket = await RawSocket.ConnectAsync(Under.Address);
@@ -29,7 +29,7 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     [InlineData("GET / HT")]
     [InlineData("GET / HTTP/1.1\r\nHost: x\r\nX-Slow: ")]
     [Trait("Category", "Release")]
-    public async Task A_connection_that_asks_for_nothing_is_closed_in_time(string begun)
+    public async Task A_connection_with_an_incomplete_HTTP_request_is_closed_after_the_timeout(string begun)
     {
         long before = Under.Metrics[Refused];
         using var socket = await RawSocket.ConnectAsync(Under.Address);
@@ -64,7 +64,7 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     }
 
     [Fact]
-    public async Task A_frame_that_announces_four_exabytes_costs_nothing_and_is_closed_by_the_deadline()
+    public async Task A_frame_header_that_announces_four_exabytes_is_closed_by_the_deadline()
     {
         long before = Under.Metrics[Faults("TimedOut")];
         using var socket = await RawSocket.UpgradedAsync(Under.Address);
@@ -92,7 +92,7 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     }
 
     [Fact]
-    public async Task Connections_that_come_and_go_leave_nothing_behind()
+    public async Task Connections_that_close_before_the_handshake_leave_no_peers_behind()
     {
         for (int round = 0; round < 10; round++)
         {

@@ -89,7 +89,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task A_handshake_recorded_elsewhere_opens_nothing()
+    public async Task Replaying_a_recorded_handshake_closes_the_connection()
     {
         long before = Under.Metrics[Faults("BadCiphertext")];
         await using var honest = await RawPeer.WithChannelAsync(Under.Address);
@@ -112,7 +112,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task A_peer_that_says_no_hello_is_closed_by_the_deadline()
+    public async Task A_peer_that_sends_no_hello_is_closed_by_the_deadline()
     {
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
         await peer.HandshakeAsync(KeyAgreement.Native);
@@ -121,7 +121,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task An_original_that_asks_for_no_topic_is_closed_by_the_deadline()
+    public async Task A_TypeScript_peer_that_requests_no_topic_is_closed_by_the_deadline()
     {
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.IsClosedAsync();

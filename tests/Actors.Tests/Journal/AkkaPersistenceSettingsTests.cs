@@ -14,7 +14,7 @@ public sealed class AkkaPersistenceSettingsTests
     private static string Section(string provider) => $"{Plugin} {{\n connection-string = \"x\"\n provider-name = \"{provider}\"\n }}\n";
 
     [Fact]
-    public void The_section_of_the_plugin_is_kept_and_tells_whether_nodes_can_share_the_store()
+    public void The_plugin_configuration_is_kept_and_determines_whether_nodes_can_share_the_store()
     {
         var shared = Read(Section("PostgreSQL.15"));
         Assert.Equal((JournalProvider.AkkaPersistence, true), (shared.Provider, shared.IsShared));
@@ -28,7 +28,7 @@ public sealed class AkkaPersistenceSettingsTests
     [InlineData(Plugin + " {\n connection-string = x\n provider-name = \"SqlServer.2019\"\n }", "stores are kept in PostgreSQL or SQLite")]
     [InlineData(Plugin + " {\n connection-string = x\n provider-name = \"SQLite.MS\"\n class = \"Other.Journal, Other\"\n }", "with Akka.Persistence.Sql only")]
     [InlineData(Plugin + " {\n connection-string = x\n provider-name = \"SQLite.MS\"\n }\n hhs.journal.akka-persistence.prefix = \"a/b\"", "prefix")]
-    public void What_cannot_work_is_refused_by_the_name_of_its_key(string hocon, string why)
+    public void An_invalid_plugin_configuration_is_refused_with_the_name_of_the_setting(string hocon, string why)
     {
         string message = Assert.Throws<ConfigurationException>(() => Read(hocon)).Message;
         Assert.StartsWith("hhs.journal.akka-persistence.", message, StringComparison.Ordinal);
@@ -36,13 +36,14 @@ public sealed class AkkaPersistenceSettingsTests
     }
 
     [Fact]
-    public void Another_provider_needs_no_such_section() => Assert.Equal(JournalProvider.Memory, HhsSettings.FromConfig(ConfigurationFactory.ParseString("hhs.journal.provider = memory")).Journal.Provider);
+    public void The_memory_provider_needs_no_Akka_Persistence_section() =>
+        Assert.Equal(JournalProvider.Memory, HhsSettings.FromConfig(ConfigurationFactory.ParseString("hhs.journal.provider = memory")).Journal.Provider);
 
     [Fact]
-    public void A_provider_that_there_is_not_is_answered_by_those_that_there_are() => Assert.Contains("akka-persistence",
+    public void An_unknown_provider_is_refused_with_the_list_of_valid_providers() => Assert.Contains("akka-persistence",
         Assert.Throws<ConfigurationException>(() => HhsSettings.FromConfig(ConfigurationFactory.ParseString("hhs.journal.provider = akkapersistence"))).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_program_without_Hhs_Cluster_says_how_to_get_one_that_has_it() => Assert.Contains("Hhs.Cluster",
+    public void The_Akka_Persistence_provider_without_Hhs_Cluster_fails_with_the_name_of_that_package() => Assert.Contains("Hhs.Cluster",
         Assert.Throws<ConfigurationException>(() => JournalStore.Open(Read(Section("SQLite.MS")), directory: null)).Message, StringComparison.Ordinal);
 }

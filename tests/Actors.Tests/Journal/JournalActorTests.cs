@@ -33,7 +33,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void What_comes_during_a_commit_shares_the_next_and_answers_come_in_order()
+    public void Appends_that_arrive_during_a_commit_share_the_next_commit_and_are_answered_in_order()
     {
         var actor = Start();
         var chain = Chain(101);
@@ -47,7 +47,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commits_run_on_a_thread_that_the_journal_shares_with_nobody()
+    public async Task Commits_run_on_one_dedicated_thread()
     {
         var actor = Start();
         for (int i = 0; i < 20; i++) await actor.Ask<JournalProtocol.Appended>(Append(1, i, Entry($"entry {i}")), Hang.Wait, TestContext.Current.CancellationToken);
@@ -56,7 +56,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_commit_takes_no_more_than_its_bounds()
+    public void Appends_are_grouped_into_commits_of_at_most_CommitEntriesMax_entries()
     {
         var actor = Start(new() { CommitEntriesMax = 10 });
         _journal.Gate.Reset();
@@ -70,7 +70,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void More_than_may_wait_is_refused_at_once_and_the_rest_is_stored()
+    public void Appends_beyond_the_pending_byte_limit_are_refused_and_the_others_are_stored()
     {
         var actor = Start(new() { PendingBytesMax = 2000 });
         _journal.Gate.Reset();
@@ -88,7 +88,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void One_callers_missing_predecessor_fails_that_caller_alone()
+    public void An_append_with_a_missing_predecessor_fails_without_affecting_other_appends()
     {
         var actor = Start();
         _journal.Gate.Reset();
@@ -131,7 +131,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_was_accepted_is_stored_when_the_actor_stops()
+    public async Task Accepted_appends_are_stored_before_the_actor_stops()
     {
         var actor = Start(new() { CommitEntriesMax = 1 });
         _journal.Gate.Reset();
@@ -170,7 +170,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_drop_comes_after_what_was_accepted_before_it_and_growth_is_told_to_who_watches()
+    public void A_drop_runs_after_earlier_appends_and_size_watchers_are_notified_of_growth()
     {
         var actor = Start();
         var chain = Chain(2);
@@ -190,7 +190,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_fenced_object_fails_alone_and_the_journal_goes_on()
+    public void Writes_to_an_object_that_another_node_owns_fail_without_affecting_other_objects()
     {
         var actor = Start();
         _journal.FencedObject = ObjectId(2);
@@ -211,7 +211,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_drop_that_fails_says_so_and_fails_the_journal()
+    public void A_failed_drop_is_reported_and_makes_later_appends_fail()
     {
         var actor = Start();
         _journal.FailsToDrop = true;
@@ -222,7 +222,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_SQLite_store_is_folded_when_nothing_is_being_written()
+    public async Task An_idle_SQLite_store_is_compacted_into_blocks()
     {
         using var scratch = new ScratchStore();
         using var store = SqliteJournal.Open(scratch.Path, new SqliteOptions { BlockEntries = 10 });
@@ -234,7 +234,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_reference_settings_are_the_defaults_and_nonsense_is_refused()
+    public void The_reference_configuration_matches_the_defaults_and_an_invalid_value_is_refused()
     {
         Assert.Equal(new JournalSettings(), JournalSettings.FromConfig(Reference()));
         var nonsense = ConfigurationFactory.ParseString("hhs.journal.commit-bytes-max = 0").WithFallback(Reference());

@@ -16,7 +16,7 @@ public sealed class NetworkDriveTests
     [InlineData(/* major */ 0, /* minor */ 45, "nfs4", /* isNetwork */ true)]
     [InlineData(/* major */ 0, /* minor */ 46, "fuse.sshfs", /* isNetwork */ true)]
     [InlineData(/* major */ 0, /* minor */ 4, /* kind */ null, /* isNetwork */ false)]
-    public void The_kind_of_a_drive_is_that_of_the_mount_with_its_number(uint major, uint minor, string? kind, bool isNetwork)
+    public void The_file_system_type_is_read_from_the_mount_with_the_same_device_number(uint major, uint minor, string? kind, bool isNetwork)
     {
         Assert.Equal(kind, NetworkDrive.KindOf(new(major | ((ulong)minor << 32), 1), Mounts));
         Assert.Equal(isNetwork, kind is not null && NetworkDrive.IsNetwork(kind));
@@ -27,8 +27,8 @@ public sealed class NetworkDriveTests
     [InlineData("fuseblk")]
     [InlineData("9p")]
     [InlineData("virtiofs")]
-    public void Encrypted_folders_and_drives_of_the_host_are_this_machines_own(string kind) => Assert.False(NetworkDrive.IsNetwork(kind));
+    public void Encrypted_folders_and_drives_of_a_virtual_machine_host_are_not_network_drives(string kind) => Assert.False(NetworkDrive.IsNetwork(kind));
 
     [Fact]
-    public void A_folder_for_temporary_files_is_on_no_network_drive() => Assert.Null(NetworkDrive.Of(Path.GetTempPath()));
+    public void The_temporary_folder_is_not_on_a_network_drive() => Assert.Null(NetworkDrive.Of(Path.GetTempPath()));
 }

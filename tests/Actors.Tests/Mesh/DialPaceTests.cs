@@ -10,7 +10,7 @@ public sealed class DialPaceTests
     private static readonly MeshSettings Seldom = new() { RedialMin = TimeSpan.FromMinutes(1), RedialMax = TimeSpan.FromMinutes(1) };
 
     [Fact(Timeout = Hang.Test)]
-    public async Task So_many_dials_are_under_way_at_a_time_and_the_rest_have_their_turn()
+    public async Task At_most_DialsMax_dials_run_at_once_and_the_others_follow()
     {
         var transport = new DialRecorder(hold: true);
         await using var node = await StartAsync(transport, Seldom with { DialsMax = 3, DialsPerSecondMax = 1000 }, peers: 8);
@@ -27,7 +27,7 @@ public sealed class DialPaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task So_many_dials_are_begun_in_a_second_and_no_more()
+    public async Task At_most_DialsPerSecondMax_dials_start_per_second()
     {
         var transport = new DialRecorder();
         await using var node = await StartAsync(transport, Seldom with { DialsMax = 100, DialsPerSecondMax = 4 }, peers: 0);

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Mesh;
 public sealed class DialTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Another_object_can_be_wanted_of_a_peer_that_has_not_said_yet_who_it_is()
+    public async Task Requesting_a_second_object_from_a_peer_during_the_handshake_does_not_break_the_session()
     {
         var (transport, there) = (new MemoryTransport(new()), new Uri("mem://there"));
         using var system = ActorSystem.Create("dials", LogProbe.Config.WithFallback(HhsSettings.Reference));

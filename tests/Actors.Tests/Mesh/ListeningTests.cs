@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Mesh;
 public sealed class ListeningTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_listener_that_comes_when_the_mesh_is_stopping_is_closed_too()
+    public async Task A_listener_that_starts_while_the_mesh_is_stopping_is_closed_too()
     {
         var transport = new LateListeners();
         var system = ActorSystem.Create("listening", LogProbe.Config.WithFallback(HhsSettings.Reference));

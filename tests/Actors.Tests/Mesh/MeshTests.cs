@@ -41,7 +41,7 @@ public sealed class MeshTests : IAsyncLifetime
     private static Task PeerCount(HhsNode node, int count) => Eventually.Holds(async () => (await node.Peers.ListAsync()).Count == count, $"{count} peers");
 
     [Fact]
-    public async Task A_peer_that_was_named_is_connected_before_there_is_an_object()
+    public async Task A_configured_peer_is_connected_before_any_object_exists()
     {
         var dialler = await Dialler(await Listener());
         await PeerCount(dialler, 1);
@@ -68,7 +68,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_proves_another_key_than_the_pinned_is_refused()
+    public async Task A_peer_whose_key_differs_from_the_pinned_key_is_refused()
     {
         var listener = await Listener();
         await NewSet(listener, "s");
@@ -82,7 +82,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Topics_that_a_peer_declines_are_asked_for_in_turn_until_one_is_shared()
+    public async Task A_shared_object_syncs_although_the_peer_declines_other_objects()
     {
         var listener = await Listener();
         var shared = await NewSet(listener, "shared");
@@ -95,7 +95,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_topic_opened_later_is_joined_whoever_opens_it_last()
+    public async Task Objects_created_later_on_either_side_sync_over_the_existing_connection()
     {
         var listener = await Listener();
         var first = await NewSet(listener, "first");
@@ -130,7 +130,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Connections_beyond_the_limit_are_refused_and_those_we_dial_are_not_counted()
+    public async Task Inbound_connections_beyond_the_limit_are_refused_and_outbound_ones_are_not_counted()
     {
         using var metrics = new MetricsProbe();
         var other = await Listener();
@@ -164,7 +164,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_mesh_that_fails_keeps_its_topics_peers_and_addresses()
+    public async Task A_node_still_accepts_peers_and_syncs_after_its_mesh_actor_has_thrown()
     {
         var listener = await Listener();
         var set = await NewSet(listener, "s");
@@ -175,7 +175,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_find_each_other_in_memory_too()
+    public async Task Nodes_sync_over_the_memory_transport_and_an_address_in_use_is_refused()
     {
         var memory = new MemoryTransport(new());
         var one = await Start(new() { Listen = [new("mem://one")], ExtraTransports = [memory] });

@@ -56,7 +56,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_key_has_so_many_sessions_and_no_more()
+    public async Task Connections_beyond_the_limit_per_key_are_refused()
     {
         var key = MeshNet.NewKey();
         var hub = await _net.StartAsync("hub", new() { Mesh = MeshNet.Quick with { SessionsPerKeyMax = 2 } });
@@ -169,7 +169,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_session_in_which_nothing_is_shared_is_closed_and_one_that_shares_stays()
+    public async Task An_idle_connection_without_shared_objects_is_closed_and_one_with_a_shared_object_stays()
     {
         var node = await HhsNode.StartAsync(
             new() { Listen = [new("ws://127.0.0.1:0")], Mesh = MeshNet.Quick with { IdleTimeout = TimeSpan.FromSeconds(3) } }, LogProbe.Config);
@@ -183,7 +183,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_dormant_object_is_here_for_nobody()
+    public async Task A_dormant_object_is_not_served_to_peers()
     {
         var one = await _net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");

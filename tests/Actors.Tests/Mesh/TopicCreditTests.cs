@@ -18,7 +18,7 @@ public sealed class TopicCreditTests
     }
 
     [Fact]
-    public void What_an_ended_channel_did_not_process_is_given_back_once()
+    public void The_credit_for_unprocessed_frames_is_returned_once_when_a_channel_ends()
     {
         var connection = new Counting();
         var credit = new TopicCredit(connection);

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class BlockedThreadTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_starts_and_ends_while_the_thread_of_the_windows_waits_for_it()
+    public async Task A_node_starts_and_stops_while_the_UI_thread_blocks_on_it()
     {
         await OnWindowsThreadAsync(() =>
         {
@@ -21,7 +21,7 @@ public sealed class BlockedThreadTests
 
     /// <summary>Such as an app that somebody opens twice.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task It_hears_why_a_node_does_not_start()
+    public async Task A_blocked_UI_thread_receives_the_exception_of_a_node_that_fails_to_start()
     {
         var folder = Directory.CreateTempSubdirectory("hhs-blocked-");
         try

@@ -13,7 +13,7 @@ public sealed class DropTests
     private static readonly Uri Loopback = new("ws://127.0.0.1:0");
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_that_shares_a_deleted_object_does_not_bring_it_back_until_it_is_asked_for()
+    public async Task A_dropped_object_is_not_fetched_from_a_peer_until_it_is_opened_again()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         var kept = await alice.Objects.CreateAsync<SetHandle>();
@@ -40,7 +40,7 @@ public sealed class DropTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_others_are_judged_by_or_offered_by_goes_last()
+    public async Task A_permissions_object_cannot_be_dropped_while_other_objects_depend_on_it()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
@@ -61,7 +61,7 @@ public sealed class DropTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_can_be_made_again_by_its_name()
+    public async Task A_dropped_map_is_created_empty_when_opened_by_its_name_again()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var todos = await node.MapAsync<string>("todos");

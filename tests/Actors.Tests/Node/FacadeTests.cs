@@ -14,7 +14,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class FacadeTests
 {
     [Fact]
-    public async Task Opening_what_nobody_has_fails_in_time_and_says_why()
+    public async Task Opening_an_object_that_no_peer_has_times_out_with_the_reason()
     {
         await using var node = await HhsNode.StartAsync(new() { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(100) } });
         var unknown = ContentHash.Of([1]);
@@ -24,7 +24,7 @@ public sealed class FacadeTests
     }
 
     [Fact]
-    public async Task What_could_not_be_read_back_is_refused_and_the_object_goes_on()
+    public async Task An_oversized_or_too_deeply_nested_element_is_refused_and_the_set_stays_usable()
     {
         await using var node = await HhsNode.StartAsync(new());
         var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "large" });
@@ -37,7 +37,7 @@ public sealed class FacadeTests
     }
 
     [Fact]
-    public async Task A_program_finds_its_set_by_equal_options_whatever_version_of_the_original_is_the_newest()
+    public async Task Creating_a_set_with_equal_options_finds_the_set_stored_under_older_TypeScript_rules()
     {
         var store = new MemoryJournal();
         var options = new SetOptions { Seed = "a line\n", InitialElements = [.. Enumerable.Range(0, 12).Select(i => $"{i}")] };
@@ -66,7 +66,7 @@ public sealed class FacadeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reader_of_changes_sees_each_once()
+    public async Task A_subscriber_receives_each_change_once()
     {
         await using var node = await HhsNode.StartAsync(new());
         var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "s" });
@@ -97,7 +97,7 @@ public sealed class FacadeTests
     }
 
     [Fact]
-    public async Task A_gossip_channel_that_fails_is_joined_by_its_peers_again()
+    public async Task Sync_resumes_after_the_gossip_actor_of_an_object_fails()
     {
         await using var one = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] }, LogProbe.Config);
         var set = await one.Objects.CreateTypeScriptSetAsync(new() { Seed = "s" });

@@ -23,7 +23,7 @@ public sealed class FollowingHandlesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_handle_is_had_before_any_peer_and_its_changes_begin_with_all_that_arrives()
+    public async Task Following_returns_a_handle_before_the_object_arrives_and_its_first_change_has_the_contents()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var set = await writer.Objects.CreateAsync<SetHandle>();
@@ -47,7 +47,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_was_followed_is_fetched_although_nobody_waits_for_it()
+    public async Task A_followed_object_is_fetched_although_nobody_waits_for_it()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var text = await writer.Objects.CreateAsync<TextHandle>();
@@ -61,7 +61,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_type_tells_all_that_is_here_as_its_first_change()
+    public async Task The_first_change_of_a_followed_handle_has_the_current_contents_for_each_type()
     {
         await using var node = await HhsNode.StartAsync(new());
         var counter = await node.CounterAsync("counter", initial: 5);
@@ -93,7 +93,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_that_is_followed_is_a_whole_space_once_it_is_here()
+    public async Task The_properties_of_a_followed_space_are_available_once_the_space_has_arrived()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var space = await writer.Objects.CreateAsync<SpaceHandle>();
@@ -106,7 +106,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_id_of_another_type_is_said_at_once_or_when_it_has_come()
+    public async Task Following_an_object_of_another_type_fails_at_once_or_when_the_object_arrives()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var counter = await writer.Objects.CreateAsync<CounterHandle>();
@@ -122,7 +122,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_that_nobody_shows_are_followed_up_to_a_bound()
+    public async Task Following_more_missing_objects_than_AwaitedMax_is_refused()
     {
         await using var node = await HhsNode.StartAsync(Impatient);
         var (one, two, three) = (ContentHash.Of([1]), ContentHash.Of([2]), ContentHash.Of([3]));
@@ -151,7 +151,7 @@ public sealed class FollowingHandlesTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Handles_of_a_node_that_has_stopped_say_so_at_once(bool isInSystemOfApp)
+    public async Task Handles_of_a_stopped_node_throw_ObjectDisposedException(bool isInSystemOfApp)
     {
         using var app = isInSystemOfApp ? ActorSystem.Create("app", LogProbe.Config) : null;
         var node = app is null ? await HhsNode.StartAsync(new()) : await HhsNode.StartInAsync(app, new());

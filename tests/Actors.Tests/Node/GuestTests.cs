@@ -19,7 +19,7 @@ public sealed class GuestTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_system_that_knows_nothing_of_nodes_runs_two_and_stays_as_it_was()
+    public async Task Nodes_run_inside_the_actor_system_of_an_app_without_changing_its_configuration()
     {
         var system = ActorSystem.Create("app", ConfigurationFactory.ParseString("""
             akka.loglevel = OFF
@@ -53,7 +53,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_system_that_serializes_everything_is_refused_by_name()
+    public async Task An_actor_system_with_serialize_messages_on_is_refused_with_the_name_of_the_setting()
     {
         var system = ActorSystem.Create("app", ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.actor.serialize-messages = on"));
         try
@@ -68,14 +68,14 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_data_folder_is_not_for_git()
+    public async Task A_new_data_folder_gets_a_gitignore_that_ignores_everything()
     {
         string data = Path.Combine(_folder.FullName, "data");
         await using (await HhsNode.StartAsync(new() { DataDirectory = data })) Assert.Equal("*\n", Ignored(data));
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_folder_with_other_files_git_is_to_leave_alone_what_the_node_wrote()
+    public async Task In_a_folder_with_other_files_the_gitignore_lists_only_the_files_of_the_node()
     {
         File.WriteAllText(Path.Combine(_folder.FullName, "program.cs"), "");
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = _folder.FullName });
@@ -84,7 +84,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_host_tells_git_about_its_folder_stays()
+    public async Task An_existing_gitignore_in_the_data_folder_is_left_unchanged()
     {
         File.WriteAllText(Path.Combine(_folder.FullName, ".gitignore"), "mine");
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = _folder.FullName });
@@ -92,7 +92,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
-    public void An_identity_of_its_own_folder_is_not_for_git_and_for_nobody_else()
+    public void A_new_identity_folder_is_ignored_by_Git_and_accessible_only_to_its_owner()
     {
         string file = Path.Combine(_folder.FullName, "keys", "identity.json");
         IdentityFile.LoadOrCreate(file);
@@ -109,7 +109,7 @@ public sealed class GuestTests : IDisposable
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public void An_identity_whose_volume_was_given_to_a_group_is_its_owners_again()
+    public void Group_access_to_an_identity_file_is_removed_and_a_world_readable_file_is_refused()
     {
         Platform.NeedsUnix("file modes");
         string file = Path.Combine(_folder.FullName, "identity.json");
@@ -124,7 +124,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_nodes_of_one_program_do_not_share_a_folder_and_the_second_is_told_so()
+    public async Task A_second_node_in_the_same_process_is_refused_the_same_data_folder()
     {
         var settings = new HhsSettings { DataDirectory = _folder.FullName };
         await using (await HhsNode.StartAsync(settings))
@@ -137,7 +137,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_can_be_disposed_of_twice_and_says_then_that_it_has_stopped()
+    public async Task A_node_can_be_disposed_repeatedly_and_then_throws_ObjectDisposedException()
     {
         var node = await HhsNode.StartAsync(new());
         var set = await node.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });
@@ -148,7 +148,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_is_stopped_while_it_starts_leaves_its_folder_to_the_next()
+    public async Task A_node_that_is_stopped_while_starting_releases_its_data_folder()
     {
         var system = ActorSystem.Create("app", ConfigurationFactory.ParseString("akka.loglevel = OFF"));
         try
@@ -164,7 +164,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
-    public void Paths_are_meant_from_where_the_program_was_when_it_made_the_node()
+    public void Relative_paths_in_the_settings_are_resolved_against_the_current_directory()
     {
         var settings = new HhsSettings { DataDirectory = "data", IdentityPath = "id", Tls = new() { Certificate = "own.crt", Key = "own.key", Ca = "ca.crt" } }.WithAbsolutePaths();
         Assert.Equal(Path.GetFullPath("data"), settings.DataDirectory);

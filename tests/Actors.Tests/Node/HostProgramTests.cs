@@ -17,7 +17,7 @@ public sealed class HostProgramTests
     [InlineData("TERM", "read")]
     [InlineData("INT", "wait")]
     [InlineData("INT", "read")]
-    public async Task A_program_ends_on_the_first_signal(string signal, string waits)
+    public async Task A_program_that_hosts_a_node_exits_on_the_first_signal(string signal, string waits)
     {
         Platform.NeedsUnix("signals");
         using var program = await HostProgram.StartAsync(waits);
@@ -26,7 +26,7 @@ public sealed class HostProgramTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_program_ends_with_its_main_method()
+    public async Task A_program_that_hosts_a_node_exits_when_its_main_method_returns()
     {
         using var program = await HostProgram.StartAsync("read");
         program.Input.WriteLine();
@@ -35,7 +35,7 @@ public sealed class HostProgramTests
 
     /// <summary>The port in the program's configuration is taken here, so that a node that wanted it could not start.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task What_configures_the_programs_own_web_server_is_not_the_nodes()
+    public async Task A_node_ignores_the_web_server_configuration_of_its_host_program()
     {
         using var own = new TcpListener(IPAddress.Loopback, 0);
         own.Start();

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class IdleTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_with_an_object_and_a_peer_looks_at_nothing_more_often_than_every_three_seconds()
+    public async Task An_idle_node_has_no_repeating_timer_shorter_than_three_seconds()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] }, Recorded, TestContext.Current.CancellationToken);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });

@@ -28,7 +28,7 @@ public sealed class NameTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_name_is_refused_if_it_is_taken_or_is_none_or_its_object_is_not_here()
+    public async Task Naming_is_refused_for_a_taken_or_invalid_name_and_for_a_missing_object()
     {
         await using var node = await HhsNode.StartAsync(new());
         var todos = await node.MapAsync<string>("todos");

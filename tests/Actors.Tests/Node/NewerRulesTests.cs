@@ -21,7 +21,7 @@ public sealed class NewerRulesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task They_are_stored_synced_relayed_unread_and_opened_again()
+    public async Task Objects_under_the_newest_TypeScript_rules_are_stored_reopened_and_synced_through_a_relay_without_their_type()
     {
         var folder = Directory.CreateTempSubdirectory();
         try

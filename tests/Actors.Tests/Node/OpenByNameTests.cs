@@ -13,7 +13,7 @@ public sealed class OpenByNameTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Every_type_is_made_once_by_its_name_and_is_found_after_a_restart(bool isPrivate)
+    public async Task Opening_by_name_creates_each_type_once_and_finds_it_after_a_restart(bool isPrivate)
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try
@@ -44,7 +44,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Initial_contents_and_options_count_when_the_object_is_made()
+    public async Task Initial_contents_and_options_apply_only_when_the_object_is_created()
     {
         await using var node = await HhsNode.StartAsync(new());
         await node.CounterAsync("visits", initial: 100);
@@ -56,7 +56,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_name_of_another_type_or_of_an_open_object_is_refused()
+    public async Task Opening_by_name_is_refused_for_another_type_or_for_an_unencrypted_object_as_private()
     {
         await using var node = await HhsNode.StartAsync(new());
         await node.TextAsync("notes");
@@ -68,7 +68,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Permissions_keep_a_stranger_from_writing_and_do_not_go_with_privacy()
+    public async Task Permissions_block_writes_of_a_stranger_and_cannot_be_combined_with_encryption()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
@@ -89,7 +89,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_changes_of_an_object_that_was_found_by_its_name_begin_now()
+    public async Task Changes_of_an_object_opened_by_name_exclude_earlier_writes()
     {
         await using var node = await HhsNode.StartAsync(new());
         await (await node.SetAsync("tags")).AddAsync("old");
@@ -122,7 +122,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_class_of_a_handle_is_checked_and_a_seed_makes_what_it_did_before()
+    public async Task Opening_with_the_wrong_handle_class_is_refused_and_a_seed_gives_the_same_id_as_its_create_payload()
     {
         await using var node = await HhsNode.StartAsync(new());
         var counter = await node.Objects.CreateAsync<CounterHandle>("seed");

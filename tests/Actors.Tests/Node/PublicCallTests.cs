@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class PublicCallTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Every_call_refuses_null_as_an_argument_and_as_an_item_of_one()
+    public async Task Every_public_method_refuses_null_arguments_and_null_array_elements()
     {
         await using var node = await HhsNode.StartAsync(new());
         var calls = await PublicCalls.OfAsync(node);
@@ -57,7 +57,7 @@ public sealed class PublicCallTests
     }
 
     [Fact]
-    public void A_null_text_becomes_no_literal_and_no_name_of_a_field()
+    public void A_null_string_is_refused_as_a_literal_and_as_a_field_name()
     {
         string missing = null!;
         Assert.Throws<ArgumentNullException>(() => (Literal)missing);
@@ -68,7 +68,7 @@ public sealed class PublicCallTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_without_a_listener_an_empty_transaction_and_a_nameless_member_say_what_is_missing()
+    public async Task A_missing_listener_an_empty_transaction_and_an_empty_member_name_fail_with_clear_messages()
     {
         await using var node = await HhsNode.StartAsync(new());
         Assert.Contains("does not listen", Assert.Throws<InvalidOperationException>(() => node.Address()).Message, StringComparison.Ordinal);

@@ -30,7 +30,7 @@ public sealed class RequirementTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_viewer_writes_to_a_map_by_no_call_where_all_writes_need_a_permission()
+    public async Task RequireAll_refuses_every_kind_of_map_write_from_a_peer_without_the_permission()
     {
         var record = await _ann.Objects.CreateAsync<RecordHandle>(authority: _team.RequireAll("write"));
         await _ann.Objects.NameAsync(record.Id, "board");
@@ -49,7 +49,7 @@ public sealed class RequirementTests : IAsyncLifetime
 
     // So a released peer, which knows no "all", judges the object in the same way.
     [Fact]
-    public void All_is_stored_as_the_list_of_the_operations()
+    public void A_permission_for_all_operations_is_stored_as_the_list_of_operations()
     {
         var creates = TypeRegistry.BuiltIn.Descriptions.Select(each => each.Create(new("s", Creator: _ann.PublicKey)));
         NativeType[] types = [.. creates.Select(TypeOf).OfType<NativeType>()];
@@ -70,7 +70,7 @@ public sealed class RequirementTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refusal_lists_the_operations_of_the_type()
+    public async Task A_permission_for_an_unknown_operation_is_refused_with_the_valid_operations()
     {
         await RefusedAsync("'put'. Its operations are set, remove, add, keep, update",
             _ann.Objects.CreateAsync<RecordHandle>(authority: _team.Require(("put", "write"))));
@@ -81,7 +81,7 @@ public sealed class RequirementTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_and_its_members_take_all_and_refuse_an_action_that_does_not_exist()
+    public async Task A_space_and_its_objects_accept_a_permission_for_all_operations_and_refuse_an_unknown_operation()
     {
         var all = new Dictionary<string, string> { ["all"] = "write" };
         var capabilities = new Dictionary<string, IReadOnlyList<string>> { ["write"] = [] };

@@ -119,7 +119,7 @@ public sealed class ResultsAsJsonTests
     public static TheoryData<string> Options => ["default", "web", "generated"];
 
     [Fact]
-    public void Every_type_that_the_facade_answers_is_known_to_these_tests()
+    public void Every_result_type_of_the_public_API_is_covered_by_the_JSON_tests()
     {
         var answered = new[] { typeof(HhsNode), typeof(ObjectHandle) }.SelectMany(type => type.Assembly.GetExportedTypes())
             .Where(type => type == typeof(HhsNode) || (type.Namespace == typeof(HhsNode).Namespace && type.Name.EndsWith("Handle", StringComparison.Ordinal)))
@@ -134,7 +134,7 @@ public sealed class ResultsAsJsonTests
 
     [Theory]
     [MemberData(nameof(Options))]
-    public void Each_is_written_as_data_and_read_back(string named)
+    public void Every_result_type_round_trips_through_JSON(string named)
     {
         var options = OptionsOf(named);
         foreach (object sample in Samples)
@@ -153,7 +153,7 @@ public sealed class ResultsAsJsonTests
     }
 
     [Fact]
-    public void What_a_set_holds_looks_as_one_would_write_it()
+    public void Set_contents_and_set_changes_are_serialized_as_plain_JSON()
     {
         var web = OptionsOf("web");
         var contents = new SetContents([(Id, "bread")]);
@@ -179,7 +179,7 @@ public sealed class ResultsAsJsonTests
     }
 
     [Fact]
-    public void An_exact_sum_alone_takes_a_converter_of_ours()
+    public void ExactNumberConverter_round_trips_a_BigInteger_and_refuses_invalid_numbers()
     {
         var options = new JsonSerializerOptions { Converters = { new ExactNumberConverter() } };
         Assert.Equal(Large.ToString(format: null, provider: null), JsonSerializer.Serialize(Large, options));
@@ -189,7 +189,7 @@ public sealed class ResultsAsJsonTests
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Options))]
-    public async Task A_space_is_written_with_what_its_members_hold(string named)
+    public async Task A_space_snapshot_is_serialized_with_the_values_of_its_objects(string named)
     {
         var options = OptionsOf(named);
         await using var node = await HhsNode.StartAsync(new());

@@ -14,7 +14,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
-    public async Task Items_that_are_inserted_in_one_go_are_one_entry()
+    public async Task Consecutive_list_insertions_are_written_as_one_entry()
     {
         var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await using var typing = list.Typing(Never);
@@ -38,7 +38,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Any_changes_give_what_their_author_sees(int seed)
+    public async Task Random_buffered_list_edits_give_the_same_result_as_a_plain_list(int seed)
     {
         var random = new Random(seed);
         var list = await _node.Objects.CreateAsync<SequenceHandle>();
@@ -64,7 +64,7 @@ public sealed class SequenceTypingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_an_entry_has_no_room_for_goes_into_the_next()
+    public async Task Buffered_insertions_too_large_for_one_entry_are_all_written_in_order()
     {
         var list = await _node.Objects.CreateAsync<SequenceHandle>();
         await using var typing = list.Typing(Never);

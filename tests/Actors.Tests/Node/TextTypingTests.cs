@@ -13,7 +13,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
-    public async Task What_is_typed_and_corrected_in_one_go_is_one_entry()
+    public async Task Consecutive_keystrokes_and_corrections_are_written_as_one_entry()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(Never);
@@ -42,7 +42,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     [InlineData(3, false)]
     [InlineData(4, true)]
     [InlineData(5, true)]
-    public async Task Any_typing_gives_what_an_editor_shows(int seed, bool writtenAtOnce)
+    public async Task Random_buffered_typing_gives_the_same_text_as_a_plain_string(int seed, bool writtenAtOnce)
     {
         var random = new Random(seed);
         var text = await _node.Objects.CreateAsync<TextHandle>();
@@ -77,7 +77,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_others_insert_meanwhile_shifts_nothing()
+    public async Task A_concurrent_insertion_does_not_shift_buffered_typing()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one three");
@@ -91,7 +91,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task It_is_written_when_nobody_types_for_a_while()
+    public async Task Buffered_typing_is_written_after_a_pause()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(TimeSpan.FromMilliseconds(20));
@@ -102,7 +102,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task It_is_written_though_somebody_always_types()
+    public async Task Buffered_typing_is_written_even_if_typing_never_pauses()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(TimeSpan.FromMilliseconds(20));
@@ -116,7 +116,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_pause_is_at_most_a_day_and_never_negative()
+    public async Task A_typing_pause_that_is_negative_or_longer_than_a_day_is_refused()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         Assert.Throws<ArgumentOutOfRangeException>("pause", () => text.Typing(Never + TimeSpan.FromTicks(1)));
@@ -125,7 +125,7 @@ public sealed class TextTypingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_mistake_is_told_to_whoever_made_it_and_the_next_goes_on()
+    public async Task An_edit_out_of_range_fails_and_later_typing_still_works()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await using var typing = text.Typing(Never);

@@ -14,7 +14,7 @@ public sealed class TimerSchedulerTests : IDisposable
     public void Dispose() => _scheduler.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_due_first_is_done_first()
+    public async Task An_action_that_is_due_earlier_runs_before_one_that_was_scheduled_earlier()
     {
         var done = new List<int>();
         var first = new TaskCompletionSource();
@@ -29,7 +29,7 @@ public sealed class TimerSchedulerTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_repeated_goes_on_after_a_failure_until_it_is_cancelled()
+    public async Task A_repeating_action_continues_after_an_exception_until_it_is_cancelled()
     {
         using var cancelled = new Cancelable(Actions);
         int count = 0;
@@ -48,7 +48,7 @@ public sealed class TimerSchedulerTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_cancelled_is_not_done()
+    public async Task A_cancelled_action_does_not_run()
     {
         using Cancelable before = new(Actions), meanwhile = new(Actions);
         before.Cancel();
@@ -69,11 +69,11 @@ public sealed class TimerSchedulerTests : IDisposable
     [InlineData(/* due */ 1240, /* interval */ 2000, /* at */ 1250)]
     [InlineData(/* due */ 1250, /* interval */ 400, /* at */ 1250)]
     [InlineData(/* due */ 1030, /* interval */ 100, /* at */ 1030)]
-    public void What_is_repeated_slowly_is_done_at_the_same_moments(int due, int interval, int at) =>
+    public void Timers_with_long_intervals_are_coalesced_to_common_ticks(int due, int interval, int at) =>
         Assert.Equal(TimeSpan.FromMilliseconds(at), TimerScheduler.Coalesce(TimeSpan.FromMilliseconds(due), TimeSpan.FromMilliseconds(interval)));
 
     [Fact]
-    public void A_delay_may_be_as_long_as_can_be_said_and_nothing_is_taken_after_the_end()
+    public void The_maximum_delay_is_accepted_and_scheduling_after_disposal_throws()
     {
         Actions.ScheduleOnce(TimeSpan.MaxValue, () => { });
         _scheduler.Dispose();

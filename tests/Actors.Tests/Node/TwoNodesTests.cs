@@ -10,7 +10,7 @@ public sealed class TwoNodesTests
     private static readonly Uri Loopback = new("ws://127.0.0.1:0");
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_set_known_only_by_its_id_is_fetched_and_both_sides_end_alike()
+    public async Task A_set_known_only_by_its_id_is_fetched_and_both_nodes_converge()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         var list = await alice.Objects.CreateTypeScriptSetAsync(new() { Seed = "shopping" });

@@ -39,7 +39,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task More_than_one_operation_holds_is_inserted_in_one_go_and_in_order()
+    public async Task Insertions_larger_than_one_operation_are_written_completely_and_in_order()
     {
         string pasted = new string('a', 65_535) + "\U0001F600" + new string('b', 70_000);
         var text = await _alice.Objects.CreateAsync<TextHandle>();
@@ -64,7 +64,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_with_an_authority_tells_who_added_how_much()
+    public async Task A_counter_with_permissions_reports_the_total_of_each_writer()
     {
         var caps = await _alice.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["vote"] = ["creator"] });
         await caps.AddIdentityAsync(_bob.PublicKey);
@@ -186,7 +186,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_of_a_text_are_told_as_splices()
+    public async Task Changes_of_a_text_are_reported_as_splices()
     {
         var one = await _alice.Objects.CreateAsync<TextHandle>("notes");
         await using var changes = one.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
@@ -200,7 +200,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_written_after_somebody_began_to_listen_is_told()
+    public async Task A_write_made_right_after_subscribing_is_reported()
     {
         var set = await _alice.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 200; i++)
@@ -226,7 +226,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_log_keeps_the_same_record_of_two_nodes_twice()
+    public async Task A_log_keeps_both_records_when_two_nodes_append_the_same_value()
     {
         var one = await _alice.Objects.CreateAsync<LogHandle>("events");
         var other = await _bob.OpenAsync<LogHandle>(one.Id);
@@ -238,7 +238,7 @@ public sealed class TypedHandlesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_of_another_type_is_not_opened_and_says_what_it_is()
+    public async Task Opening_an_object_as_another_type_fails_with_its_actual_type()
     {
         var log = await _alice.Objects.CreateAsync<LogHandle>("events");
         Assert.Contains("hhs-actors/log_v1, not a text",

@@ -21,7 +21,7 @@ public sealed class WriterTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_step_has_the_writes_in_all_objects_also_those_that_it_opens_first(bool isPrivate)
+    public async Task An_undo_step_covers_writes_to_all_objects_including_those_opened_inside_the_step(bool isPrivate)
     {
         var (todos, recipe) = await _ann.DoAsync(async () =>
         {
@@ -62,7 +62,7 @@ public sealed class WriterTests : IAsyncLifetime
 
     // Reported in Yjs issues 86 and 162. Characters that come back are new ones, which the step before has not written.
     [Fact(Timeout = Hang.Test)]
-    public async Task Typing_is_undone_after_its_deletion_was_and_comes_back_once()
+    public async Task Repeated_undo_and_redo_of_insertions_and_a_deletion_give_the_same_texts_each_time()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await _ann.DoAsync(() => text.InsertAsync(0, "sit"));
@@ -77,7 +77,7 @@ public sealed class WriterTests : IAsyncLifetime
 
     // Reported in Yjs issue 390, where neither of two who have moved one shape in turn can undo.
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_have_set_a_value_in_turn_undo_in_turn_and_an_overwritten_step_is_passed_over()
+    public async Task Two_writers_undo_alternating_writes_in_turn_and_an_overwritten_step_is_skipped()
     {
         var left = await _node.Objects.CreateAsync<RegisterHandle>();
         foreach (var (writer, value) in ((Writer, int)[])[(_ann, 0), (_bob, 100), (_ann, 200), (_bob, 300)]) await writer.DoAsync(() => left.SetAsync(value));
@@ -91,7 +91,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Work_that_throws_leaves_its_writes_as_a_step()
+    public async Task Writes_made_before_an_exception_remain_an_undoable_step()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await Assert.ThrowsAsync<HhsException>(() => _ann.DoAsync(async () =>
@@ -108,7 +108,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Calls_that_nobody_awaits_keep_their_order_and_writers_do_not_mix()
+    public async Task Unawaited_steps_undos_and_redos_keep_their_order_and_stay_separate_per_writer()
     {
         var (text, counter) = (await _node.Objects.CreateAsync<TextHandle>(), await _node.Objects.CreateAsync<CounterHandle>());
         var others = Enumerable.Range(0, 20).Select(_ => Task.Run(() => _bob.DoAsync(() => counter.IncrementAsync(1)))).ToList();
@@ -122,7 +122,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_that_was_begun_in_a_step_is_in_it_and_one_that_begins_later_is_not()
+    public async Task A_step_includes_unawaited_writes_begun_inside_it_but_not_writes_begun_later()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         using var impatient = new CancellationTokenSource();
@@ -145,7 +145,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_without_an_undo_are_no_step_and_leave_the_redo()
+    public async Task Writes_that_cannot_be_undone_create_no_step_and_keep_the_redo_stack()
     {
         var (counter, log) = (await _node.Objects.CreateAsync<CounterHandle>(), await _node.Objects.CreateAsync<LogHandle>());
         var secret = await (await _node.MapAsync<Todo>("secret", isPrivate: true)).RecordAsync();
@@ -187,7 +187,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Mistakes_and_cancelled_waits_leave_the_writer_usable()
+    public async Task A_writer_stays_usable_after_invalid_calls_exceptions_and_cancellation()
     {
         await Assert.ThrowsAsync<ArgumentNullException>(() => _ann.DoAsync(null!));
         await Assert.ThrowsAsync<InvalidOperationException>(() => _ann.DoAsync(() => _ann.UndoAsync()));

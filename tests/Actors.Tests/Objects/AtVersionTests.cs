@@ -26,7 +26,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     private static async Task<Position> VersionOf(ObjectHandle handle) => (await handle.StatusAsync()).Frontier;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Indices_of_a_text_are_those_that_were_shown()
+    public async Task Text_indices_of_a_write_at_an_earlier_version_refer_to_that_version()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one two");
@@ -43,7 +43,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_comes_back_with_a_version_is_told_all_since_then_and_goes_on()
+    public async Task Subscribing_from_a_version_delivers_all_changes_since_then_and_later_ones()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one");
@@ -65,7 +65,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_tells_the_version_that_it_belongs_to()
+    public async Task A_change_carries_a_version_at_which_the_object_can_be_read_and_written()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         var set = await _node.Objects.CreateAsync<SetHandle>();
@@ -145,7 +145,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_takes_plain_operations_at_an_earlier_version_and_nothing_that_others_can_lose_by()
+    public async Task A_space_accepts_plain_operations_at_an_earlier_version_but_no_transactions_or_seals()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>("plan");
         var votes = await space.AddCounterAsync("votes");
@@ -159,7 +159,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_has_lost_the_right_cannot_write_where_it_was_still_there()
+    public async Task A_peer_whose_permission_was_revoked_cannot_write_at_a_version_from_before_the_revocation()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
         var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
@@ -183,7 +183,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_version_that_is_not_here_is_refused_by_name()
+    public async Task An_unknown_version_is_refused_with_its_hash()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         var unknown = ContentHash.Of("unknown"u8);

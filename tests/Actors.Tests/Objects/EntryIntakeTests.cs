@@ -17,7 +17,7 @@ public sealed class EntryIntakeTests
     private readonly List<TaskCompletionSource<IReadOnlyList<SignatureClaim>>> _verifying = [];
 
     [Fact]
-    public void What_waits_for_room_is_judged_in_its_order_when_there_is_some()
+    public void Entries_queued_while_paused_are_processed_in_order_after_resuming()
     {
         var intake = Intake(null);
         intake.Pause();
@@ -33,7 +33,7 @@ public sealed class EntryIntakeTests
     }
 
     [Fact]
-    public void What_needs_no_signatures_verified_does_not_overtake_what_does()
+    public void Unsigned_entries_do_not_overtake_entries_whose_signatures_are_being_verified()
     {
         var author = SecretKey.Generate(SystemRandom.Instance);
         var create = Entry.Make(CapabilityPayloads.Create(CapabilityType.Ours, "team", [author.PublicKey], new Dictionary<string, string[]>()), Position.Empty);
@@ -54,7 +54,7 @@ public sealed class EntryIntakeTests
     }
 
     [Fact]
-    public void Whoever_waits_for_entries_that_will_not_be_judged_is_told_once()
+    public void The_failure_callback_runs_once_when_processing_throws_or_the_intake_ends()
     {
         var intake = Intake(null);
         int told = 0;
@@ -71,7 +71,7 @@ public sealed class EntryIntakeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Entries_behind_those_whose_judge_fails_get_a_verdict_or_are_told_of_the_end(bool objectEnds)
+    public void Entries_queued_after_a_failed_batch_are_processed_or_notified_that_the_intake_ended(bool objectEnds)
     {
         var intake = Intake(null);
         intake.Add([], () => throw new InvalidOperationException("the object fails"));

@@ -67,7 +67,7 @@ public sealed class EqualOperationsTests
     public static TheoryData<string> What => [.. Cases.Keys];
 
     [Theory, MemberData(nameof(What))]
-    public void Who_overrides_one_of_two_equal_operations_leaves_the_other(string what)
+    public void Overriding_one_of_two_equal_concurrent_operations_keeps_the_other(string what)
     {
         var each = Cases[what];
         var log = new Log(each.Create);
@@ -81,7 +81,7 @@ public sealed class EqualOperationsTests
     }
 
     [Fact]
-    public void In_a_space_equal_operations_are_two_entries_too()
+    public void Equal_concurrent_operations_in_a_space_are_two_distinct_entries()
     {
         var log = new Log(SpacePayloads.Create(new() { Seed = "s", Creators = [Ann.PublicKey] }));
         var member = log.Write(Ann, new SpaceMessages.Write(SpacePayloads.Member("m", Register)), log.Frontier);

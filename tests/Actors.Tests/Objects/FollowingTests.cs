@@ -17,7 +17,7 @@ public sealed class FollowingTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task One_that_ends_without_a_word_is_followed_anew()
+    public async Task An_object_subscribes_to_its_permissions_object_again_when_that_actor_terminates()
     {
         using var journal = new MemoryJournal();
         ContentHash judged, by;

@@ -91,7 +91,7 @@ public sealed class ManyTipsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_an_earlier_release_wrote_on_too_many_tips_is_taken_and_reaches_peers()
+    public async Task An_entry_of_an_earlier_release_with_too_many_predecessors_is_accepted_and_synced()
     {
         var create = Entry.Make(CounterPayloads.Create("x"), Position.Empty);
         Entry[] beside = [.. Enumerable.Range(0, Limits.PrevEntryHashesMax + 1).Select(i => Entry.Make(CounterPayloads.Add(i + 1), Position.Of(create.Hash)))];
@@ -125,7 +125,7 @@ public sealed class ManyTipsTests
     [InlineData("original capabilities")]
     [InlineData("space")]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public void What_is_written_shows_the_same_as_if_it_named_all_tips(string type)
+    public void A_write_based_on_only_some_heads_gives_the_same_state_as_one_based_on_all_heads(string type)
     {
         int wide = 0;
         for (int seed = 0; seed < 25; seed++)

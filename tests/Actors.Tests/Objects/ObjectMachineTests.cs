@@ -21,7 +21,7 @@ public sealed class ObjectMachineTests
     private readonly Entry _create = TypeRegistry.BuiltIn.CreateEntry(CounterPayloads.Create("counter", 0), null);
 
     [Fact]
-    public void A_stored_batch_goes_to_peers_then_the_next_to_the_journal_then_followers_writers_and_subscribers_hear()
+    public void After_a_commit_entries_go_to_peers_before_dependents_writers_and_subscribers_are_notified()
     {
         var machine = Here();
         machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
@@ -52,7 +52,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void Only_an_asker_that_holds_its_answer_back_is_answered_before_the_journal_has_the_entry()
+    public void Only_a_caller_that_delays_its_own_response_is_answered_before_the_entry_is_stored()
     {
         var machine = Here(Setup with { DelaysResponse = asker => asker is "call" });
         machine.Submit(Increment, "call");
@@ -70,7 +70,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void A_refusal_of_an_offer_goes_back_at_once_and_an_admission_when_it_is_durable()
+    public void An_invalid_entry_from_a_peer_is_refused_at_once_and_a_valid_one_is_confirmed_after_it_is_stored()
     {
         var machine = Here();
         var (good, bad) = (Entry.Make(CounterPayloads.Add(1), [_create.Hash]), Entry.Make("nonsense", [_create.Hash]));
@@ -84,7 +84,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void An_object_that_is_not_here_is_sought_and_its_askers_and_subscribers_hear_when_it_is_durable()
+    public void A_missing_object_is_fetched_and_its_callers_and_subscribers_are_notified_once_it_is_stored()
     {
         var machine = Machine(_create.Hash, Setup);
         machine.Submit(ObjectProtocol.Open.Instance, "ann");
@@ -99,7 +99,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void A_create_entry_that_is_refused_ends_the_wait_with_its_own_reason()
+    public void An_invalid_create_entry_fails_the_waiting_callers_with_its_reason()
     {
         var invalid = Entry.Make(CounterPayloads.Create("counter", 0).With("nonsense", true), Position.Empty);
         var machine = Machine(invalid.Hash, Setup);
@@ -110,7 +110,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void An_import_that_fails_gives_the_object_up_only_if_nobody_else_waits_for_it()
+    public void A_failed_import_abandons_the_object_only_if_no_other_caller_waits_for_it()
     {
         var machine = Machine(_create.Hash, Setup);
         var early = new ObjectProtocol.Take([Entry.Make(CounterPayloads.Add(1), [_create.Hash])]);
@@ -123,7 +123,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void Subscribers_hear_of_another_object_before_waiting_questions_are_asked_again()
+    public void When_a_dependency_changes_subscribers_are_notified_before_waiting_queries_are_retried()
     {
         var machine = Here();
         machine.Submit(new ObjectProtocol.Subscribe(new Watched(_effects)), "reader");
@@ -134,7 +134,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void Without_peers_a_question_that_needs_another_object_is_refused_soon()
+    public void An_offline_node_soon_refuses_a_query_that_needs_a_missing_object()
     {
         Here(Setup with { IsOffline = true }).Submit(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
         Assert.Equal(["RefuseSoon"], _effects.Take());
@@ -143,7 +143,7 @@ public sealed class ObjectMachineTests
     [Theory]
     [InlineData(true, "not stored: full")]
     [InlineData(false, "not known to be stored: full")]
-    public void At_the_end_writers_askers_and_subscribers_are_refused_and_offers_get_no_verdict(bool isBatchRefused, string toWriter)
+    public void An_ending_object_refuses_pending_writes_queries_and_subscriptions_and_ignores_offered_entries(bool isBatchRefused, string toWriter)
     {
         var machine = Here();
         machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
@@ -159,7 +159,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void A_read_only_object_refuses_writes_and_answers_questions()
+    public void A_read_only_object_refuses_writes_and_answers_queries()
     {
         Here();
         var machine = Machine(_create.Hash, Setup, readOnly: "the disk is broken");
@@ -170,7 +170,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void An_object_is_needed_while_something_is_not_stored_or_somebody_listens()
+    public void An_object_stays_loaded_while_it_has_unstored_entries_subscribers_or_partial_copies()
     {
         var machine = Here();
         Assert.False(machine.MustStayLoaded);
@@ -190,7 +190,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void Upkeep_of_a_private_object_is_armed_last_and_once_until_it_is_done()
+    public void The_upkeep_timer_of_a_private_object_is_set_last_and_only_once_until_it_fires()
     {
         var create = TypeRegistry.BuiltIn.CreateEntry(new DeviceUser(_journal, _identity).Seal(CounterPayloads.Create("private", 0)), null);
         var machine = Machine(create.Hash, Setup);

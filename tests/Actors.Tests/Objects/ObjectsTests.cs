@@ -52,7 +52,7 @@ public sealed class ObjectsTests : IAsyncLifetime
         (bool)Assert.IsType<ObjectProtocol.Answered>(await Ask(id, new ObjectProtocol.Ask(new SetMessages.Contains(CanonicalJson.Hash(element))))).Value;
 
     [Fact]
-    public async Task A_journal_that_fails_ends_the_writes_and_leaves_the_reads()
+    public async Task After_a_store_failure_writes_are_refused_and_reads_still_work()
     {
         var one = await Create("one");
         var two = await Create("two");
@@ -75,7 +75,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_object_follows_the_rules_that_are_chosen_for_it()
+    public async Task A_new_object_uses_the_TypeScript_rule_version_chosen_at_its_creation()
     {
         var payload = SetPayloads.Create(new() { Seed = "line\nfeed" });
         foreach (var rules in RuleSet.TypeScriptVersions)
@@ -88,7 +88,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_nobody_waits_for_any_more_is_not_done()
+    public async Task A_write_whose_deadline_has_passed_is_not_applied()
     {
         var id = await Create("one");
         _objects.Tell(new ObjectsProtocol.ToObject(id, ObjectProtocol.Awaited.For(new ObjectProtocol.Apply(new SetMessages.Add("too late")), TimeSpan.Zero)));
@@ -97,7 +97,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_journal_that_is_full_leaves_the_reads_and_takes_writes_when_there_is_room()
+    public async Task A_full_store_still_serves_reads_and_accepts_writes_again_when_there_is_room()
     {
         var one = await Create("one");
         var two = await Create("two");
@@ -112,7 +112,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Many_writes_at_once_to_a_journal_that_fails_are_each_answered()
+    public async Task Each_of_many_parallel_writes_to_a_failing_store_is_refused()
     {
         var id = await Create("one");
         _journal.DiskFull = true;
@@ -122,7 +122,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_overloaded_journal_is_waited_for()
+    public async Task Writes_wait_for_an_overloaded_store_and_all_succeed()
     {
         Start(new() { PendingBytesMax = 2000 }, new());
         var ids = new List<ContentHash>();
@@ -149,7 +149,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_object_that_cannot_start_fails_alone_and_whoever_asks_is_told()
+    public async Task An_object_that_cannot_load_refuses_its_callers_without_affecting_other_objects()
     {
         var bad = await Create("bad");
         var good = await Create("good");
@@ -161,7 +161,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_command_or_question_that_makes_no_sense_is_refused_and_the_object_lives()
+    public async Task An_invalid_command_or_query_is_refused_and_the_object_stays_usable()
     {
         var id = await Create("one");
         Assert.Equal("my mistake", Assert.IsType<ObjectProtocol.Refused>(await Ask(id, new ObjectProtocol.Apply(new Mistake()))).Why.Detail);
@@ -177,7 +177,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_invariant_stops_its_object_alone_and_nobody_waits_in_vain()
+    public async Task A_broken_invariant_restarts_only_its_object_and_every_caller_gets_an_answer()
     {
         var id = await Create("one");
         var other = await Create("two");
@@ -193,7 +193,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_exception_in_a_command_question_or_delta_ends_that_call_alone()
+    public async Task An_exception_in_a_command_query_or_subscription_fails_only_that_call()
     {
         var id = await Create("one");
         var (failing, listening) = (Inbox.Create(_system), Inbox.Create(_system));
@@ -239,7 +239,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_subscriber_hears_each_change_once_and_of_the_end()
+    public async Task A_subscriber_receives_each_change_once_and_is_told_when_the_subscription_ends()
     {
         var id = await Create("one");
         var inbox = Inbox.Create(_system);
@@ -260,7 +260,7 @@ public sealed class ObjectsTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Opening_what_nobody_has_fails_in_time_however_often_it_is_asked()
+    public async Task Every_repeated_attempt_to_open_an_object_that_no_peer_has_times_out()
     {
         Start(new(), new() { FetchTimeout = TimeSpan.FromMilliseconds(2) });
         var unknown = ContentHash.Of([1]);

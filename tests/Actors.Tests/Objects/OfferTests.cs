@@ -44,7 +44,7 @@ public sealed class OfferTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Offers_are_judged_in_their_order_and_of_many_signatures_only_the_wrong_ones_are_refused()
+    public async Task Entries_from_a_peer_are_validated_in_order_and_only_invalid_ones_are_refused()
     {
         var entries = await Write(400);
         var id = entries[0].Hash;
@@ -65,7 +65,7 @@ public sealed class OfferTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Entries_of_a_file_are_taken_in_their_order_up_to_the_first_with_a_wrong_signature()
+    public async Task Imported_entries_are_accepted_in_order_up_to_the_first_invalid_signature()
     {
         var entries = await Write(200);
         var id = entries[0].Hash;

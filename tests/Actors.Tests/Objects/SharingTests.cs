@@ -35,7 +35,7 @@ public sealed class SharingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_release_waits_for_what_was_admitted_and_all_of_it_is_acknowledged()
+    public async Task Releasing_an_object_waits_until_its_accepted_writes_are_stored_and_acknowledged()
     {
         await Acquire(_objects);
         Assert.IsType<ObjectProtocol.Applied>(await Say(new ObjectsProtocol.Create(Payload)));
@@ -54,7 +54,7 @@ public sealed class SharingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_one_released_another_acquires_whole()
+    public async Task An_object_released_by_one_node_is_acquired_by_another_with_all_its_entries()
     {
         var other = Start(new());
         await Acquire(_objects);
@@ -68,7 +68,7 @@ public sealed class SharingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task One_that_sleeps_or_falls_asleep_is_released_as_well()
+    public async Task An_object_can_be_released_while_it_is_passivated_or_passivating()
     {
         var hasty = Start(new() { PassivateAfter = TimeSpan.FromMilliseconds(1) });
         await Acquire(hasty);

@@ -29,7 +29,7 @@ public sealed class CollectionsSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_and_a_log_are_alike()
+    public async Task A_typed_list_is_reordered_and_a_typed_log_is_appended_to_and_read()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var steps = node.List<Step>("recipe");
@@ -46,7 +46,7 @@ public sealed class CollectionsSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_sold_leaves_the_stock()
+    public async Task A_transaction_with_a_precondition_lowers_the_stock_of_a_sold_product()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var shop = await node.SpaceAsync("shop");
@@ -62,7 +62,7 @@ public sealed class CollectionsSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_order_is_shipped_once()
+    public async Task Resuming_a_log_from_a_stored_version_processes_each_order_once()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var orders = node.Log<string>("orders");

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class CounterSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_pen_is_sold()
+    public async Task An_update_decrements_a_counter_property()
     {
         await using var node = await HhsNode.StartAsync(new());
         var products = node.Map<Product>("products");

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class FacadeSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_is_shared_between_two_nodes_and_again_on_the_same_folder()
+    public async Task A_set_syncs_between_two_nodes_with_a_new_and_with_an_existing_data_folder()
     {
         if (Directory.Exists("ann")) Directory.Delete("ann", recursive: true);
         await ShareAsync();

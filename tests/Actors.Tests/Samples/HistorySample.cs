@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class HistorySample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Ann_sees_what_she_has_written()
+    public async Task History_shows_the_writer_and_the_inserted_text_of_a_change()
     {
         await using var node = await HhsNode.StartAsync(new() { Name = "Ann" });
         var notes = await node.TextAsync("notes");

@@ -24,7 +24,7 @@ public sealed class MembersSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Bob_is_invited_by_name_and_removed()
+    public async Task A_member_is_invited_by_name_then_renamed_and_removed()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bobs = await HhsNode.StartAsync(new HhsSettings());

@@ -9,7 +9,7 @@ public sealed class PartSample
     private sealed record Contact(string Town);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_phone_has_the_end_of_a_log()
+    public async Task A_partial_copy_of_a_log_holds_its_last_ten_records()
     {
         await using var desk = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var diary = await desk.LogAsync("diary");
@@ -31,7 +31,7 @@ public sealed class PartSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Some_items_of_a_map_are_joined_by_invitation()
+    public async Task A_partial_copy_of_a_map_joined_by_invitation_reads_only_its_key_range()
     {
         await using var desk = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var all = desk.Map<Contact>("contacts");

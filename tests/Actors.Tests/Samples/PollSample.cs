@@ -43,7 +43,7 @@ public sealed class PollSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_does_not_know_the_type_relays_it_between_two_that_do()
+    public async Task A_node_that_does_not_know_a_custom_type_relays_it_between_two_nodes_that_do()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try

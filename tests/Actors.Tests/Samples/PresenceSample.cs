@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class PresenceSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_handle_shows_the_name_of_its_node()
+    public async Task Presence_shows_the_name_from_the_node_settings()
     {
         await using var node = await HhsNode.StartAsync(new() { Name = "Ann", IsOffline = true });
         var notes = await node.TextAsync("notes");

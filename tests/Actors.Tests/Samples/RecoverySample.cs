@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class RecoverySample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_phrase_adds_a_device_and_revokes_it()
+    public async Task The_recovery_phrase_adds_a_device_and_revokes_it()
     {
         await using var laptop = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var tablet = await HhsNode.StartAsync(new HhsSettings { Peers = [laptop.Address()] });

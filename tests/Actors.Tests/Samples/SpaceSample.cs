@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class SpaceSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_seat_is_sold_once()
+    public async Task A_transaction_sells_a_seat_and_becomes_final_after_a_seal()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var theatre = await node.SpaceAsync("theatre");

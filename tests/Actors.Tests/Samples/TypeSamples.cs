@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class TypeSamples
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_is_added_to()
+    public async Task A_counter_sums_positive_and_negative_increments()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var visits = await node.CounterAsync("visits");
@@ -23,7 +23,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_grow_only_set_keeps_what_it_has()
+    public async Task A_grow_only_set_contains_its_added_elements()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var releases = await node.GrowSetAsync("releases");
@@ -33,7 +33,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_log_is_appended_to()
+    public async Task A_log_returns_its_appended_record()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var events = await node.LogAsync("events");
@@ -43,7 +43,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_record_has_fields_by_its_schema()
+    public async Task A_record_with_a_schema_holds_a_value_and_a_nested_counter()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var page = await node.RecordAsync("page", initial: Literal.Map.Of(("title", "Home")), schema: new Dictionary<string, FieldRule>
@@ -58,7 +58,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_register_shows_its_conflicts()
+    public async Task A_register_returns_the_value_that_was_set()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var title = await node.RegisterAsync("title");
@@ -72,7 +72,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_is_put_in_order()
+    public async Task List_items_are_inserted_moved_and_deleted()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var steps = await node.SequenceAsync("steps");
@@ -146,7 +146,7 @@ public sealed class TypeSamples
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_capability_object_says_who_may_write_a_text()
+    public async Task A_permissions_object_grants_the_write_permission_to_a_colleague()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         await using var colleague = await HhsNode.StartAsync(new HhsSettings());

@@ -19,7 +19,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     [InlineData("cafe\u0301 au lait")]      // as a Mac's files have it
     [InlineData("caf\u00e9 au lait\n")]     // as an editor ends a file
     [InlineData("caf\u00e9 au lait\r\n")]
-    public void The_file_of_the_page_opens_however_its_passphrase_is_written(string passphrase)
+    public void The_documented_identity_file_opens_with_any_Unicode_form_or_line_ending_of_its_passphrase(string passphrase)
     {
         File.WriteAllText(Identity, OfThePage);
         KeepToOwner();
@@ -37,7 +37,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     [InlineData("caf\u00e9 au lait ")]
     [InlineData("caf\u00e9  au lait")]
     [InlineData("Caf\u00e9 au lait")]
-    public void Another_passphrase_opens_nothing(string passphrase)
+    public void A_wrong_passphrase_is_refused_and_leaves_the_identity_file_unchanged(string passphrase)
     {
         File.WriteAllText(Identity, OfThePage);
         KeepToOwner();
@@ -65,7 +65,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     }
 
     [Fact]
-    public void The_file_behind_a_link_is_the_one_that_is_written_and_another_identity_is_left_alone()
+    public void Saving_follows_a_symbolic_link_and_refuses_to_overwrite_another_identity()
     {
         var key = IdentityFile.LoadOrCreate(Identity);
         if (!OperatingSystem.IsWindows())   // only administrators make links there
@@ -82,7 +82,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     }
 
     [Fact]
-    public void A_relative_link_in_a_linked_folder_leads_to_the_file_that_gets_the_passphrase()
+    public void Saving_a_passphrase_follows_a_relative_symbolic_link_inside_a_linked_folder()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
         var key = IdentityFile.LoadOrCreate(Identity);
@@ -109,7 +109,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     [InlineData("\"salt\":\"AQID", "\"salt\":\"!QID")]
     [InlineData("\"sealedKey\":\"Tqjo", "\"sealedKey\":\"")]
     [InlineData("\"publicKey\":\"A6EH", "\"publicKey\":\"")]
-    public void Fields_that_make_no_sense_or_take_too_much_are_refused_at_once(string field, string changed)
+    public void Invalid_or_too_costly_key_derivation_fields_are_refused_before_the_passphrase_is_requested(string field, string changed)
     {
         Assert.Contains(field, OfThePage, StringComparison.Ordinal);
         File.WriteAllText(Identity, OfThePage.Replace(field, changed, StringComparison.Ordinal));
@@ -123,7 +123,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     [InlineData("\"salt\":\"AQID", "\"salt\":\"AQIE")]
     [InlineData("\"sealedKey\":\"Tqjo", "\"sealedKey\":\"Tqjp")]
     [InlineData("\"publicKey\":\"A6EH", "\"publicKey\":\"A6EI")]
-    public void A_field_that_was_changed_is_noticed(string field, string changed)
+    public void A_tampered_field_of_the_identity_file_is_detected(string field, string changed)
     {
         File.WriteAllText(Identity, OfThePage.Replace(field, changed, StringComparison.Ordinal));
         KeepToOwner();
@@ -131,7 +131,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_was_cut_short_is_refused_and_kept()
+    public void A_truncated_identity_file_is_refused_and_kept()
     {
         for (int length = 0; length < OfThePage.Length; length++)
         {
@@ -143,7 +143,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_gives_the_passphrase_by_its_settings_and_is_told_so()
+    public async Task A_node_needs_the_IdentityPassphrase_setting_to_open_a_protected_identity()
     {
         File.WriteAllText(Identity, OfThePage);
         KeepToOwner();

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Telemetry;
 public sealed class ActorTreeTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Every_actor_says_what_it_is_for_and_sessions_say_with_whom()
+    public async Task The_actor_tree_shows_the_state_of_each_actor_and_the_peer_of_each_session()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var list = await alice.Objects.CreateAsync<SetHandle>();
@@ -33,7 +33,7 @@ public sealed class ActorTreeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Those_with_most_to_do_are_shown_and_the_others_counted()
+    public async Task The_actor_tree_lists_the_busiest_actors_and_counts_the_others()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         SetHandle[] lists = await Task.WhenAll(Enumerable.Range(0, 30).Select(i => node.Objects.CreateTypeScriptSetAsync(new() { Seed = $"{i}" })));
@@ -58,7 +58,7 @@ public sealed class ActorTreeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_actor_that_began_anew_says_how_often()
+    public async Task The_actor_tree_shows_the_restart_count_of_an_actor()
     {
         using var store = new FaultyJournal();
         await using var node = await HhsNode.StartAsync(new HhsSettings { Store = store });

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Tests.Telemetry;
 public sealed class SpanTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_is_followed_from_its_caller_to_the_disk_of_the_other_side()
+    public async Task A_write_is_traced_from_its_caller_to_the_store_of_the_other_node()
     {
         using var spans = new SpanProbe();
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
@@ -67,7 +67,7 @@ public sealed class SpanTests
 
     // Whoever knows an object's id can fetch it, and spans go to whoever runs the collector.
     [Fact(Timeout = Hang.Test)]
-    public async Task No_span_has_an_id_that_an_object_can_be_fetched_by()
+    public async Task No_span_contains_a_full_object_id()
     {
         using var spans = new SpanProbe();
         await using var node = await HhsNode.StartAsync(new HhsSettings());
@@ -86,7 +86,7 @@ public sealed class SpanTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_a_large_sync_few_entries_have_spans()
+    public async Task A_large_sync_creates_spans_for_only_a_few_entries()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var list = await alice.Objects.CreateAsync<SetHandle>();
@@ -101,7 +101,7 @@ public sealed class SpanTests
     }
 
     [Fact]
-    public void Nothing_is_allocated_while_nobody_listens()
+    public void Tracing_allocates_nothing_without_a_listener()
     {
         var id = ContentHash.Of("object"u8);
         var verdict = new Judgement.Admitted(1, []);

@@ -12,7 +12,7 @@ public sealed class AddressQuotaTests
     [InlineData("2001:db8:1:2::1", "2001:db8:1:2:ffff::9", true)]
     [InlineData("2001:db8:1:2::1", "2001:db8:1:3::1", false)]
     [InlineData("::c000:207", "192.0.2.7", false)]
-    public void Addresses_share_their_places_when_one_holder_has_both(string one, string other, bool shared)
+    public void Addresses_share_a_connection_quota_if_they_are_the_same_IPv4_address_or_IPv6_subnet(string one, string other, bool shared)
     {
         var quota = new AddressQuota(new() { InboundPerAddressMax = 1 });
         Assert.True(quota.TryEnter(IPAddress.Parse(one)));
@@ -30,7 +30,7 @@ public sealed class AddressQuotaTests
     [InlineData("::1", /* most */ 64, /* countsLoopback */ true, /* unlimited */ false)]
     [InlineData("192.0.2.7", /* most */ 64, /* countsLoopback */ false, /* unlimited */ false)]
     [InlineData("192.0.2.7", /* most */ 0, /* countsLoopback */ false, /* unlimited */ true)]
-    public void Places_are_counted_by_the_settings(string address, int most, bool countsLoopback, bool unlimited)
+    public void The_quota_per_address_exempts_loopback_by_default_and_is_off_at_zero(string address, int most, bool countsLoopback, bool unlimited)
     {
         var quota = new AddressQuota(new() { InboundPerAddressMax = most, InboundPerAddressCountsLoopback = countsLoopback });
         var remote = IPAddress.Parse(address);

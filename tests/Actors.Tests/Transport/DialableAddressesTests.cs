@@ -12,7 +12,7 @@ public sealed class DialableAddressesTests
     [InlineData("ws://0.0.0.0:4000", "ws://192.0.2.7:4000")]
     [InlineData("ws://[::]:4000/", "ws://192.0.2.7:4000 ws://[2001:db8::1]:4000")]
     [InlineData("tcp://[::]:4001", "tcp://[2001:db8::1]:4001")]   // that socket takes IPv6 alone
-    public void A_listener_on_all_addresses_is_dialled_at_each_of_them_that_is_not_link_local(string listening, string expected)
+    public void A_wildcard_address_expands_to_all_local_addresses_except_link_local_ones(string listening, string expected)
     {
         string[] own = ["169.254.7.7", "192.0.2.7", "fe80::1", "2001:db8::1"];
         AddressRange[] networks = [.. own.Select(address => new AddressRange(IPAddress.Parse(address).GetAddressBytes(), 24))];
@@ -24,7 +24,7 @@ public sealed class DialableAddressesTests
     [InlineData("ws://[::]:4000")]
     [InlineData("wss://0.0.0.0:443")]
     [InlineData("tcp://[::]:4001")]
-    public void Every_machine_has_an_address_to_show(string listening)
+    public void A_wildcard_listener_always_yields_a_concrete_address_with_its_port(string listening)
     {
         var shown = DialableAddresses.Of(new(listening), [], new());
         Assert.NotEmpty(shown);
@@ -32,7 +32,7 @@ public sealed class DialableAddressesTests
     }
 
     [Fact]
-    public void An_announced_address_or_the_certificates_name_comes_before_the_machines_own()
+    public void An_announced_address_or_the_certificate_name_is_preferred_to_local_addresses()
     {
         using var certificates = new TestCertificates();
         var tls = certificates.Issue("public", day: 0, IPAddress.Parse("192.0.2.7"));
@@ -42,7 +42,7 @@ public sealed class DialableAddressesTests
     }
 
     [Fact]
-    public void An_invitation_has_room_for_the_doors_however_many_addresses_there_are()
+    public void An_invitation_keeps_blind_relay_addresses_even_with_many_listening_addresses()
     {
         Uri[] listening = [.. Enumerable.Range(0, 6).Select(port => new Uri($"ws://10.0.0.1:{port}"))], doors = [new("wss://relay.example/to/door")];
         Assert.Equal("ws://10.0.0.1:1 ws://10.0.0.1:2 ws://10.0.0.1:3 wss://relay.example/to/door", Text(DialableAddresses.ForInvitation(listening, [], new(), doors)));
@@ -50,7 +50,7 @@ public sealed class DialableAddressesTests
     }
 
     [Fact]
-    public void A_failed_dial_of_an_unspecified_address_says_what_to_put_in_its_place() => Assert.Contains("the other machine's address",
+    public void The_error_for_dialling_a_wildcard_address_advises_using_the_address_of_the_other_machine() => Assert.Contains("the other machine's address",
         DialFailure.Describe(new SocketException((int)SocketError.ConnectionRefused), new("ws://0.0.0.0:4000/stand")), StringComparison.Ordinal);
 
     private static string Text(IEnumerable<Uri> addresses) => string.Join(' ', addresses.Select(address => address.OriginalString));

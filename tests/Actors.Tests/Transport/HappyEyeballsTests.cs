@@ -16,7 +16,7 @@ public sealed class HappyEyeballsTests
     private sealed record Attempt(IPAddress Address, TaskCompletionSource<MemoryStream> Outcome);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_silent_address_the_other_family_has_its_turn_and_the_loser_is_cancelled()
+    public async Task After_the_head_start_the_other_address_family_is_tried_and_the_losing_attempt_is_cancelled()
     {
         var race = RaceAsync([Six, OtherSix, Four], Cancel);
         var silent = await NextAsync();
@@ -32,7 +32,7 @@ public sealed class HappyEyeballsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_failure_ends_the_head_start_and_the_other_machines_answer_is_reported()
+    public async Task A_failed_attempt_starts_the_next_at_once_and_connection_refused_is_the_reported_error()
     {
         var race = RaceAsync([Six, OtherSix, Four], Cancel);
         foreach (var why in (SocketError[])[SocketError.NetworkUnreachable, SocketError.ConnectionRefused, SocketError.NetworkUnreachable])
@@ -56,7 +56,7 @@ public sealed class HappyEyeballsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_end_of_the_dials_time_ends_all_attempts()
+    public async Task Cancelling_the_dial_cancels_all_attempts()
     {
         using var deadline = new CancellationTokenSource();
         var race = RaceAsync([Six, Four], deadline.Token);

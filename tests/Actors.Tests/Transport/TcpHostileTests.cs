@@ -30,7 +30,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     [InlineData(0x8000_0000u)]
     [InlineData(0xFFFF_FFFFu)]
     [InlineData(0x4745_5420u)]   // "GET "
-    public async Task A_length_beyond_the_limit_closes_and_is_the_remotes_fault(uint length)
+    public async Task A_frame_length_over_the_limit_closes_the_connection_as_a_fault_of_the_peer(uint length)
     {
         using var socket = await Connect(new() { FrameBytesMax = 1000 });
         await Send(socket, Prefix(length));
@@ -39,7 +39,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_announced_length_costs_nothing_until_the_bytes_are_here()
+    public async Task An_announced_frame_length_allocates_no_buffer_of_that_size_before_the_bytes_arrive()
     {
         var limits = new ConnectionLimits { FrameBytesMax = 1 << 30 };
         using var first = await Connect(limits);
@@ -57,7 +57,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     [InlineData(new byte[] { 0, 0 })]         // half a length
     [InlineData(new byte[] { 0, 0, 0, 9 })]   // a length, and no frame
     [InlineData(new byte[] { 0, 0, 0, 9, 1, 2, 3 })]
-    public async Task Silence_and_half_a_frame_are_not_waited_for(byte[] sent)
+    public async Task A_silent_connection_or_an_incomplete_frame_times_out(byte[] sent)
     {
         using var socket = await Connect(new() { RequestTimeout = TimeSpan.FromMilliseconds(300) });
         await Send(socket, sent);
@@ -66,7 +66,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_byte_now_and_then_does_not_buy_time()
+    public async Task Trickling_single_bytes_does_not_extend_the_frame_timeout()
     {
         using var socket = await Connect(new() { RequestTimeout = TimeSpan.FromMilliseconds(500) });
         await Send(socket, Prefix(1000));
@@ -83,7 +83,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Between_frames_there_is_no_hurry()
+    public async Task A_connection_that_is_idle_between_frames_does_not_time_out()
     {
         using var socket = await Connect(new() { RequestTimeout = TimeSpan.FromSeconds(2) });
         await Send(socket, [.. Prefix(1), 1]);
@@ -95,7 +95,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_end_in_the_middle_of_a_frame_is_told_as_such()
+    public async Task A_connection_that_ends_in_the_middle_of_a_frame_reports_that_reason()
     {
         using var socket = await Connect(new());
         await Send(socket, [.. Prefix(9), 1]);
@@ -104,7 +104,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_flood_is_read_only_as_far_as_the_window_goes()
+    public async Task Reading_a_flood_of_frames_pauses_when_the_receive_window_is_full()
     {
         using var socket = await Connect(new() { ReceiveWindowBytes = 100_000 });
         byte[] flood = new byte[4 << 20];   // a million frames of no bytes
@@ -122,7 +122,7 @@ public sealed class TcpHostileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Connections_that_are_reset_at_once_leave_their_places_and_no_word_in_the_log()
+    public async Task Connections_that_are_reset_at_once_free_their_slots_and_log_no_warnings()
     {
         var errors = Channel.CreateUnbounded<object>();
         var log = _system.ActorOf(Props.Create(() => new Owner(errors.Writer)));

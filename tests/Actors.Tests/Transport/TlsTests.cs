@@ -19,7 +19,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     protected override ITransport Create(ConnectionLimits limits) => new WebSocketTransport(limits, _certificates.Tls);
 
     [Fact]
-    public async Task A_server_that_signed_its_own_certificate_is_refused_with_what_to_do()
+    public async Task A_self_signed_certificate_is_refused_with_advice()
     {
         await using var server = await Listen(_certificates.SelfSigned("own"));
         string message = await Refusal(server, new TlsSettings());
@@ -29,7 +29,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task A_certificate_that_signed_itself_is_trusted_when_it_is_named()
+    public async Task A_self_signed_certificate_is_trusted_when_configured_as_the_CA()
     {
         var tls = _certificates.SelfSigned("named");
         await using var server = await Listen(tls);
@@ -44,7 +44,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task Who_dials_a_server_without_TLS_is_told_so()
+    public async Task Dialling_wss_to_a_server_without_TLS_fails_with_that_reason()
     {
         await using var plain = await new WebSocketTransport(new()).ListenAsync(new("ws://127.0.0.1:0"), _ => { });
         var dial = () => new WebSocketTransport(new(), _certificates.Tls).DialAsync(new($"wss://127.0.0.1:{plain.Address.Port}"), CancellationToken.None);
@@ -59,7 +59,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task A_renewed_certificate_is_shown_without_a_restart()
+    public async Task A_renewed_certificate_is_served_without_a_restart()
     {
         var tls = _certificates.Issue("renewed", day: -5, IPAddress.Loopback);
         await using var server = await Listen(tls);
@@ -70,7 +70,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task A_renewal_whose_key_cannot_be_read_is_told_once_and_taken_up_when_it_can_although_no_file_is_newer()
+    public async Task A_renewal_with_an_unreadable_key_is_logged_once_and_loaded_when_the_key_becomes_readable()
     {
         var told = new ConcurrentQueue<string>();
         var tls = _certificates.Issue("mended", day: -5, IPAddress.Loopback);
@@ -94,7 +94,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task A_certificate_that_is_renewed_behind_links_is_shown_without_a_restart()
+    public async Task A_certificate_renewed_behind_symbolic_links_is_served_without_a_restart()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
         var tls = _certificates.Issue("linked", day: -5, IPAddress.Loopback);
@@ -110,7 +110,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     [InlineData("etc/tls", "../../archive/{0}", "live/site")]   // certbot, behind a linked folder
     [InlineData("live/site", "../../archive/{0}", "live/site")]
     [InlineData("live/site", "..data", "live/site/..data")]     // Kubernetes
-    public async Task A_link_that_is_pointed_at_renewed_files_is_followed_although_they_are_no_newer(string given, string target, string renewed)
+    public async Task A_symbolic_link_repointed_to_renewed_files_is_followed_even_with_unchanged_timestamps(string given, string target, string renewed)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
         string root = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(_certificates.Ca)!, Path.GetRandomFileName())).FullName;
@@ -156,7 +156,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Without_a_certificate_that_fits_its_key_nobody_listens(bool given)
+    public async Task Listening_on_wss_fails_without_a_certificate_that_matches_its_key(bool given)
     {
         var tls = given ? _certificates.Tls with { Key = _certificates.SelfSigned("other").Key } : new();
         var failure = await Assert.ThrowsAsync<TransportException>(() => Listen(tls));
@@ -164,7 +164,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     }
 
     [Fact]
-    public async Task A_file_of_authorities_that_is_none_is_said()
+    public async Task A_missing_or_invalid_CA_file_is_reported()
     {
         await using var server = await Listen(_certificates.Tls);
         Assert.Contains("hhs.transport.tls.ca", await Refusal(server, new() { Ca = _certificates.Ca + ".none" }), StringComparison.Ordinal);
@@ -173,7 +173,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Who_connects_and_begins_no_TLS_is_let_go_in_time()
+    public async Task A_client_that_sends_no_TLS_handshake_or_no_request_is_closed_after_the_timeout()
     {
         await using var server = await new WebSocketTransport(new() { RequestTimeout = TimeSpan.FromSeconds(2) }, _certificates.Tls).ListenAsync(Addresses.Free, _ => { });
         using var silent = new TcpClient();

@@ -35,14 +35,14 @@ public sealed class WebSocketTransportTests : TransportContract
     protected override ITransport Create(ConnectionLimits limits) => new WebSocketTransport(limits);
 
     [Fact]
-    public async Task A_name_that_is_no_address_of_ours_cannot_be_listened_on()
+    public async Task Listening_on_a_host_name_or_an_address_of_another_machine_fails()
     {
         foreach (string host in new[] { "a-name", "192.0.2.1" })   // an address set aside for documents
             await Assert.ThrowsAsync<TransportException>(() => Create(new()).ListenAsync(new UriBuilder("ws", host, 4000).Uri, _ => { }));
     }
 
     [Fact]
-    public async Task A_dial_that_nobody_answers_ends_in_time()
+    public async Task An_unanswered_dial_times_out()
     {
         using var deaf = new TcpListener(IPAddress.Loopback, 0);
         deaf.Start();
@@ -57,7 +57,7 @@ public sealed class WebSocketTransportTests : TransportContract
     [InlineData("HTTP/1.1 101 Switching Protocols\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n", "opens no WebSocket")]
     [InlineData("SSH-2.0-OpenSSH_9.2\r\n", "speaks no HTTP")]
     [InlineData(null, "speaks no HTTP")]   // a header without an end
-    public async Task Who_speaks_no_WebSocket_is_no_peer(string? answer, string says)
+    public async Task Dialling_a_server_that_does_not_speak_WebSocket_fails_with_the_reason(string? answer, string says)
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -71,7 +71,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Fact]
-    public async Task A_message_right_behind_the_answer_to_a_dial_arrives()
+    public async Task A_message_sent_together_with_the_WebSocket_upgrade_response_is_received()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -97,7 +97,7 @@ public sealed class WebSocketTransportTests : TransportContract
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Who_is_not_read_for_long_is_not_gone_and_who_answers_no_ping_is(bool dialledSidePauses)
+    public async Task Keep_alive_closes_a_peer_that_answers_no_ping_but_not_a_connection_paused_by_back_pressure(bool dialledSidePauses)
     {
         ITransport hasty = Create(new() { KeepAlive = TimeSpan.FromSeconds(1), ReceiveWindowBytes = 1000 }), patient = Create(new() { KeepAlive = TimeSpan.FromDays(1) });
         var (dialling, listening) = dialledSidePauses ? (hasty, patient) : (patient, hasty);
@@ -140,7 +140,7 @@ public sealed class WebSocketTransportTests : TransportContract
     [InlineData("https://app.example", "https://app.example, https://evil.example", /* status */ 403)]
     [InlineData("*", "null", /* status */ 101)]
     [InlineData(/* listed */ null, /* origin */ null, /* status */ 101)]                                           // a program
-    public async Task A_web_page_is_let_in_if_its_site_is_listed(string? listed, string? origin, int status)
+    public async Task A_WebSocket_request_with_an_Origin_header_is_accepted_only_if_the_origin_is_allowed(string? listed, string? origin, int status)
     {
         var settings = HhsSettings.FromConfig(listed is null ? Config.Empty : ConfigurationFactory.ParseString($"hhs.transport.origins = [\"{listed}\"]"));
         await using var listener = await Create(settings.Transport).ListenAsync(Addresses.Free, connection => connection.Start(ActorRefs.Nobody));
@@ -154,7 +154,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Fact]
-    public async Task A_refused_site_is_logged_once_with_the_setting_and_a_flood_of_sites_is_not()
+    public async Task Each_refused_origin_is_logged_once_up_to_a_limit_of_100()
     {
         var warnings = new ConcurrentQueue<string>();
         await using var listener = await new WebSocketTransport(new()) { Warn = warnings.Enqueue }.ListenAsync(Addresses.Free, _ => { });
@@ -170,7 +170,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refused_site_is_in_the_log_of_a_node()
+    public async Task A_refused_origin_appears_in_the_log_of_the_node()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [Addresses.Free] });
         var inbox = Inbox.Create(node.System);
@@ -187,7 +187,8 @@ public sealed class WebSocketTransportTests : TransportContract
     [InlineData(SocketError.AccessDenied, "may not listen on port 80")]
     [InlineData(SocketError.AddressAlreadyInUse, "stop the program")]
     [InlineData(SocketError.AddressNotAvailable, "one of this machine's")]
-    public void What_to_do_about_an_address_depends_on_why_it_is_refused(SocketError why, string says) => Assert.Contains(says, ListenAddress.Advice(why, 80));
+    public void The_advice_for_a_failed_listen_depends_on_the_socket_error(SocketError why, string says) =>
+        Assert.Contains(says, ListenAddress.Advice(why, 80));
 }
 
 public sealed class InboundLimitTests(TestCertificates certificates) : IClassFixture<TestCertificates>, IAsyncDisposable
@@ -224,7 +225,7 @@ public sealed class InboundLimitTests(TestCertificates certificates) : IClassFix
     [Theory]
     [InlineData("ws")]
     [InlineData("wss")]
-    public async Task Connections_that_ask_for_nothing_keep_nobody_out(string scheme)
+    public async Task Connections_that_send_no_request_do_not_block_other_clients(string scheme)
     {
         var transport = Create(scheme, new() { InboundMax = 2, RequestTimeout = TimeSpan.FromMinutes(10) });
         await using var listener = await transport.ListenAsync(new($"{scheme}://127.0.0.1:0"), LetIn);
@@ -248,7 +249,7 @@ public sealed class InboundLimitTests(TestCertificates certificates) : IClassFix
     [Theory]
     [InlineData("ws")]
     [InlineData("tcp")]
-    public async Task This_machine_is_not_limited_unless_that_is_asked_for(string scheme)
+    public async Task Loopback_connections_are_exempt_from_the_limit_per_address_by_default(string scheme)
     {
         var transport = Create(scheme, new() { InboundPerAddressMax = 1 });
         await using var listener = await transport.ListenAsync(new($"{scheme}://127.0.0.1:0"), LetIn);

@@ -18,7 +18,7 @@ public sealed class TrustedProxyTests : IDisposable
     public void Dispose() => _clients.ForEach(client => client.Dispose());
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_client_of_a_listed_proxy_has_its_own_places()
+    public async Task Each_client_behind_a_trusted_proxy_has_its_own_connection_quota()
     {
         await using var listener = await ListenAsync("\"127.0.0.1\"");
         for (int i = 1; i <= 5; i++)
@@ -35,7 +35,7 @@ public sealed class TrustedProxyTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Requests_that_name_no_client_share_the_places_of_the_proxy()
+    public async Task Requests_without_a_forwarded_address_share_the_quota_of_the_proxy()
     {
         await using var listener = await ListenAsync("\"127.0.0.1\"");
         Assert.Equal(101, await AskAsync(listener, null));
@@ -43,7 +43,7 @@ public sealed class TrustedProxyTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_proxy_that_is_not_listed_is_one_address()
+    public async Task Clients_behind_an_untrusted_proxy_share_one_quota()
     {
         await using var listener = await ListenAsync("\"192.0.2.7\"");
         Assert.Equal(101, await AskAsync(listener, "192.0.2.1"));
@@ -76,7 +76,7 @@ public sealed class TrustedProxyTests : IDisposable
     [InlineData("172.17/16")]
     [InlineData("10.0.0.0/33")]
     [InlineData("*")]
-    public void A_proxy_is_an_address_or_a_network(string listed) =>
+    public void A_trusted_proxy_that_is_not_an_IP_address_or_network_is_refused(string listed) =>
         Assert.Contains("trusted-proxies", Assert.Throws<ConfigurationException>(() => Limits($"\"{listed}\"")).Message, StringComparison.Ordinal);
 
     private static ConnectionLimits Limits(string listed) =>

@@ -14,7 +14,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_picked_photo_is_shown_in_another_page_that_is_reloaded_while_it_comes()
+    public async Task A_picked_photo_reaches_another_page_even_if_that_page_reloads_during_the_download()
     {
         byte[] picture = Bitmap(width: 1200, height: 200);
         string path = Path.Combine(_folder.FullName, "fern.bmp");
@@ -73,7 +73,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_tab_that_takes_over_from_a_suspended_one_has_its_attachments_and_adds_its_own_file_again()
+    public async Task A_tab_that_takes_over_from_a_suspended_tab_keeps_stored_attachments_and_finishes_adding_its_own()
     {
         var browser = await chromium.StartAsync();
         var (suspended, other) = (await OpenAsync(browser), await OpenAsync(browser));
@@ -95,7 +95,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_long_frame_with_a_changed_tag_ends_its_connection()
+    public async Task A_long_encrypted_frame_with_a_corrupted_authentication_tag_closes_the_connection()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] } });
@@ -125,7 +125,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task Beyond_the_quota_a_file_is_refused_and_lists_go_on()
+    public async Task Over_the_storage_quota_an_attachment_is_refused_while_other_writes_still_succeed()
     {
         var browser = await chromium.StartAsync(Path.Combine(_folder.FullName, "profile"));
         var page = await OpenAsync(browser.DefaultContext);
@@ -146,7 +146,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task After_a_thousand_photos_the_heap_is_as_before()
+    public async Task Adding_and_reading_a_thousand_photos_barely_grows_the_WebAssembly_heap()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         const string AddAndRead = """

@@ -16,7 +16,7 @@ public sealed class BlazorSampleTests(ChromiumFixture chromium) : IClassFixture<
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Served_as_plain_files_it_syncs_two_browsers_and_reloads_offline()
+    public async Task The_Blazor_sample_on_a_static_host_syncs_two_browsers_and_reloads_offline()
     {
         var (ann, bob) = (await ChromiumFixture.NewPageAsync(await chromium.StartAsync()), await ChromiumFixture.NewPageAsync(await chromium.StartAsync()));
         string files = await PublishAsync();

@@ -9,7 +9,7 @@ public sealed class BlindRelayTests(ChromiumFixture chromium) : IClassFixture<Ch
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Two_pages_have_a_list_together()
+    public async Task Two_pages_share_a_list_through_a_blind_relay_that_stores_nothing()
     {
         var (annsBrowser, bobsBrowser) = (await chromium.StartAsync(), await chromium.StartAsync());
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });

@@ -11,7 +11,7 @@ public sealed class CallOrderTests(ChromiumFixture chromium) : IClassFixture<Chr
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Calls_of_two_tabs_that_wait_for_nothing_answer_what_they_answer_one_after_the_other()
+    public async Task Unawaited_calls_from_two_tabs_return_the_same_results_as_sequential_calls()
     {
         var browser = await chromium.StartAsync();
         var told = await Task.WhenAll(((int[])[11, 12]).Select(async seed =>

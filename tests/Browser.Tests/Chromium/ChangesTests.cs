@@ -7,7 +7,7 @@ public sealed class ChangesTests(ChromiumFixture chromium) : IClassFixture<Chrom
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Loops_take_the_rounds_that_they_need_and_go_on_when_the_data_of_the_site_are_deleted()
+    public async Task Change_loops_skip_redundant_iterations_and_keep_running_after_site_data_is_cleared()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         await page.EvaluateFunctionAsync("""

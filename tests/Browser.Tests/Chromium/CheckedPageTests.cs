@@ -93,7 +93,7 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task The_lists_forms_and_undo_of_a_second_tab_stay_usable_when_writes_vanish()
+    public async Task Lists_forms_and_undo_in_a_second_tab_keep_working_when_writes_are_rejected()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         var first = await _site.LogInAsync("ann");
@@ -140,7 +140,7 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task An_editor_keeps_its_offline_text_and_its_unwritten_letters_when_the_key_is_retired()
+    public async Task A_text_editor_keeps_its_offline_text_and_pending_input_when_the_devices_key_is_replaced()
     {
         var (laptop, phone) = (await _site.LogInAsync("ann"), await _site.LogInAsync("ann"));
         var options = _site.App.Get<IOptions<HhsLoginOptions>>().Value;
@@ -180,7 +180,7 @@ public sealed class CheckedPageTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Letters_typed_at_a_lost_version_are_shifted_and_delete_no_unseen_text()
+    public async Task Rebasing_typed_edits_onto_a_changed_text_shifts_them_and_deletes_no_text_that_the_user_has_not_seen()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         await RunAsync(page, """

@@ -10,7 +10,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     private static Task<IPage>? _page;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_editor_is_read_only_until_it_shows_the_text_and_undo_does_not_bring_its_own_doc_back()
+    public async Task The_editor_is_read_only_until_the_text_has_loaded_and_undo_does_not_restore_its_placeholder()
     {
         var page = await EditorAsync("shared", "{ doc: 'Loading' }");
         Assert.True(await page.EvaluateExpressionAsync<bool>("wasReadOnly"));
@@ -20,7 +20,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     // Others' reports: codemirror/dev 868, nextcloud/text 4601.
     [Fact(Timeout = Hang.Test)]
-    public async Task Undo_takes_back_what_was_typed_here_and_leaves_the_word_that_another_put_in_between()
+    public async Task Undo_reverts_local_typing_and_keeps_a_word_that_another_user_inserted_into_it()
     {
         var page = await EditorAsync("");
         await page.Keyboard.SendCharacterAsync("good night");
@@ -34,7 +34,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Letters_typed_during_a_call_stay_with_their_word_when_its_answer_changes_the_same_place()
+    public async Task Letters_typed_during_a_pending_call_stay_with_their_word_when_remote_edits_arrive_at_the_same_position()
     {
         var page = await EditorAsync("one two");
 
@@ -50,7 +50,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     // Others' report: yjs/y-codemirror.next 35.
     [Fact(Timeout = Hang.Test)]
-    public async Task Carriage_returns_of_the_text_are_hidden_and_kept_and_pasted_ones_are_line_ends()
+    public async Task Carriage_returns_in_the_text_are_hidden_but_kept_and_pasted_ones_become_line_feeds()
     {
         var page = await EditorAsync("a\r\nb\r\nc\rd");
         await page.Keyboard.PressAsync("End");
@@ -73,7 +73,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     // Others' report: codemirror/dev 1472.
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_of_others_wait_while_an_input_method_composes()
+    public async Task Remote_edits_are_shown_only_after_an_IME_composition_ends()
     {
         var page = await EditorAsync("ab");
         await page.ControlAsync("End");
@@ -87,7 +87,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_composition_is_one_step_of_the_pages_undo_and_a_key_after_a_rest_is_another()
+    public async Task An_IME_composition_is_one_undo_step_and_a_key_typed_after_a_pause_is_another()
     {
         var page = await EditorAsync("");
         await page.EvaluateExpressionAsync("window.undo = h.undo(other), null");
@@ -102,7 +102,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_of_half_an_emoji_is_written_as_one_of_the_whole()
+    public async Task An_edit_of_half_a_surrogate_pair_is_written_as_an_edit_of_the_whole_character()
     {
         var page = await EditorAsync("😀 😀");
         await page.EvaluateExpressionAsync(@"view.dispatch({ changes: [{ from: 1, to: 2, insert: '\ude01' }, { from: 3, to: 4, insert: '\ud83e' }] })");
@@ -110,7 +110,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_refusal_the_editor_is_read_only_keeps_what_was_typed_and_tells_why()
+    public async Task After_a_refused_write_the_editor_becomes_read_only_keeps_the_typed_text_and_reports_the_error()
     {
         var page = await EditorAsync("kept");
         await page.EvaluateExpressionAsync("hold()");
@@ -124,7 +124,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_editor_that_the_app_has_locked_stays_so_and_shows_all_changes_of_others()
+    public async Task An_editor_that_the_app_has_made_read_only_stays_read_only_and_shows_remote_edits()
     {
         var page = await EditorAsync("a");
         await page.EvaluateExpressionAsync("window.locks = [EditorState.readOnly.of(true), EditorState.changeFilter.of(() => false)], null");
@@ -135,7 +135,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_editor_that_goes_to_another_text_and_back_writes_each_letter_into_its_own_and_can_still_undo()
+    public async Task An_editor_switched_to_another_text_and_back_writes_each_edit_to_the_right_text_and_can_still_undo()
     {
         var page = await EditorAsync("first");
         string[] texts = await page.EvaluateFunctionAsync<string[]>("""
@@ -158,7 +158,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_selection_of_another_is_drawn_with_name_and_colour_stays_with_its_letters_and_goes_with_the_person()
+    public async Task A_remote_selection_is_drawn_with_name_and_colour_follows_edits_and_disappears_when_the_user_leaves()
     {
         var page = await EditorAsync("one two three");
         await page.EvaluateExpressionAsync("point({ name: 'Bob', color: 'rgb(255, 0, 0)' }, 4, 7)");
@@ -170,7 +170,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_name_and_the_colour_of_a_stranger_stay_a_small_label()
+    public async Task A_remote_users_name_and_colour_cannot_inject_HTML_or_CSS_into_the_cursor_label()
     {
         var page = await EditorAsync("text");
         string[] found = await page.EvaluateFunctionAsync<string[]>("""

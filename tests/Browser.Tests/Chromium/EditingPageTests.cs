@@ -9,7 +9,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_browsers_show_one_text_and_each_others_cursor()
+    public async Task The_editing_sample_shows_the_same_text_and_each_others_cursor_in_two_browsers()
     {
         var (ann, bob) = (await PersonAsync("Ann"), await PersonAsync("Bob"));
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);

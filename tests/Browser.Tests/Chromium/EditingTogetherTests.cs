@@ -13,11 +13,11 @@ public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixtu
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public Task Both_editors_end_with_one_text_and_the_relay_learns_nothing_of_a_private_one() => RunAsync(seed: 1, actions: 15, killsAll: false);
+    public Task Two_editors_converge_on_the_same_text_and_the_relay_learns_nothing_of_a_private_text() => RunAsync(seed: 1, actions: 15, killsAll: false);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
-    public Task So_it_is_after_long_typing_when_each_loses_the_tab_with_the_store_in_each_text(int seed) =>
+    public Task Two_editors_converge_after_long_typing_even_if_the_tabs_that_hold_their_stores_are_killed(int seed) =>
         RunAsync(seed, actions: Edition.Of(200, inCi: 50), killsAll: true);
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(2, Edition.Of(3, inCi: 1))];

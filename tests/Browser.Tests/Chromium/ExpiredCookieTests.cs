@@ -19,7 +19,7 @@ public sealed class ExpiredCookieTests(ChromiumFixture chromium) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_redirect_the_page_notices_a_new_login_without_causing_challenges()
+    public async Task After_a_login_redirect_the_page_detects_a_new_login_without_triggering_more_login_challenges()
     {
         await ExpireAsync();
         await RunAsync("""
@@ -35,7 +35,7 @@ public sealed class ExpiredCookieTests(ChromiumFixture chromium) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_401_the_page_keeps_asking_for_the_login()
+    public async Task After_a_401_the_page_keeps_polling_and_syncs_once_the_user_has_logged_in_again()
     {
         await ExpireAsync((http, next) =>
         {

@@ -15,7 +15,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_family_is_watched_and_searched_as_one_also_offline_and_after_a_tab_takes_over()
+    public async Task All_maps_of_a_family_can_be_watched_and_searched_together_also_offline_and_after_a_tab_takes_over()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         _site.Kept = ["a", "b"];
@@ -76,7 +76,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Open_views_follow_a_forgetting_and_become_empty_after_closing_deleting_and_wiping()
+    public async Task Live_views_keep_updating_after_history_is_forgotten_and_become_empty_after_a_close_deletion_or_wipe()
     {
         var ann = await _site.LogInAsync("ann");
         var (app, notes) = (_site.App, _site.App.Get<IReplicatedTexts>());

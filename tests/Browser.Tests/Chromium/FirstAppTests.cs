@@ -10,7 +10,7 @@ public sealed class FirstAppTests(ChromiumFixture chromium) : IClassFixture<Chro
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task The_page_syncs_with_the_program_writes_without_it_and_meets_it_again()
+    public async Task The_sample_page_syncs_with_the_console_app_writes_while_the_app_is_stopped_and_syncs_again()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var site = await Site.StartAsync(before: async context =>

@@ -8,7 +8,7 @@ public sealed class FolderTests(ChromiumFixture chromium) : IClassFixture<Chromi
     private const string Page = "<!DOCTYPE html><title>app</title><script type=module>import * as hhs from '/app/hhs.js'; window.hhs = hhs;</script>";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_second_app_gets_a_store_of_its_own_and_the_first_keeps_its_data_wherever_it_goes()
+    public async Task A_second_app_on_the_same_origin_gets_its_own_store_and_the_first_keeps_its_store_when_its_path_changes()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         string gone = "";
@@ -45,7 +45,7 @@ public sealed class FolderTests(ChromiumFixture chromium) : IClassFixture<Chromi
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Two_apps_that_name_no_store_have_objects_of_their_own()
+    public async Task Two_apps_on_one_origin_without_store_names_do_not_share_objects()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var site = await StartAsync(_ => true);

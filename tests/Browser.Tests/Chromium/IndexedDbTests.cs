@@ -40,7 +40,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_write_whose_commit_fails_reaches_neither_a_view_nor_a_peer()
+    public async Task A_write_whose_commit_fails_is_neither_reported_as_a_change_nor_sent_to_a_peer()
     {
         // The transaction with the word 'doomed' stays open until the peer has produced a frame, and then aborts.
         _workerPrefix += """
@@ -80,7 +80,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Random_writes_load_as_written_and_a_replaced_tab_cannot_commit()
+    public async Task Random_writes_to_IndexedDB_read_back_unchanged_and_a_tab_that_was_taken_over_cannot_commit()
     {
         await RunAsync(await StartAsync(), """
             const { StoreDatabase } = await import('/indexeddb-database.js'), { IndexedDbStore } = await import('/indexeddb-store.js');
@@ -117,7 +117,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task An_error_of_OPFS_or_IndexedDB_never_hides_a_store()
+    public async Task An_OPFS_or_IndexedDB_error_never_causes_an_existing_store_to_be_replaced_by_an_empty_one()
     {
         _workerPrefix = "";
         var page = await StartAsync();
@@ -184,7 +184,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_kept_app_opens_its_first_store_offline_and_signing_out_deletes_the_database()
+    public async Task An_app_cached_for_offline_use_creates_a_store_offline_and_signing_out_deletes_the_users_database()
     {
         var browser = await chromium.StartAsync();
         var app = await LoginSite.StartAsync(chromium.Origin);
@@ -234,7 +234,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Beyond_the_quota_a_file_is_refused_and_no_item_is_lost()
+    public async Task Over_the_storage_quota_an_attachment_is_refused_and_no_item_is_lost()
     {
         var page = await StartAsync();
         await page.Client.SendAsync("Storage.overrideQuotaForOrigin", new { origin = OriginOf(page), quotaSize = 8 << 20 });
@@ -250,7 +250,7 @@ public sealed class IndexedDbTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task An_older_page_gets_no_database_because_it_could_not_delete_it()
+    public async Task An_outdated_page_script_gets_no_IndexedDB_store_because_it_could_not_delete_one()
     {
         _workerPrefix += "addEventListener('message', ({ data }) => delete data.start?.hasCommitFailed);";
         await RunAsync(await StartAsync(), "await begin(); same([h.notKept?.includes('too old'), await databases()], [true, []]);");

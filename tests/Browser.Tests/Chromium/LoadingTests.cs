@@ -14,7 +14,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task An_app_that_keeps_itself_for_offline_use_at_each_start_starts_without_its_server()
+    public async Task An_app_that_calls_keepOffline_at_each_start_loads_with_all_its_files_while_its_server_is_down()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         // More files than a browser remembers by itself.
@@ -37,7 +37,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_update_that_breaks_off_leaves_the_runtime_that_was_kept()
+    public async Task An_interrupted_update_leaves_the_cached_runtime_usable_offline()
     {
         bool isBroken = false;
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
@@ -55,7 +55,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_gets_its_files_where_there_is_no_room_to_keep_them()
+    public async Task A_page_still_loads_if_the_storage_quota_leaves_no_room_for_its_offline_cache()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         await page.EvaluateFunctionAsync("() => hhs.keepOffline()");
@@ -67,7 +67,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_under_the_policy_of_the_documents_runs_the_newest_runtime_and_shows_how_it_comes_and_its_attachments()
+    public async Task Under_the_documented_CSP_a_page_loads_the_newest_runtime_reports_progress_and_shows_attachments()
     {
         string policy = Policy().Match(await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "../../../docs/platforms/browser.md"))).Groups["policy"].Value;
         int loads = 0;
@@ -109,7 +109,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     [InlineData(200)]
     [InlineData(404)]
     [Trait("Category", "Release")]
-    public async Task A_kept_app_survives_a_network_that_is_silent_or_answers_with_another_page(int status)
+    public async Task The_offline_cache_survives_a_network_that_hangs_or_answers_with_a_captive_portal_page(int status)
     {
         bool isBroken = false;
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
@@ -146,7 +146,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_kept_app_survives_a_page_that_stalls_after_its_headers()
+    public async Task The_offline_cache_is_used_if_a_response_stalls_after_its_headers()
     {
         bool isStalling = false;
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
@@ -187,7 +187,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact]
-    public void GitHub_is_told_to_serve_folders_that_begin_with_an_underscore()
+    public void The_published_site_has_a_nojekyll_file_for_GitHub_Pages()
     {
         Assert.SkipWhen(Site.Folder is null, "the tab's files are not built");
         Assert.True(File.Exists(Path.Combine(Site.Folder!, ".nojekyll")));

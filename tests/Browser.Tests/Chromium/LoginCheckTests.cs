@@ -92,7 +92,7 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_failed_WebSocket_names_a_proxy_the_network_or_the_login()
+    public async Task The_error_of_a_failed_WebSocket_names_the_proxy_the_network_or_the_login_as_its_cause()
     {
         const string Trouble = """
             const trouble = words => until(async () => {

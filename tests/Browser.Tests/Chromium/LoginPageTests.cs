@@ -24,7 +24,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_viewer_writes_by_no_call_and_another_team_gets_no_card_file_or_presence_by_their_ids()
+    public async Task No_call_lets_a_viewer_write_and_knowing_the_ids_gives_another_team_no_item_file_or_presence()
     {
         var (ann, vic, bob) = (await LogInAsync("ann", "a"), await LogInAsync("vic", "a"), await LogInAsync("bob", "b"));
         string known = await ann.EvaluateFunctionAsync<string>("""
@@ -91,7 +91,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_removed_user_is_told_and_sees_her_rejected_writes_which_count_after_no_new_grant()
+    public async Task A_user_who_lost_access_sees_her_rejected_writes_and_they_stay_rejected_after_a_new_grant()
     {
         var ann = await LogInAsync("ann", "a");
         App.Rights[("ann", "b")] = Access.Write;
@@ -127,7 +127,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task Writes_outlast_a_reload_offline_an_expired_cookie_and_a_callback_that_throws()
+    public async Task Unsaved_writes_survive_an_offline_reload_an_expired_cookie_and_a_failing_access_callback()
     {
         var ann = await LogInAsync("ann", "a");
         await RunAsync(ann, "await hhs.keepOffline({ server: '/sync' });");
@@ -171,7 +171,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Signing_out_closes_both_tabs_and_leaves_no_card_in_the_browser(bool isOnline)
+    public async Task Signing_out_closes_the_store_in_both_tabs_and_leaves_no_data_in_the_browser(bool isOnline)
     {
         var first = await LogInAsync("ann", "a");
         var second = await VisitAsync(first.BrowserContext);
@@ -200,7 +200,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task The_next_user_of_a_browser_sees_nothing_of_the_first_whose_unsaved_card_waits()
+    public async Task The_next_user_of_a_browser_sees_no_data_of_the_first_user_whose_unsaved_write_is_kept_for_her_next_login()
     {
         var ann = await LogInAsync("ann", "a");
         await RunAsync(ann, "await h.goOnline(false); await board.add({ title: 'secret' }); await h.map('drafts', { local: true });");
@@ -220,7 +220,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_page_of_another_origin_gets_nothing_by_the_cookie_and_syncs_by_a_token()
+    public async Task A_cross_origin_page_is_refused_with_a_cookie_and_syncs_with_a_token()
     {
         var own = await VisitAsync(await StartAsync());
         await App.Boards["a"].PutAsync("first", new("secret"), Cancel);
@@ -254,7 +254,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_page_shares_a_list_a_text_and_a_log_with_the_servers_code_and_shows_them_by_hooks()
+    public async Task A_page_syncs_a_list_a_text_and_a_log_with_server_code_and_shows_the_list_with_React_hooks()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         var ann = await LogInAsync("ann", "a");
@@ -286,7 +286,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_private_map_syncs_through_a_relay_beside_the_login()
+    public async Task A_page_with_a_login_also_syncs_a_private_map_through_a_relay_that_gets_no_server_collection()
     {
         var (ann, bob) = (await VisitAsync(await StartAsync()), await VisitAsync(await StartAsync()));
         await using var relay = await HhsNode.StartAsync(new()
@@ -315,7 +315,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_page_asks_for_a_fresh_token_at_each_dial_and_after_a_refusal()
+    public async Task A_page_requests_a_fresh_token_for_each_connection_attempt_and_after_a_refusal()
     {
         var ann = await VisitAsync(await StartAsync());
         await RunAsync(ann, $$"""

@@ -14,7 +14,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_scripts_of_each_page_print_what_they_say()
+    public async Task The_JavaScript_samples_of_the_manual_print_the_output_that_their_comments_state()
     {
         var scripts = Pages().Select(page => (Page: page, Code: string.Concat(Checkout.Samples(page, "js")))).Where(one => one.Code.Length > 0).ToArray();
         Assert.NotEmpty(scripts);

@@ -36,7 +36,7 @@ public sealed class OfflineTests(ChromiumFixture chromium) : IClassFixture<Chrom
     private bool _isEarlierRelease;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_network_the_app_and_public_pages_open_and_no_answer_of_a_user_does()
+    public async Task Offline_the_app_and_public_pages_load_from_the_cache_and_no_user_specific_response_is_cached()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         string origin;
@@ -64,7 +64,7 @@ public sealed class OfflineTests(ChromiumFixture chromium) : IClassFixture<Chrom
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Answers_of_a_user_that_an_earlier_release_has_kept_go_and_the_app_stays()
+    public async Task User_specific_responses_cached_by_an_earlier_release_are_deleted_and_the_app_stays_cached()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using (var site = await StartAsync())
@@ -90,7 +90,7 @@ public sealed class OfflineTests(ChromiumFixture chromium) : IClassFixture<Chrom
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_may_not_be_kept_is_told_so_where_no_start_page_stands_for_it()
+    public async Task KeepOffline_fails_on_a_no_store_page_if_no_start_page_can_replace_it()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var site = await StartAsync();

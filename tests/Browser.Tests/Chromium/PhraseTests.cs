@@ -37,7 +37,7 @@ public sealed class PhraseTests(ChromiumFixture chromium) : IClassFixture<Chromi
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Release")]
-    public async Task The_phrase_outlasts_a_reload_and_is_in_no_file_once_it_is_written_down(bool isOfOlderRelease)
+    public async Task The_recovery_phrase_survives_a_reload_and_is_in_no_file_after_forgetWords(bool isOfOlderRelease)
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         SecretKey identity = SecretKey.Generate(SystemRandom.Instance), older = SecretKey.Generate(SystemRandom.Instance);

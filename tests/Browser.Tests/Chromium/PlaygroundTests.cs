@@ -11,7 +11,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task The_tour_by_keys_ends_with_equal_replicas()
+    public async Task The_playgrounds_tour_works_by_keyboard_and_ends_with_equal_replicas()
     {
         await using var page = await OpenAsync();
         await page.Card("Alice").PressAsync("li input[type=checkbox]", " ");
@@ -46,7 +46,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Under_the_documented_policy_nobody_types_over_others_and_keys_stay_with_their_rows()
+    public async Task Under_the_documented_CSP_typing_overwrites_no_remote_edit_and_keyboard_focus_stays_on_its_row()
     {
         var browser = await chromium.StartAsync();
         string policy = File.ReadLines(Checkout.At("docs/platforms/browser.md"))
@@ -97,7 +97,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_seat_that_two_sell_while_they_are_apart_is_sold_once_and_the_other_is_asked()
+    public async Task A_seat_sold_by_two_disconnected_users_is_sold_once_and_the_other_sale_is_shown_for_review()
     {
         await using var page = await OpenAsync();
         await page.MakeAsync("space");
@@ -116,7 +116,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task Who_makes_something_says_who_may_write_it_and_of_a_private_note_who_may_read_it()
+    public async Task The_creator_of_an_object_controls_who_may_write_it_and_who_may_read_a_private_note()
     {
         await using var page = await OpenAsync();
         await page.MakeAsync("guarded");
@@ -143,7 +143,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task Whatever_can_be_shared_is_there_for_both_and_does_what_the_example_for_the_console_says()
+    public async Task Each_object_type_syncs_between_both_replicas_and_its_console_example_runs_without_errors()
     {
         await using var page = await OpenAsync();
         foreach (string kind in await page.Page.EvaluateExpressionAsync<string[]>("[...document.getElementById('kind').options].map(option => option.value)"))
@@ -156,7 +156,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Something_else_can_be_shared_while_what_is_there_is_read()
+    public async Task Switching_objects_while_one_is_being_rendered_shows_the_last_object_and_no_error()
     {
         await using var page = await OpenAsync();
         string[] texts = await page.Page.EvaluateFunctionAsync<string[]>("""
@@ -181,7 +181,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task Who_types_while_others_do_keeps_the_letters_together()
+    public async Task Two_users_typing_at_once_keep_their_letters_in_order_also_with_an_IME()
     {
         await using var page = await OpenAsync();
         await page.MakeAsync("text");
@@ -221,7 +221,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_people_write_stays_text()
+    public async Task HTML_in_user_input_is_shown_as_text()
     {
         await using var page = await OpenAsync();
         await page.MakeAsync("set");

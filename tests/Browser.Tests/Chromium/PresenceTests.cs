@@ -10,7 +10,7 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
     // Ann and Bob are tabs of one store, and Cy is a node that is a member of their private text.
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Tabs_and_a_node_see_one_another_over_a_relay_while_tabs_close()
+    public async Task Tabs_and_a_node_see_each_others_presence_through_a_relay_while_tabs_close()
     {
         var (browser, cancel) = (await chromium.StartAsync(), TestContext.Current.CancellationToken);
         await using var relay = await HhsNode.StartAsync(new()

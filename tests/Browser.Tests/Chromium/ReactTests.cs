@@ -7,7 +7,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public Task A_live_value_is_that_of_all_for_each_type_from_the_empty_object_on() => AssertAsync("""
+    public Task For_each_object_type_the_live_value_equals_the_result_of_all_before_and_after_a_write() => AssertAsync("""
         const writes = {
           map: it => it.put('a', { n: 1 }), set: it => it.add(1), growset: it => it.add(1), record: it => it.set({ a: 1 }), register: it => it.set(0),
           counter: it => it.add(2), list: it => it.insert(0, 'a'), text: it => it.insert(0, 'a'), log: it => it.append('a'),
@@ -27,7 +27,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Items_that_stay_the_same_stay_the_same_objects() => AssertAsync("""
+    public Task Unchanged_items_keep_their_object_identity_in_a_live_value() => AssertAsync("""
         const list = await h.list('stable list'), map = await h.map('stable map'), [rows, items] = [list, map].map(hhs.live);
         await Promise.all([list.insert(0, { n: 1 }, { n: 1 }, { n: 2 }), map.put('a', { n: 1 }), map.put('b', { n: 2 })]);
         let stops = [rows, items].map(store => store.subscribe(() => {}));
@@ -48,7 +48,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_subscriber_that_throws_stops_no_other() => AssertAsync("""
+    public Task A_subscriber_that_throws_does_not_stop_other_subscribers() => AssertAsync("""
         const it = await h.counter('thrown at'), store = hhs.live(it), reported = new Promise(told => addEventListener('error', told, { once: true }));
         let last;
         const stops = [store.subscribe(value => { if (value === 1n) throw new Error('mine'); }), store.subscribe(value => { last = value; })];
@@ -61,7 +61,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
     // Reported in automerge-repo pull requests 258, 344 and 347.
     [Fact(Timeout = Hang.Test)]
-    public Task No_render_has_the_value_of_the_object_before_and_an_unmounted_component_listens_no_more() => AssertAsync("""
+    public Task A_hook_never_renders_the_value_of_its_previous_object_and_unsubscribes_on_unmount() => AssertAsync("""
         const [one, two] = await Promise.all([h.text('one'), h.text('two')]), renders = new Set();
         await Promise.all([one.insert(0, 'one'), two.insert(0, 'two')]);
         const Text = ({ it }) => {
@@ -83,7 +83,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
     // Reported in automerge-repo issue 479.
     [Fact(Timeout = Hang.Test)]
-    public Task Arguments_that_are_new_at_each_render_cause_no_further_render() => AssertAsync("""
+    public Task Hook_arguments_that_are_recreated_at_each_render_cause_no_new_subscription() => AssertAsync("""
         const it = await h.counter('inline'), answers = new Set(), twins = new Set();
         const Count = () => {
           twins.add(hooks.useAll(it.twin()));
@@ -122,7 +122,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Components_share_the_steps_of_an_object_and_those_outlast_them() => AssertAsync("""
+    public Task Components_share_the_undo_history_of_an_object_and_that_history_survives_their_unmounting() => AssertAsync("""
         const it = await h.counter('shared steps');
         let steps;
         const Buttons = ({ of }) => `${(steps = hooks.useUndo(of)).canUndo} ${steps.canRedo};`, { box, root, render } = mount();
@@ -142,7 +142,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_query_that_is_written_in_a_component_listens_once_and_anew_when_its_contents_change() => AssertAsync("""
+    public Task An_inline_query_subscribes_once_and_again_only_when_its_contents_change() => AssertAsync("""
         const it = await h.map('queried'), { box, root, render } = mount(), before = listening;
         await Promise.all([it.put('a', { owner: 'ann', due: 2 }), it.put('b', { owner: 'bob', due: 1 })]);
         const Keys = ({ owner }) => `${owner}: ${[...hooks.useAll(it, { where: { owner }, orderBy: 'due', take: 2 })?.keys() ?? '-']}`;
@@ -159,7 +159,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_page_from_a_server_hydrates_with_an_object_that_is_shown_elsewhere_already() => AssertAsync("""
+    public Task A_server_rendered_page_hydrates_without_errors_if_its_object_is_already_loaded() => AssertAsync("""
         const it = await h.text('hydrated'), store = hhs.live(it), stop = store.subscribe(() => {}), undo = h.undo(it), errors = [];
         await Promise.all([it.insert(0, 'abc'), it.presence.set({})]);
         await until(() => store.value === 'abc' && undo.canUndo && it.presence.people.length === 1);

@@ -60,7 +60,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task The_page_for_two_shows_a_long_list_to_who_has_the_link_and_keeps_the_list_that_was_there()
+    public async Task The_shared_to_do_page_shows_a_long_list_to_a_guest_with_the_link_and_keeps_the_guests_own_list()
     {
         string sample = await File.ReadAllTextAsync(Checkout.At("samples/todos.html"));
         var (ann, bob) = (await PersonAsync(), await PersonAsync());
@@ -89,11 +89,12 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release"), Trait("Category", "Soak")]
-    public Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already() => RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
+    public Task Each_sample_script_runs_with_a_long_list_on_repeated_visits_and_for_a_guest_with_an_existing_list() =>
+        RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
 
     // FirstAppTests and BlindRelayTests run the two whole pages with a short list.
     [Fact(Timeout = Hang.Test)]
-    public Task Each_script_runs_with_a_short_list() => RunScriptsAsync(items: 3, visits: 1, keepsRuntime: true);
+    public Task Each_sample_script_runs_with_a_short_list() => RunScriptsAsync(items: 3, visits: 1, keepsRuntime: true);
 
     private async Task RunScriptsAsync(int items, int visits, bool keepsRuntime)
     {

@@ -8,7 +8,7 @@ public sealed class SelfTestPageTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("", "All checks passed", "| Open a store | passed | OPFS")]
     [InlineData("delete FileSystemFileHandle.prototype.createSyncAccessHandle;", "All checks passed", "| Open a store | passed | IndexedDB")]
     [InlineData("delete StorageManager.prototype.getDirectory; delete WorkerGlobalScope.prototype.indexedDB;", "2 of 6 checks failed", "0 of 20 items")]
-    public async Task The_report_is_true_and_the_site_keeps_only_its_own_data(string workerBegins, string status, string reported)
+    public async Task The_self_test_page_reports_the_right_results_and_leaves_no_data_behind(string workerBegins, string status, string reported)
     {
         var browser = await chromium.StartAsync();
         await using var site = await Site.StartAsync(workerBegins);

@@ -6,7 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class SharedStoreTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task Tabs_see_each_others_writes_and_go_on_when_the_one_that_has_the_store_is_killed_or_closed()
+    public async Task Tabs_see_each_others_writes_and_continue_when_the_tab_that_holds_the_store_crashes_or_closes()
     {
         var browser = await chromium.StartAsync();
         var (first, second, third) = (await OpenAsync(browser), await OpenAsync(browser), await OpenAsync(browser));
@@ -35,7 +35,7 @@ public sealed class SharedStoreTests(ChromiumFixture chromium) : IClassFixture<C
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_browser_that_is_killed_while_it_writes_has_all_that_it_had_acknowledged()
+    public async Task A_browser_that_is_killed_while_writing_keeps_every_acknowledged_write()
     {
         string profile = Directory.CreateTempSubdirectory("hhs-profile-").FullName;
         try
@@ -72,7 +72,7 @@ public sealed class SharedStoreTests(ChromiumFixture chromium) : IClassFixture<C
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("a/b")]
     [InlineData("Küche ..")]
-    public async Task A_store_is_found_again_by_any_name_and_has_what_was_written_when_it_was_closed(string name)
+    public async Task A_store_with_special_characters_in_its_name_reopens_with_a_write_that_was_pending_at_close(string name)
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         string found = await page.EvaluateFunctionAsync<string>("""

@@ -50,7 +50,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_page_that_fell_back_to_memory_does_not_delete_stored_writes_unchecked()
+    public async Task A_page_that_fell_back_to_memory_refuses_to_sign_out_while_stored_writes_cannot_be_checked()
     {
         await RunAsync("""
             const h = await open();
@@ -69,7 +69,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_failed_deletion_is_not_repeated_on_the_writes_of_a_later_login()
+    public async Task A_deletion_that_failed_at_sign_out_is_not_retried_on_the_data_of_a_later_login()
     {
         await RunAsync("const h = await open(); await h.map('boards/a'); breakOpfs(); same(await outcome(h.signOut()), 'NotStored');");
         _site!.AgeCookies(0.1);   // so that the next login has another time

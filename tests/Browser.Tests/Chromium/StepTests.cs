@@ -7,7 +7,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public Task Each_write_is_undone_and_redone_in_open_and_private_objects() => AssertAsync("""
+    public Task Each_kind_of_write_can_be_undone_and_redone_in_unencrypted_and_private_objects() => AssertAsync("""
         const writes = {
           map: [it => it.put('a', { n: 1 }), it => it.add({ n: 2 }), it => it.update('a', { n: 3 }), it => it.remove('a')],
           set: [it => it.add('a'), it => it.remove('a')],
@@ -36,7 +36,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Rest_and_groups_end_a_step_which_has_the_writes_in_all_its_objects() => AssertAsync("""
+    public Task A_pause_or_a_group_ends_an_undo_step_and_a_step_spans_all_tracked_objects() => AssertAsync("""
         const [text, count, other] = await Promise.all([h.text('rest'), h.counter('rest count'), h.counter('not named')]), undo = h.undo(text, count);
         const shown = async () => `${await text.all()} ${await count.all()}`;
         await text.insert(0, 'a');
@@ -60,7 +60,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Writes_reads_and_undos_that_nobody_awaits_keep_their_order() => AssertAsync("""
+    public Task Unawaited_writes_reads_and_undos_keep_their_order() => AssertAsync("""
         const it = await h.list('unawaited'), undo = h.undo(it), item = { n: 'c' }, reads = [];
         const read = () => reads.push(it.twin().all().then(items => items.map(one => one.n).join('')));
         it.insert(0, { n: 'a' });
@@ -79,7 +79,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Writes_that_are_refused_change_nothing_or_have_no_undo_are_no_steps_and_leave_the_redo() => AssertAsync("""
+    public Task Refused_no_op_and_non_undoable_writes_add_no_undo_step_and_keep_the_redo_history() => AssertAsync("""
         const [map, log] = await Promise.all([h.map('no steps'), h.log('no steps log')]), undo = h.undo(map, log), told = [];
         const stop = undo.onChange(() => told.push(`${undo.canUndo} ${undo.canRedo}`));
         await map.put('a', 1);
@@ -94,7 +94,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_write_that_two_undos_have_is_taken_back_once_and_a_dropped_object_blocks_no_other() => AssertAsync("""
+    public Task A_write_tracked_by_two_undo_histories_is_undone_once_and_a_dropped_object_does_not_block_undo() => AssertAsync("""
         const [count, dropped] = await Promise.all([h.counter('in two'), h.counter('to drop')]), one = h.undo(count), both = h.undo(count, dropped);
         await count.add(1);
         rest();
@@ -109,7 +109,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task The_latest_100_steps_are_kept_and_a_step_of_many_entries_is_undone_whole() => AssertAsync("""
+    public Task The_latest_100_undo_steps_are_kept_and_a_step_with_many_writes_is_undone_completely() => AssertAsync("""
         const count = await h.counter('many'), undo = h.undo(count);
         await Promise.all(Array.from({ length: 102 }, () => undo.group(() => { count.add(1); })));
         let steps = 0;
@@ -121,7 +121,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Steps_stay_when_the_tab_with_the_store_goes_before_it_answers_an_undo_and_go_with_the_data_of_the_site()
+    public async Task Undo_history_survives_a_tab_takeover_during_an_undo_and_is_cleared_with_the_site_data()
     {
         var browser = await chromium.StartAsync();
         var (first, second) = (await OpenAsync(browser, keep: true), await OpenAsync(browser, keep: true));

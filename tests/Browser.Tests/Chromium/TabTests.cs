@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class TabTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tab_and_a_node_write_while_they_are_apart_and_meet()
+    public async Task A_tab_and_a_node_merge_their_offline_writes_after_reconnecting()
     {
         var browser = await chromium.StartAsync();
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] } });

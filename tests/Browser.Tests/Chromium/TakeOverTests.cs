@@ -11,7 +11,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_tab_that_was_suspended_acknowledges_nothing_once_another_has_taken_over()
+    public async Task A_suspended_tab_acknowledges_no_write_that_is_lost_when_another_tab_takes_over()
     {
         var browser = await chromium.StartAsync();
         var suspended = await OpenAsync(browser);
@@ -33,7 +33,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_was_left_lets_go_of_the_store_and_goes_on_when_somebody_comes_back_to_it()
+    public async Task A_page_in_the_back_forward_cache_releases_the_store_and_resumes_when_it_is_shown_again()
     {
         var browser = await chromium.StartAsync();
         var left = await OpenAsync(browser);
@@ -52,7 +52,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_network_another_tab_takes_over()
+    public async Task Another_tab_can_take_over_the_store_while_the_site_is_offline()
     {
         var browser = await chromium.StartAsync();
         IPage first, second;
@@ -84,7 +84,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task A_tab_takes_over_when_the_worker_that_it_loaded_ahead_is_stuck_and_a_write_from_meanwhile_counts_once()
+    public async Task A_tab_takes_over_even_if_its_preloaded_worker_hangs_and_a_write_made_meanwhile_counts_once()
     {
         var browser = await chromium.StartAsync();
         var (first, second) = (await OpenAsync(browser), await chromium.OpenAsync(browser));
@@ -112,7 +112,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Nothing_is_acknowledged_once_the_browser_has_deleted_the_data_of_the_site()
+    public async Task After_site_data_is_cleared_no_write_to_the_deleted_store_is_acknowledged()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await page.Client.SendAsync("Storage.clearDataForOrigin", new { origin = chromium.Origin, storageTypes = "all" });
@@ -123,7 +123,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_that_came_by_invitations_go_on_empty_once_the_data_of_the_site_are_deleted()
+    public async Task After_site_data_is_cleared_objects_joined_by_invitation_become_empty_or_report_Cleared()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
@@ -153,7 +153,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_takes_the_store_from_a_tab_of_an_older_release_which_goes_on()
+    public async Task A_newer_page_takes_over_the_store_from_a_tab_of_an_older_release_and_that_tab_keeps_working()
     {
         var browser = await chromium.StartAsync();
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -181,7 +181,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task Tabs_from_before_and_after_the_data_of_the_site_were_deleted_have_one_store()
+    public async Task Tabs_opened_before_and_after_site_data_is_cleared_share_one_store()
     {
         var browser = await chromium.StartAsync();
         var (first, second) = (await OpenAsync(browser), await OpenAsync(browser));

@@ -68,7 +68,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     private static IPage? _page;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Keys_that_come_while_earlier_ones_are_written_are_there_once_and_in_order()
+    public async Task Keys_typed_while_earlier_input_is_being_stored_appear_once_and_in_order()
     {
         const string Typed = "The quick brown fox\njumps.";
         var page = await BeginAsync("");
@@ -79,7 +79,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task While_others_look_on_a_first_key_is_written_at_once_and_they_show_the_next_ones_without_asking()
+    public async Task With_other_users_present_the_first_key_is_written_at_once_and_later_keys_reach_them_without_extra_calls()
     {
         Assert.Equal("a,bc | 0", await RunAsync("", """
             const writes = noted(ann.text);
@@ -97,7 +97,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Keys_are_gathered_when_nobody_looks_on_and_in_a_private_text(bool isPrivate)
+    public async Task Keystrokes_are_batched_into_one_write_if_nobody_else_is_present_or_the_text_is_private(bool isPrivate)
     {
         Assert.Equal("abc", await RunAsync("", $$"""
             const isPrivate = {{(isPrivate ? "true" : "false")}}, text = await peers[0].create('text', { private: isPrivate });
@@ -119,7 +119,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_of_others_wait_while_an_input_method_composes()
+    public async Task Remote_edits_are_shown_only_after_an_IME_composition_ends()
     {
         var page = await BeginAsync("[]");
         await page.EvaluateExpressionAsync("ann.area.setSelectionRange(1, 1)");
@@ -139,7 +139,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_selection_keeps_its_letters_and_its_direction_and_is_replaced_by_the_next_key()
+    public async Task A_selection_keeps_its_text_and_direction_through_remote_edits_and_is_replaced_by_the_next_key()
     {
         var page = await BeginAsync("one two three");
         Assert.Equal("two backward", await page.EvaluateFunctionAsync<string>("""
@@ -158,7 +158,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Carriage_returns_are_hidden_and_kept_and_half_a_character_is_never_written()
+    public async Task Carriage_returns_are_hidden_but_kept_and_a_lone_surrogate_is_never_written()
     {
         Assert.Equal("one!\r\n>twothree\r\n😁\ufffd", await RunAsync("one\r\ntwo\r\nthree\r\n😀", """
             ann.type('!', 3);
@@ -171,7 +171,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Ctrl_Z_takes_back_own_letters_only_and_redo_brings_them_back()
+    public async Task Ctrl_Z_undoes_only_local_typing_and_redo_restores_it()
     {
         var page = await BeginAsync("[]");
         await page.EvaluateExpressionAsync("ann.area.setSelectionRange(1, 1), ann.type('mine'), bob.type(' Bob', 2), writeNow(), both('[mine] Bob')");
@@ -189,7 +189,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     [InlineData("form.reset(), ann.area.dispatchEvent(new Event('input'))")]
     [InlineData("ann.area.value = ''")]
     [InlineData("ann.area.setRangeText('other', 0, 7)")]
-    public async Task After_a_reset_or_a_script_the_text_shows_again_and_the_next_key_goes_to_its_place(string script)
+    public async Task After_a_form_reset_or_a_scripted_value_change_the_text_reappears_and_typing_continues_at_the_cursor(string script)
     {
         var page = await BeginAsync("minutes");
         await page.EvaluateExpressionAsync("window.form = inForm(), ann.type('our ', 0)");
@@ -202,7 +202,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_of_others_show_after_a_reset_during_a_composition()
+    public async Task Remote_edits_are_shown_after_a_form_reset_during_an_IME_composition()
     {
         var page = await BeginAsync("minutes ");
         await page.EvaluateExpressionAsync("window.form = inForm(), null");
@@ -212,7 +212,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_textarea_without_the_focus_gets_its_selection_with_the_focus()
+    public async Task An_unfocused_textarea_updates_its_selection_only_when_it_gets_the_focus()
     {
         Assert.Equal("0 two", await RunAsync("one two three", """
             const { area } = ann, select = area.setSelectionRange.bind(area);
@@ -228,7 +228,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_step_ends_where_the_keys_rest_whenever_they_are_written_and_whatever_others_type()
+    public async Task An_undo_step_ends_at_a_typing_pause_regardless_of_write_timing_and_remote_edits()
     {
         Assert.Equal("one two.|BB, one two|BB, |BB", await RunAsync("|", """
             const undo = peers[0].undo(ann.text), seen = [];
@@ -257,7 +257,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     [Theory(Timeout = Hang.Test)]
     [InlineData("你好", "[a]")]
     [InlineData("", "[]")]   // given up: the person sees no step
-    public async Task A_composition_is_one_step_however_long_it_takes(string chosen, string expected)
+    public async Task An_IME_composition_is_one_undo_step_however_long_it_takes(string chosen, string expected)
     {
         var page = await BeginAsync("[]");
         await page.EvaluateExpressionAsync("ann.type('a', 1), written()");
@@ -290,7 +290,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_that_fails_for_a_moment_is_repeated_and_a_refused_one_is_kept_on_the_screen()
+    public async Task A_write_that_times_out_is_retried_and_the_text_of_a_refused_write_stays_on_the_screen()
     {
         Assert.Equal("once and more | false | once and more, refused | true | InvalidOperation | once and more", await RunAsync("", """
             const edit = ann.text.edit.bind(ann.text), fail = code => Promise.reject(new hhs.HhsError(code, ''));
@@ -317,7 +317,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_is_left_writes_at_once_and_has_the_browser_ask_until_that_is_stored()
+    public async Task Leaving_the_page_writes_pending_input_at_once_and_prompts_the_user_until_it_is_stored()
     {
         Assert.Equal("true,false,last", await RunAsync("", """
             const mayLeave = () => dispatchEvent(new Event('beforeunload', { cancelable: true })), seen = [mayLeave()];
@@ -329,7 +329,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_text_is_writable_while_its_device_may_write()
+    public async Task A_textarea_on_a_private_text_is_editable_only_while_the_user_has_write_access()
     {
         Assert.Equal("my diary, | ", await RunAsync("", """
             const diary = await peers[0].create('text', { private: true });
@@ -353,7 +353,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Cursors_are_drawn_at_their_letters_with_names_as_text_and_go_with_their_editor()
+    public async Task Remote_cursors_are_drawn_in_place_with_escaped_names_and_disappear_when_their_editor_stops()
     {
         Assert.Equal("two | true | true | 0", await RunAsync("one two", """
             const layer = () => bob.area.nextElementSibling, part = name => layer()?.querySelector(`.hhs-${name}`);
@@ -381,7 +381,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_type_at_random_lose_no_letter_and_end_with_one_text()
+    public async Task Two_users_typing_at_random_lose_no_letter_and_end_with_the_same_text()
     {
         Assert.Equal("", await RunAsync("", """
             let seed = 1, count = 0;
@@ -405,7 +405,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Letters_are_written_once_when_the_tab_with_the_store_goes_before_it_has_answered()
+    public async Task Typed_text_is_written_once_if_the_tab_that_holds_the_store_closes_before_it_answers()
     {
         var browser = await chromium.StartAsync();
         var (keeper, writer) = (await chromium.OpenAsync(browser), await chromium.OpenAsync(browser));

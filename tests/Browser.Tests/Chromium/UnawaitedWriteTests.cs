@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class UnawaitedWriteTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Adds_that_share_entries_keep_their_order_their_own_results_and_their_undo_steps()
+    public async Task Batched_adds_keep_their_order_their_individual_results_and_their_undo_steps()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await RunAsync(page, """
@@ -84,7 +84,7 @@ public sealed class UnawaitedWriteTests(ChromiumFixture chromium) : IClassFixtur
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_of_the_leading_tab_neither_loses_nor_doubles_a_batch()
+    public async Task A_tab_takeover_neither_loses_nor_duplicates_a_batch_of_writes()
     {
         var browser = await chromium.StartAsync();
         var (leader, other) = (await OpenAsync(browser), await OpenAsync(browser));

@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class WriteSampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_shows_each_of_the_four_outcomes_of_a_write()
+    public async Task The_sample_page_shows_a_write_as_saved_waiting_in_conflict_and_rejected()
     {
         string[] samples = Checkout.Samples("docs/server/life-of-a-write.md", "jsx");
         Assert.Equal(3, samples.Length);

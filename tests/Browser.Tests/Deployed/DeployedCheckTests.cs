@@ -10,7 +10,7 @@ namespace Hhs.Browser.Tests.Deployed;
 public sealed class DeployedCheckTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Refusals_moves_and_failures_reach_the_devices_of_both_instances_and_the_check_outlives_one_of_them()
+    public async Task Checks_and_forgotten_history_work_on_two_server_instances_and_checking_continues_after_one_is_killed()
     {
         using var app = new Deployment();
         await app.StartAsync();

@@ -95,7 +95,7 @@ public sealed class DeployedLoginTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_instances_share_boards_and_rights_and_one_goes_on_alone()
+    public async Task Two_server_instances_share_collections_and_rights_and_one_continues_after_the_other_is_killed()
     {
         using var app = new Deployment();
         await app.StartAsync();

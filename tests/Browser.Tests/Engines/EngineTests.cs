@@ -10,7 +10,7 @@ namespace Hhs.Browser.Tests.Engines;
 public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Firefox_keeps_its_store_syncs_and_types_beside_Chromium()
+    public async Task Firefox_keeps_its_store_syncs_and_edits_a_text_together_with_Chromium()
     {
         await using var firefox = new Firefox();
         TestContext.Current.TestOutputHelper!.WriteLine(await firefox.StartAsync());
@@ -51,7 +51,7 @@ public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<Chromi
 
     // Unlike Safari, WebKitGTK 2.50 has no origin private file system, so its store is in IndexedDB.
     [Fact(Timeout = Hang.Test)]
-    public async Task WebKit_keeps_its_store_syncs_and_types_beside_Chromium()
+    public async Task WebKit_keeps_its_store_syncs_and_edits_a_text_together_with_Chromium()
     {
         await using var tab = new WebKit();
         TestContext.Current.TestOutputHelper!.WriteLine(await tab.StartAsync());

@@ -12,7 +12,7 @@ public sealed class OutdatedPageTests(ChromiumFixture chromium) : IClassFixture<
     private static string? ReleasedFolder => Environment.GetEnvironmentVariable("HHS_RELEASED_TAB") is { Length: > 0 } folder ? folder : null;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_released_page_syncs_checked_writes_and_keeps_its_unsaved_and_refused_ones_across_the_update()
+    public async Task A_page_of_an_earlier_release_syncs_checked_writes_and_keeps_unsaved_and_refused_ones_when_updated()
     {
         Assert.SkipWhen(ReleasedFolder is null, "HHS_RELEASED_TAB names no page of a released version: see .ci/released");
         await using var site = new CheckedSite(chromium);

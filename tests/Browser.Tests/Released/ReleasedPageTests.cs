@@ -12,7 +12,7 @@ namespace Hhs.Browser.Tests.Released;
 public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_store_of_each_release_shows_the_same_objects_and_has_its_attachments()
+    public async Task The_browser_store_of_each_earlier_release_opens_with_the_same_objects_and_attachments()
     {
         using var zip = await ZipFile.OpenReadAsync(Checkout.At("tests/Browser.Tests/Released/pages.zip"));
         var releases = zip.Entries.GroupBy(file => file.FullName.Split('/')[0]).ToList();
@@ -29,7 +29,7 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_IndexedDB_store_of_c818b2a0_shows_the_same_objects_and_has_its_attachments()
+    public async Task The_IndexedDB_store_of_release_c818b2a0_opens_with_the_same_objects_and_attachments()
     {
         using var zip = await ZipFile.OpenReadAsync(Checkout.At("tests/Browser.Tests/Released/indexeddb.zip"));
         var page = await chromium.OpenAsync(await chromium.StartAsync());

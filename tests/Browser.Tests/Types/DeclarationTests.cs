@@ -7,11 +7,11 @@ namespace Hhs.Browser.Tests.Types;
 public sealed class DeclarationTests
 {
     [Fact]
-    public void No_member_has_two_comments_since_a_tooltip_shows_the_last_alone() =>
+    public void No_TypeScript_declaration_has_two_doc_comments() =>
         Assert.DoesNotMatch(@"\*/\s*/\*\*", File.ReadAllText(Checkout.At("src/Tab/wwwroot/hhs.d.ts")));
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_types_take_what_the_calls_take()
+    public async Task Sample_calls_compile_against_the_TypeScript_declarations()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         string[] command = [Checkout.At("artifacts/libraries/node_modules/typescript/bin/tsc"), "--project", Checkout.At("tests/Browser.Tests/Types")];

@@ -17,7 +17,7 @@ public sealed class BootstrapTests(SharedPostgres postgres)
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Nodes_without_seeds_form_one_cluster_but_never_alone()
+    public async Task Nodes_without_seeds_form_a_cluster_by_discovery_but_a_single_node_never_forms_one()
     {
         using var data = new DataFolder();
         await data.HhsAsync("id");

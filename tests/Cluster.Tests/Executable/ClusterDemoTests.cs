@@ -11,7 +11,7 @@ namespace Hhs.Cluster.Tests.Executable;
 public sealed class ClusterDemoTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Nothing_is_lost_forked_or_different_though_one_node_is_killed_and_one_is_drained()
+    public async Task The_cluster_demo_loses_no_write_and_forks_no_log_when_one_node_is_killed_and_one_is_drained()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
 

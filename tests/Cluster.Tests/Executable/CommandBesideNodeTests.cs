@@ -12,7 +12,7 @@ public sealed class CommandBesideNodeTests(SharedPostgres postgres)
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task It_keeps_other_commands_waiting_lets_a_node_start_and_the_node_takes_up_what_it_wrote()
+    public async Task A_running_command_blocks_other_commands_but_not_a_starting_node_and_the_node_picks_up_its_writes()
     {
         using var data = new DataFolder();
         string config = data.Write("hhs.conf", StoreConfig.Of(StoreKind.Postgres, postgres.Server, postgres.Server.Port, giveUpAfter: "5m"));

@@ -19,7 +19,7 @@ public sealed class ComposeOverrideTests : IDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Its_three_nodes_share_a_store_in_Akka_Persistence()
+    public async Task The_three_nodes_of_the_Compose_override_share_a_store_in_Akka_Persistence()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var db = PostgresServer.Start();

@@ -15,7 +15,8 @@ public sealed class MistakeTests
     [InlineData(2, "hhs.cluster.listen", true, Database, "hhs.cluster { listen = nowhere, seeds = [\"127.0.0.1:4053\"] }")]
     [InlineData(2, "hhs.cluster.seeds is empty", true, Database, "hhs.cluster { listen = \"127.0.0.1:0\", seeds = [] }")]
     [InlineData(2, "hhs.cluster.seeds", true, Database, "hhs.cluster { listen = \"127.0.0.1:0\", seeds = [\"127.0.0.1:port\"] }")]
-    public async Task It_is_explained(int code, string says, bool hasIdentity, string store, string place)
+    public async Task A_wrong_cluster_configuration_makes_serve_exit_with_a_clear_message_and_no_stack_trace(
+        int code, string says, bool hasIdentity, string store, string place)
     {
         using var data = new DataFolder();
         if (hasIdentity) Assert.Equal(0, (await data.HhsAsync("id")).Code);
@@ -30,7 +31,7 @@ public sealed class MistakeTests
     }
 
     [Fact]
-    public async Task A_node_by_itself_has_no_cluster_to_show()
+    public async Task Cluster_status_fails_with_a_hint_if_no_node_is_running()
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync("cluster", "status");

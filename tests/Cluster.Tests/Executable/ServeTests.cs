@@ -15,7 +15,7 @@ public sealed class ServeTests(SharedPostgres postgres)
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_node_comes_says_how_the_cluster_stands_is_put_out_and_another_leaves()
+    public async Task Nodes_join_a_cluster_report_its_status_and_exit_when_downed_or_terminated()
     {
         using var data = new DataFolder();
         var places = DemoNodeConfig.Choose(data.Path, 2);
@@ -71,7 +71,7 @@ public sealed class ServeTests(SharedPostgres postgres)
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Over_TLS_one_that_has_another_identity_ends_and_says_so()
+    public async Task A_node_that_joins_over_TLS_with_another_identity_exits_with_an_explanation()
     {
         using var certificates = new Certificates();
         using var data = new DataFolder();

@@ -12,7 +12,7 @@ namespace Hhs.Cluster.Tests.Executable;
 public sealed class UpkeepTests(SharedPostgres postgres)
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Nodes_are_restarted_in_turn_and_a_dead_one_is_replaced_and_all_writes_stay()
+    public async Task A_rolling_restart_and_the_replacement_of_a_dead_node_lose_no_write()
     {
         using var data = new DataFolder();
         var places = Places.Choose(data.Path, 4);

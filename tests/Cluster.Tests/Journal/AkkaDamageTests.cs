@@ -45,7 +45,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_record_that_does_not_match_its_checksum_is_put_aside_with_what_builds_on_it()
+    public void A_record_with_a_wrong_checksum_is_quarantined_together_with_its_descendants()
     {
         int length = Convert.ToInt32(_database.Sql($"SELECT length(message) FROM {_database.Table} WHERE {Event("o", 4)}"));
         _database.Damage(Event("o", 4), length - 12);   // its tags
@@ -56,7 +56,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void An_event_that_is_gone_is_missed()
+    public void A_missing_event_is_detected_and_reported_in_the_quarantine()
     {
         _database.Sql($"DELETE FROM {_database.Table} WHERE {Event("o", 4)}");
         using var journal = _database.Open();
@@ -66,7 +66,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void How_the_object_stands_is_computed_anew_where_the_last_event_does_not_say_so_truly()
+    public void An_objects_entry_count_is_recomputed_if_the_count_in_its_last_event_is_damaged()
     {
         _database.Damage(Event("o", 5), 10);   // the number of entries
         using var journal = _database.Open();
@@ -78,7 +78,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_payload_that_does_not_match_its_checksum_is_reported_and_put_aside()
+    public void A_payload_with_a_wrong_checksum_is_reported_and_quarantined()
     {
         _database.Damage(Event("p", 3), 25);
         using var journal = _database.Open();
@@ -88,7 +88,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void Verifying_finds_what_nobody_has_asked_for()
+    public void VerifyAll_finds_damaged_and_missing_payloads_that_were_never_read()
     {
         _database.Damage(Event("p", 3), 25);
         _database.Sql($"DELETE FROM {_database.Table} WHERE {Event("p", 4)}");
@@ -100,7 +100,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_writer_elsewhere_that_has_in_memory_what_was_put_aside_is_fenced()
+    public void A_writer_that_has_cached_entries_which_another_node_quarantines_is_fenced()
     {
         using var writer = _database.Open();
         var epoch = writer.Acquire(ObjectId(1));
@@ -113,7 +113,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_setting_that_cannot_be_read_stops_the_node_and_is_named()
+    public void A_damaged_setting_makes_opening_the_store_fail_with_an_error_that_names_the_event()
     {
         _database.Damage("persistence_id = 'hhs-table' AND sequence_number = 2", 20);
         var thrown = Assert.Throws<JournalException>(() => _database.Open().Dispose());

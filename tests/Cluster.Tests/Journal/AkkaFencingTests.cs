@@ -27,7 +27,7 @@ public abstract class AkkaFencingTests : FencingContract, IDisposable
     protected override IJournal New => _new;
 
     [Fact]
-    public void What_is_refused_leaves_no_payload_in_the_database()
+    public void A_fenced_append_leaves_no_payload_in_the_database()
     {
         var (first, second) = (_old.Acquire(ObjectId(1)), _old.Acquire(ObjectId(2)));
         _new.Acquire(ObjectId(2));
@@ -36,7 +36,7 @@ public abstract class AkkaFencingTests : FencingContract, IDisposable
     }
 
     [Fact]
-    public async Task Of_two_that_race_the_one_that_acquired_last_writes()
+    public async Task Of_two_racing_writers_only_the_one_that_acquired_the_object_last_can_write()
     {
         const int rounds = 10;
         using var together = new Barrier(2);

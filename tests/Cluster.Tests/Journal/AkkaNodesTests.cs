@@ -21,7 +21,7 @@ public sealed class AkkaNodesTests : IDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_node_of_its_own_keeps_what_it_acknowledged_however_it_is_stopped()
+    public async Task A_single_node_that_is_stopped_while_writing_keeps_every_acknowledged_write()
     {
         Model.Hashing.ContentHash id;
         var acknowledged = new List<string>();
@@ -55,7 +55,7 @@ public sealed class AkkaNodesTests : IDisposable
     }
 
     [Fact]
-    public void A_file_is_no_store_for_a_cluster()
+    public void A_SQLite_file_is_refused_as_the_store_of_a_cluster()
     {
         var settings = Settings with { Identity = SecretKey.Generate(SystemRandom.Instance) };
         Assert.Contains("by only one process", Assert.Throws<ConfigurationException>(() => ClusterNode.Join(settings)).Message, StringComparison.Ordinal);
@@ -68,7 +68,7 @@ public sealed class AkkaNodesTests : IDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Callers_that_hold_all_threads_of_the_dispatcher_are_answered()
+    public async Task Store_calls_complete_even_if_their_callers_block_all_threads_of_the_dispatcher()
     {
         using var journal = _sqlite.Open();
         journal.Append([.. Enumerable.Range(0, 50).Select(i => new ObjectBatch(ObjectId(i), [Entry("first")]))]);

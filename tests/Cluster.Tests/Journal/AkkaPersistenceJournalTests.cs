@@ -18,7 +18,7 @@ public abstract class AkkaPersistenceJournalTests(AkkaDatabase database) : Share
     }
 
     [Fact]
-    public void A_table_that_was_changed_often_is_written_anew_and_read_as_before()
+    public void The_settings_table_is_compacted_after_many_changes_and_keeps_its_values()
     {
         using var other = database.Open();
         other.PutSetting("other", "1"u8.ToArray());
@@ -34,7 +34,7 @@ public abstract class AkkaPersistenceJournalTests(AkkaDatabase database) : Share
     }
 
     [Fact]
-    public void The_database_takes_a_number_of_a_stream_once()
+    public void The_database_has_a_unique_index_on_persistence_id_and_sequence_number()
     {
         Journal.Append(ObjectId(1), Entry("a"));
         Assert.Equal("persistence_id,sequence_number", database.UniqueColumns);

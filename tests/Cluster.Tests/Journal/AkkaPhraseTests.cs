@@ -43,10 +43,10 @@ public sealed class AkkaOnPostgresPhraseTests(SharedPostgres shared) : PhraseCon
     }
 
     [Fact]
-    public void Two_nodes_that_first_need_a_person_at_once_make_one() => AssertOnePersonForTwoNodes();
+    public void Two_nodes_that_create_the_users_identity_at_the_same_time_end_with_one_identity() => AssertOnePersonForTwoNodes();
 
     [Fact]
-    public void A_node_that_has_not_heard_of_the_cleaning_loses_no_write()
+    public void A_node_loses_no_write_after_another_node_has_purged_the_recovery_phrase_from_the_store()
     {
         using IJournal setter = Open(), creator = Open();
         new PhraseTraces(SecretKey.Generate(SystemRandom.Instance), Identity).WriteAsReleased(Store, isForgotten: true);

@@ -6,7 +6,7 @@ public sealed class StoredEventSerializerTests
 {
     // The store's actor system inherits the app's configuration, and with it the cluster's serializers. Each stored event has the identifier.
     [Fact]
-    public void Stored_events_keep_their_identifier_and_no_serializer_of_the_cluster_has_it()
+    public void Stored_events_keep_their_serializer_id_and_it_differs_from_that_of_cluster_messages()
     {
         using var database = new AkkaSqlite();
         using var journal = new JournalSystem(database.Settings.In(database.Settings.Config.WithFallback(ClusterNode.Reference)));

@@ -20,7 +20,7 @@ public sealed partial class ClusterOutageTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(StoreKind.Postgres)]
     [InlineData(StoreKind.AkkaPersistence)]
-    public async Task No_node_ends_and_no_acknowledged_write_is_lost_or_doubled(StoreKind kind)
+    public async Task A_database_outage_stops_no_cluster_node_and_loses_or_duplicates_no_acknowledged_write(StoreKind kind)
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();

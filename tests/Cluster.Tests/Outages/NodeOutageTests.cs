@@ -18,7 +18,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Serve_outlasts_it_and_counts_each_acknowledged_write_once()
+    public async Task Serve_survives_a_database_outage_and_counts_each_acknowledged_write_once()
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
         using var data = new DataFolder();
@@ -45,7 +45,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     [InlineData(StoreKind.PostgresOfTwoHosts)]
     [InlineData(StoreKind.AkkaPersistence)]
     [Trait("Category", "Long")]
-    public async Task Calls_fail_meanwhile_and_then_the_node_is_ready_and_takes_what_a_peer_wrote_without_being_asked(StoreKind kind)
+    public async Task Calls_fail_during_a_database_outage_and_afterwards_the_node_recovers_and_stores_a_peers_writes(StoreKind kind)
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
         // The first store of a process opens slowly, and on a busy machine the node would give up on it.
@@ -75,7 +75,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     [InlineData(StoreKind.Postgres, false)]
     [InlineData(StoreKind.Postgres, true)]
     [InlineData(StoreKind.AkkaPersistence, false)]
-    public async Task A_node_that_is_stopped_meanwhile_does_not_wait_for_the_database(StoreKind kind, bool isByItsSystem)
+    public async Task A_node_stopped_during_an_outage_does_not_wait_for_the_database(StoreKind kind, bool isByItsSystem)
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
         await using var node = await HhsNode.StartAsync(Settings(kind, proxy, giveUpAfter: "1h"), Silent, Cancel);
@@ -90,7 +90,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_store_as_a_relay_sees_it_waits_until_the_database_is_back()
+    public async Task The_outage_tolerant_store_retries_a_write_until_the_database_is_back()
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
         using var journal = JournalStore.Open(Settings(StoreKind.Postgres, proxy, giveUpAfter: "1ms").Journal, directory: null);

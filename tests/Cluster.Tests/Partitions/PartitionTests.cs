@@ -13,7 +13,7 @@ namespace Hhs.Cluster.Tests.Partitions;
 public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<PartitionCluster>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_minority_that_reaches_neither_the_others_nor_the_database_acknowledges_nothing_and_ends()
+    public async Task A_node_cut_off_from_the_cluster_and_the_database_acknowledges_no_new_write_and_exits()
     {
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
@@ -27,7 +27,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_minority_that_thinks_itself_well_and_reaches_the_database_is_refused_by_it()
+    public async Task The_database_fences_a_node_that_is_cut_off_from_the_cluster_but_still_writes()
     {
         await cluster.WholeAsync(slow: 2);
         await using var load = await PartitionLoad.StartAsync(cluster);
@@ -46,7 +46,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_hears_and_is_not_heard_ends()
+    public async Task A_node_that_can_receive_but_not_send_exits_and_the_majority_takes_over()
     {
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
@@ -59,7 +59,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_link_that_flaps_faster_than_the_detector_puts_nobody_out()
+    public async Task Network_cuts_shorter_than_the_failure_detectors_timeout_remove_no_node()
     {
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
@@ -78,7 +78,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_database_that_is_away_costs_no_node_its_place()
+    public async Task An_unreachable_database_removes_no_node_from_the_cluster()
     {
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);
@@ -100,7 +100,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_was_paused_acknowledges_nothing_that_is_not_in_the_log_and_ends()
+    public async Task A_paused_node_acknowledges_only_stored_writes_and_exits_after_it_resumes()
     {
         await cluster.WholeAsync();
         await using var load = await PartitionLoad.StartAsync(cluster);

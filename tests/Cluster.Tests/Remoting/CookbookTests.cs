@@ -13,7 +13,7 @@ public sealed partial class CookbookTests
     private static readonly string Page = Repository.Tests.Repository.Read("docs/operations/cluster-tls.md");
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Its_commands_make_certificates_that_a_node_takes_and_its_revocation_works()
+    public async Task The_manuals_commands_create_a_certificate_that_a_node_accepts_and_that_can_be_revoked()
     {
         Platform.NeedsLinux("the page is for bash and OpenSSL");
         string folder = Directory.CreateTempSubdirectory("hhs-cookbook").FullName;
@@ -33,7 +33,7 @@ public sealed partial class CookbookTests
     }
 
     [Fact]
-    public void Its_settings_are_keys_that_exist()
+    public void The_settings_on_the_manuals_TLS_page_all_exist()
     {
         string[] blocks = [.. Blocks("hocon")];
         Assert.NotEmpty(blocks);

@@ -15,7 +15,7 @@ public sealed class NodeCertificateTests : IDisposable
     private readonly Certificates _ours = new(), _others = new("other");
 
     [Fact]
-    public async Task Nodes_of_one_authority_let_one_another_in_and_speak_no_old_TLS()
+    public async Task Nodes_with_certificates_of_one_authority_accept_each_other_and_use_TLS_1_3()
     {
         var (server, client, protocol) = await MeetAsync(new(_ours.For("one")), new(_ours.For("two", uses: [ForServers, ForClients])));
         Assert.Null(server);
@@ -31,7 +31,7 @@ public sealed class NodeCertificateTests : IDisposable
     [InlineData("revoked", "is revoked")]
     [InlineData("another name", "has none of the names")]
     [InlineData("no certificate", "shows no certificate")]
-    public async Task A_stranger_is_refused_at_either_end(string what, string why)
+    public async Task An_invalid_or_missing_certificate_is_refused_by_both_server_and_client(string what, string why)
     {
         var mine = _ours.For("mine", names: ["127.0.0.1"]) with { Names = ["127.0.0.1", "node.hhs.example"], Revoked = new HashSet<string> { "2A" } };
         var (calls, called) = (Certificate(ForClients), Certificate(ForServers));
@@ -51,7 +51,7 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_that_a_certificate_names_is_fetched()
+    public async Task URLs_in_a_peers_certificate_are_never_fetched()
     {
         using var trap = new TcpListener(IPAddress.Loopback, 0);
         trap.Start();
@@ -64,7 +64,7 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
-    public void A_certificate_that_others_would_refuse_and_files_that_do_not_fit_are_refused_at_start()
+    public void An_invalid_own_certificate_or_mismatched_files_are_refused_at_startup()
     {
         var good = _ours.For("good");
         Refused(good with { Certificate = "nowhere.pem", Key = "nowhere.pem" }, "hhs.cluster.tls.certificate: nowhere.pem cannot be read");
@@ -84,7 +84,7 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
-    public void A_renewal_that_cannot_be_used_is_told_once_and_taken_up_when_it_can_although_no_file_is_newer()
+    public void An_unusable_renewed_certificate_is_logged_once_and_is_used_after_a_repair_that_keeps_the_file_time()
     {
         var told = new List<string>();
         var node = new NodeCertificate(_ours.For("mended", days: (-1, 10)), warn: told.Add);
@@ -109,7 +109,7 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_renewed_certificate_and_a_second_authority_count_from_the_next_connection_on()
+    public async Task A_renewed_certificate_and_an_added_authority_apply_from_the_next_connection()
     {
         var node = new NodeCertificate(_ours.For("node", days: (-1, 10)));
         var before = node.NotAfter;
@@ -139,11 +139,11 @@ public sealed class NodeCertificateTests : IDisposable
     [InlineData("""hhs.cluster.tls.names = ["a.example"]""", "mean nothing without")]
     [InlineData("""hhs.cluster.tls { certificate = "node.pem", ca = "ca.pem", revoked = ["the second"] }""", "'the second' is not a serial number")]
     [InlineData("""hhs.cluster.tls { certificat = "node.pem" }""", "hhs.cluster.tls.certificat is not a setting: cluster.conf")]
-    public void Half_a_configuration_is_refused(string text, string why) =>
+    public void An_incomplete_or_invalid_TLS_configuration_is_refused(string text, string why) =>
         Assert.Contains(why, Assert.Throws<ConfigurationException>(() => ClusterNode.Configure(ConfigurationFactory.ParseString(text))).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Serial_numbers_are_taken_as_they_are_printed_anywhere()
+    public void Revoked_serial_numbers_are_parsed_with_colons_leading_zeros_and_either_case()
     {
         var read = ClusterTlsSettings.FromConfig(ConfigurationFactory.ParseString("""hhs.cluster.tls { certificate = "node.pem", ca = "ca.pem", revoked = ["00:2a", "0FF", "0"] }"""));
         Assert.Equal(["0", "2A", "FF"], read!.Revoked.Order(StringComparer.Ordinal));
@@ -151,7 +151,7 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
-    public void Files_can_be_in_the_home_folder()
+    public void A_tilde_in_a_certificate_path_expands_to_the_home_folder()
     {
         var read = ClusterTlsSettings.FromConfig(ConfigurationFactory.ParseString("""hhs.cluster.tls { certificate = "~/node.pem", ca = "~/ca.pem" }"""));
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);

@@ -6,7 +6,7 @@ namespace Hhs.Cluster.Tests.Remoting;
 public sealed class RefusalsTests
 {
     [Fact]
-    public void The_same_is_said_once_a_minute_with_the_number_of_those_before()
+    public void A_repeated_TLS_refusal_is_logged_once_a_minute_and_suppressed_ones_are_counted()
     {
         var (said, clock) = (new List<string>(), new Clock());
         var refusals = new RefusalLog(said.Add, clock);
@@ -19,7 +19,7 @@ public sealed class RefusalsTests
     }
 
     [Fact]
-    public void So_many_different_things_are_said_in_a_minute_and_no_more()
+    public void The_number_of_distinct_TLS_refusals_logged_per_minute_is_limited()
     {
         var (said, clock) = (new List<string>(), new Clock());
         var refusals = new RefusalLog(said.Add, clock);

@@ -20,7 +20,7 @@ public sealed class TlsAssociationTests : IAsyncDisposable
     private readonly List<SslStream> _streams = [];
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_was_said_before_leaving_arrives_whole_and_in_order()
+    public async Task Data_written_before_a_graceful_close_arrives_complete_and_in_order()
     {
         var (one, other) = await PairAsync();
         using var heard = new Heard();
@@ -37,7 +37,7 @@ public sealed class TlsAssociationTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_other_does_not_take_is_kept_up_to_a_bound_and_no_further()
+    public async Task The_send_buffer_is_bounded_while_the_receiver_does_not_read()
     {
         var (one, other) = await PairAsync();   // nobody listens there
         var payload = ByteString.CopyFrom(new byte[1024 * 1024]);

@@ -18,7 +18,7 @@ public sealed class TlsTests : IDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Two_nodes_join_under_TLS_and_use_each_others_objects_and_nobody_else_gets_anything()
+    public async Task Two_nodes_form_a_cluster_over_TLS_and_clients_without_a_valid_certificate_are_refused()
     {
         await using var cluster = new TestCluster();
         await cluster.AddAsync(config: Heard(_ours.For("one")));
@@ -52,7 +52,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_is_called_with_a_bad_certificate_does_not_bring_down_the_one_that_calls()
+    public async Task A_node_keeps_running_after_it_connects_to_a_server_with_an_untrusted_certificate()
     {
         await using var cluster = new TestCluster();
         await cluster.AddAsync(config: Heard(_ours.For("one")));
@@ -78,7 +78,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Strangers_who_say_nothing_hold_so_many_places_and_nodes_get_in_when_they_are_gone()
+    public async Task Pending_TLS_handshakes_are_limited_and_a_node_can_join_after_the_silent_clients_disconnect()
     {
         await using var cluster = new TestCluster();
         await cluster.AddAsync(config: Heard(_ours.For("one")));
@@ -105,7 +105,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_lost_its_connection_is_found_again()
+    public async Task A_new_node_can_join_over_TLS_after_another_has_left()
     {
         await using var cluster = new TestCluster();
         await cluster.AddAsync(config: Heard(_ours.For("one")));
@@ -122,7 +122,7 @@ public sealed class TlsTests : IDisposable
     [InlineData(false, "10.0.0.1:4053", "must be 'akka.tcp://SYSTEM@HOST:PORT'")]
     [InlineData(false, "akka.tcp://hhs@10.0.0.1", "is not an address")]
     [InlineData(true, "akka.ssl.tcp://10.0.0.1:4053", "is not an address")]
-    public async Task A_seed_node_of_the_other_scheme_is_refused_at_start_with_the_right_form(bool tls, string seed, string why)
+    public async Task A_seed_address_with_a_wrong_scheme_or_format_is_refused_at_startup(bool tls, string seed, string why)
     {
         var config = ConfigurationFactory.ParseString($"akka.cluster.seed-nodes = [\"{seed}\"]\n{(tls ? Certificates.Hocon(_ours.For("one")) : "")}").WithFallback(TestCluster.Hasty);
         var settings = new HhsSettings { Store = new SharedStore().Open(), Identity = Model.Identity.SecretKey.Generate(SystemRandom.Instance) };
@@ -132,7 +132,7 @@ public sealed class TlsTests : IDisposable
     [Theory]
     [InlineData(true, "akka.ssl.tcp://shop@10.0.0.2:4053")]
     [InlineData(false, "akka.tcp://shop@10.0.0.2:4053")]
-    public void Seeds_of_ours_get_the_right_scheme_by_themselves(bool tls, string seed)
+    public void Seeds_in_hhs_settings_get_the_Akka_scheme_that_matches_the_TLS_setting(bool tls, string seed)
     {
         var config = ClusterNode.Configure(ConfigurationFactory.ParseString($"hhs.cluster {{ listen = \"10.0.0.1:4053\", seeds = [\"10.0.0.2:4053\"] }}\n{(tls ? Certificates.Hocon(_ours.For("one")) : "")}"), "shop");
         Assert.Equal([seed], config.GetStringList("akka.cluster.seed-nodes"));
@@ -142,7 +142,7 @@ public sealed class TlsTests : IDisposable
     [Theory]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl = on", "akka.remote.dot-netty.tcp.enable-ssl")]
     [InlineData("akka.remote.enabled-transports = [\"akka.remote.other\"]", "akka.remote.enabled-transports")]
-    public void Another_way_to_the_port_is_refused(string text, string key) =>
+    public void Akkas_own_SSL_setting_and_other_transports_are_refused(string text, string key) =>
         Assert.Contains(key, Assert.Throws<ConfigurationException>(() => ClusterNode.Configure(ConfigurationFactory.ParseString(text))).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -153,7 +153,7 @@ public sealed class TlsTests : IDisposable
     [InlineData("::1", false, null)]
     [InlineData("localhost", false, null)]
     [InlineData("10.0.0.1", true, null)]
-    public async Task An_open_port_is_said_loudly(string host, bool tls, string? said)
+    public async Task Listening_beyond_loopback_without_TLS_causes_a_warning(string host, bool tls, string? said)
     {
         // A system without a port, so that nothing is opened for this.
         string text = $"akka {{ actor.provider = local, loglevel = OFF, stdout-loglevel = OFF }}\nakka.remote.dot-netty.tcp.hostname = \"{host}\"\n{(tls ? Certificates.Hocon(_ours.For("one")) : "")}";

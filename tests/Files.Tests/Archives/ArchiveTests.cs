@@ -15,7 +15,7 @@ namespace Hhs.Files.Tests.Archives;
 public sealed class ArchiveTests : Scratch
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_go_into_another_store_with_whom_they_are_judged_by()
+    public async Task An_archive_carries_an_object_and_its_permissions_object_to_another_store()
     {
         var team = await Node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         await team.GrantAsync(Node.KeyId, "write");
@@ -33,7 +33,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_line_has_room_for_the_longest_header()
+    public async Task The_archive_reader_accepts_the_longest_valid_entry_header()
     {
         string names = string.Join(',', Enumerable.Range(0, Limits.PrevEntryHashesReadMax).Select(i => $"\"{ContentHash.Of(BitConverter.GetBytes(i))}\":\"\""));
         var lines = new ArchiveLines(new MemoryStream(Encoding.UTF8.GetBytes($"{{\"header\":{{{names}}}}}\n")));
@@ -41,7 +41,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_damaged_archive_says_what_was_taken_and_a_better_copy_brings_the_rest()
+    public async Task Importing_a_damaged_archive_reports_the_stored_entries_and_an_intact_copy_adds_the_rest()
     {
         var set = await Node.Objects.CreateAsync<SetHandle>();
         for (int i = 0; i < 400; i++) await set.AddAsync($"element {i}");
@@ -72,7 +72,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_the_rules_of_an_object_refuse_is_refused_from_a_file_too()
+    public async Task Import_refuses_an_invalid_entry_and_a_create_entry_that_does_not_match_the_object_id()
     {
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "x" }, forOriginals: false), Position.Empty);
         var wrong = Entry.Make(Literal.Map.Of(("action", "explode")), [create.Hash]);
@@ -88,7 +88,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_entry_waits_for_one_that_a_repaired_store_has_had_again_since()
+    public async Task Entries_that_depend_on_a_later_entry_of_the_archive_are_imported()
     {
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "lists", ContentType = SetType.Id, AcceptUpdateForDeleted = true }), Position.Empty);
         var list = Entry.Make(SetPayloads.Add(SetPayloads.Create(new SetOptions { Seed = "list" })), [create.Hash]);
@@ -103,7 +103,7 @@ public sealed class ArchiveTests : Scratch
     [Theory(Timeout = Hang.Test)]
     [InlineData(11_000, 1)]
     [InlineData(40, 1_000_000)]
-    public async Task What_waits_for_an_entry_that_never_comes_is_bounded(int count, int size)
+    public async Task Import_stops_when_too_many_entries_wait_for_a_missing_predecessor(int count, int size)
     {
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "x" }, forOriginals: false), Position.Empty);
         var waiting = Enumerable.Range(0, count).Select(i => Entry.Make(SetPayloads.Add($"{i}{new string('x', size)}"), [ContentHash.Of("nowhere"u8)]));
@@ -115,7 +115,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_of_a_type_that_is_not_known_are_carried_unread()
+    public async Task Objects_of_an_unknown_type_can_be_imported_and_exported()
     {
         var create = Entry.Make(Literal.Map.Of(("action", "create"), ("type", "acme/poll_v1"), ("seed", "x")), Position.Empty);
         var vote = Entry.Make(Literal.Map.Of(("action", "vote"), ("for", "pizza")), [create.Hash]);
@@ -125,7 +125,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_of_the_original_s_types_keeps_the_rules_that_it_has()
+    public async Task An_archive_keeps_the_TypeScript_version_of_an_object_and_an_unknown_version_is_refused()
     {
         foreach (string rules in new[] { "662b96b", "662b96b?", "d3c0937" })
         {
@@ -153,7 +153,7 @@ public sealed class ArchiveTests : Scratch
 
     // Of ten thousand objects each took as long as all their names.
     [Fact(Timeout = Hang.Test)]
-    public async Task The_names_in_a_store_are_read_once_however_many_objects_go_out_or_come_in()
+    public async Task Archive_export_and_import_read_the_names_of_the_store_only_once()
     {
         var ids = new List<ContentHash>();
         for (int i = 0; i < 20; i++) ids.Add((await (await Node.MapAsync<int>($"map {i}")).RecordAsync()).Id);
@@ -195,7 +195,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Other_files_are_no_archives()
+    public async Task CSV_empty_and_unrelated_gzip_files_are_not_recognized_as_archives()
     {
         Assert.False(ArchiveFiles.IsArchive(Write("a.csv", "a,b\n")));
         Assert.False(ArchiveFiles.IsArchive(Write("empty", "")));

@@ -35,7 +35,7 @@ public sealed class SpellingTests
     [InlineData("-", null, null)]
     [InlineData("--5", null, null)]
     [InlineData("", null, null)]
-    public void A_number_is_read_by_its_decimal_mark(string text, double? withPoint, double? withComma)
+    public void A_number_is_parsed_according_to_the_given_decimal_mark(string text, double? withPoint, double? withComma)
     {
         Assert.Equal(withPoint, NumberSpelling.TryRead(text, '.', out double point) ? point : null);
         Assert.Equal(withComma, NumberSpelling.TryRead(text, ',', out double comma) ? comma : null);
@@ -53,7 +53,7 @@ public sealed class SpellingTests
     [InlineData(123456789012345)]
     [InlineData(1.5e18)]
     [InlineData(1e21)]
-    public void A_number_that_is_written_can_be_read_in_one_way_alone(double number)
+    public void An_exported_number_parses_to_the_same_value_and_is_never_ambiguous(double number)
     {
         foreach (char mark in ".,")
         {
@@ -84,7 +84,7 @@ public sealed class SpellingTests
     [InlineData("1.2.3.4", null, null)]
     [InlineData("12 Main Street", null, null)]
     [InlineData("２０24-12-31", "2024-12-31", "2024-12-31")]
-    public void A_date_is_read_by_the_order_of_day_and_month(string text, string? dayFirst, string? monthFirst)
+    public void A_date_is_parsed_according_to_the_given_order_of_day_and_month(string text, string? dayFirst, string? monthFirst)
     {
         Assert.Equal(dayFirst, DateSpelling.Read(text, dayFirst: true));
         Assert.Equal(monthFirst, DateSpelling.Read(text, dayFirst: false));
@@ -112,7 +112,7 @@ public sealed class SpellingTests
     [InlineData("[1]")]
     [InlineData("'12")]
     [InlineData("''=1")]
-    public void What_a_spreadsheet_would_take_for_something_else_is_marked_as_text(string text)
+    public void Text_that_a_spreadsheet_would_reinterpret_is_exported_with_a_leading_apostrophe(string text)
     {
         Assert.Equal("'" + text, CellText.Write(text));
         Assert.Equal(text, CellText.Read(CellText.Write(text)));
@@ -125,7 +125,7 @@ public sealed class SpellingTests
     [InlineData("2024-12-31")]
     [InlineData("12 kg")]
     [InlineData("a=b")]
-    public void Other_texts_stay_as_they_are(string text)
+    public void Ordinary_text_is_exported_without_a_leading_apostrophe(string text)
     {
         Assert.Equal(text, CellText.Write(text));
         Assert.Equal(text, CellText.Read(text));
@@ -141,5 +141,5 @@ public sealed class SpellingTests
     [InlineData("10-20 kg", "10-20 kg")]
     [InlineData("1.2.3.4 €", "1.2.3.4 €")]
     [InlineData("1,,2 \0\ud800", "1,,2 \0\ud800")]
-    public void A_unit_is_left_out_only_beside_a_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
+    public void A_currency_or_unit_is_stripped_only_from_a_valid_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
 }

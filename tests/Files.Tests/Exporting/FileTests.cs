@@ -9,7 +9,7 @@ public sealed class FileTests : Scratch
 {
     [Fact(Timeout = Hang.Test)]
     [UnsupportedOSPlatform("windows")]
-    public async Task A_link_and_the_rights_of_the_file_behind_it_stay()
+    public async Task Export_through_a_symbolic_link_keeps_the_link_and_the_file_mode()
     {
         Platform.NeedsUnix("file modes and links");
         var set = await Node.Objects.CreateAsync<GrowSetHandle>();
@@ -22,7 +22,7 @@ public sealed class FileTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_pipe_or_a_device_is_refused_and_stays()
+    public async Task Export_to_a_named_pipe_is_refused_and_leaves_the_pipe_in_place()
     {
         Platform.NeedsUnix("mkfifo");
         var set = await Node.Objects.CreateAsync<GrowSetHandle>();

@@ -19,7 +19,7 @@ public sealed class RoundTripTests : Scratch
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Files))]
-    public async Task Elements_of_any_kind_come_back(string file)
+    public async Task Set_elements_of_any_kind_survive_an_export_and_import(string file)
     {
         Literal[] values = [5, -1.5, 1.234, 1e300, 1234567890123456, true, new Literal.Array(1, "2"), Literal.Map.Of(("a", "b")), Literal.Map.Empty];
         foreach (Literal[] elements in (Literal[][])[Odd, values, [.. Odd, .. values], ["milk"], ["1.10", "2.20"], [1.234]])
@@ -34,7 +34,7 @@ public sealed class RoundTripTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_of_a_list_are_rows_in_its_order()
+    public async Task List_items_are_exported_as_rows_in_list_order()
     {
         var steps = await Node.ListAsync<Dictionary<string, string>>("recipe");
         foreach (string step in (string[])["mix", "bake", "eat"]) await steps.AddAsync(new() { ["step"] = step });
@@ -44,7 +44,7 @@ public sealed class RoundTripTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_text_is_written_as_it_is_and_a_list_in_its_order()
+    public async Task A_text_is_exported_unchanged_and_a_sequence_in_its_order()
     {
         var text = await Node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "=1+1, \"Käse\"\n007\n");
@@ -58,7 +58,7 @@ public sealed class RoundTripTests : Scratch
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Files))]
-    public async Task Records_with_names_come_back_in_their_order(string file)
+    public async Task Log_records_survive_an_export_and_import_in_their_order(string file)
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         foreach (var (i, odd) in Odd.Index()) await log.AppendAsync(Literal.Map.Of(("n", i), ("odd", odd), ("=x", 1.5), ("2024", i % 2 == 0 ? odd : i)));
@@ -71,7 +71,7 @@ public sealed class RoundTripTests : Scratch
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Files))]
-    public async Task Items_of_an_app_come_back_and_are_the_same_to_it(string file)
+    public async Task Typed_map_items_survive_an_export_and_import(string file)
     {
         var things = await Node.MapAsync<Thing>("things");
         var odd = Odd.Select((text, i) => KeyValuePair.Create($"k{i}", new Thing(((Literal.String)text).Value, 1.10m + i, long.MaxValue - i, i % 3 == 0 ? null : i % 3 == 1, new(2024, 1, 1 + (i % 20), 10, 0, 0), [$"{i}"], i % 2 == 0 ? null : "x"))).ToArray();
@@ -86,7 +86,7 @@ public sealed class RoundTripTests : Scratch
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Files))]
-    public async Task Items_that_are_values_come_back(string file)
+    public async Task A_map_of_integers_survives_an_export_and_import(string file)
     {
         var counts = await Node.MapAsync<int>("counts");
         await counts.PutAsync([new("a", 1), new("b", 2)]);
@@ -97,7 +97,7 @@ public sealed class RoundTripTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task For_a_spreadsheet_with_decimal_commas_it_is_written_with_them()
+    public async Task Export_with_decimal_commas_uses_semicolons_as_separators()
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         await log.AppendAsync(Literal.Map.Of(("a", 1.5), ("b", "x")));
@@ -106,7 +106,7 @@ public sealed class RoundTripTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task One_that_fails_leaves_the_file_that_was_there()
+    public async Task A_failed_export_leaves_the_existing_file_unchanged()
     {
         Write("x.csv", "precious");
         var counter = await Node.Objects.CreateAsync<CounterHandle>();

@@ -21,11 +21,12 @@ public sealed class BoundsTests
 
     [Theory]
     [MemberData(nameof(TooLarge), DisableDiscoveryEnumeration = true)]
-    public void What_is_too_large_is_refused_by_name(string name, string text, string cause) => Assert.StartsWith(cause, Refused(File(text, name)).Cause, StringComparison.Ordinal);
+    public void An_oversized_cell_line_or_JSON_value_is_refused_with_the_exceeded_limit(string name, string text, string cause) =>
+        Assert.StartsWith(cause, Refused(File(text, name)).Cause, StringComparison.Ordinal);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void What_is_large_as_a_whole_is_read()
+    public void The_size_limits_apply_to_each_cell_and_line_and_not_to_the_whole_file()
     {
         string half = Cell[1..];
         Assert.Single(Rows($"id,x,y,z\n1,{half},{half},{half}\n"));
@@ -34,7 +35,7 @@ public sealed class BoundsTests
     }
 
     [Fact]
-    public void A_message_quotes_no_more_than_a_few_words()
+    public void Import_messages_stay_short_for_very_long_values()
     {
         string odd = new('1', 100_000);
         foreach (string text in (string[])[$"id,'{odd}\n1,2\n2,3\n", $"{odd}.5,{odd}\n1,2\n", $"id,x\n1,5\n2,6\n3,{odd}x\n"])

@@ -14,7 +14,7 @@ public sealed class JsonTests
     [InlineData("{\"id\":\"1\",\"name\":\"Ann\",\"price\":1.5}\n{\"id\":\"2\",\"name\":\"Bob\",\"price\":12}\n")]
     [InlineData("{\"id\":\"1\",\"name\":\"Ann\",\"price\":1.5}\n// Bob\n{\"id\":\"2\",\"name\":\"Bob\",\"price\":12}\n")]
     [InlineData("\n{\"id\":\"1\",\"name\":\"Ann\",\"price\":1.5}\r\n\r\n{\"id\":\"2\",\"name\":\"Bob\",\"price\":12}")]
-    public void An_array_and_lines_read_the_same_whatever_the_file_is_called(string text)
+    public void JSON_arrays_and_JSON_Lines_give_the_same_rows_for_any_JSON_file_extension(string text)
     {
         foreach (string name in (string[])["a.json", "a.jsonl", "a.ndjson"])
         {
@@ -28,18 +28,18 @@ public sealed class JsonTests
     [InlineData("[1,2]", "1", "2")]
     [InlineData(" [ \"a\" , true ]", "\"a\"", "true")]
     [InlineData("[1]\n[2]\n", "[1]", "[2]")]
-    public void Values_are_known_to_be_JSON_by_their_content(string text, params string[] rows)
+    public void JSON_is_detected_by_content_when_there_is_no_file_extension(string text, params string[] rows)
     {
         Assert.Equal(rows, Rows(File(text, "standard input"), valueName: "record"));
         Assert.Equal(["""{"[id]":1,"[name]":"Ann"}"""], Rows(File("[id],[name]\n1,Ann\n", "standard input")));
     }
 
     [Fact]
-    public void A_number_that_would_change_is_a_text_and_null_is_kept() =>
+    public void A_number_that_would_lose_digits_becomes_text_and_null_is_kept() =>
         Assert.Equal(["""{"a":"12345678901234567890","b":{"null":true},"c":[{"null":true}]}"""], Rows(File("""[{"a":12345678901234567890,"b":null,"c":[null]}]""", "a.json")));
 
     [Fact]
-    public void A_damaged_line_costs_itself_alone_and_a_damaged_array_the_file()
+    public void An_invalid_line_of_JSON_Lines_is_skipped_but_an_invalid_JSON_array_fails_the_whole_file()
     {
         string[] rows = Rows(File("{\"a\":1}\n{\"a\":2}\n{\"a\":", "log.jsonl"));
         Assert.Equal(2, rows.Count(row => row.StartsWith("{\"a\":", StringComparison.Ordinal)));
@@ -49,8 +49,10 @@ public sealed class JsonTests
     }
 
     [Fact]
-    public void A_fence_of_markdown_is_named() => Assert.Contains("```", Refused(File("```json\n[{\"a\":1}]\n```\n", "a.json")).Cause, StringComparison.Ordinal);
+    public void JSON_in_a_Markdown_code_fence_is_refused_with_a_message_about_the_fence() =>
+        Assert.Contains("```", Refused(File("```json\n[{\"a\":1}]\n```\n", "a.json")).Cause, StringComparison.Ordinal);
 
     [Fact]
-    public void Rows_within_a_value_are_named() => Assert.Contains("rows in its 'items'", Refused(File("""{"total":1,"items":[{"a":1}]}""", "a.json")).Cause, StringComparison.Ordinal);
+    public void JSON_with_rows_nested_in_a_property_is_refused_and_the_message_names_the_property() =>
+        Assert.Contains("rows in its 'items'", Refused(File("""{"total":1,"items":[{"a":1}]}""", "a.json")).Cause, StringComparison.Ordinal);
 }

@@ -12,7 +12,7 @@ public sealed class QuoteTests
     [InlineData(""" "C:\files\" """, "C:\\files\\")]
     [InlineData(""" "\\server\files\" """, "\\\\server\\files\\")]
     [InlineData("\"say \\\"\"hi\\\"\"\"", "say \\\"hi\\\"")]
-    public void A_backslash_guards_a_quote_only_where_the_file_is_no_good_CSV_otherwise(string cell, string value)
+    public void A_backslash_escapes_a_quote_only_if_the_file_is_otherwise_invalid_CSV(string cell, string value)
     {
         foreach (char mark in ",;\t")
         {
@@ -23,7 +23,7 @@ public sealed class QuoteTests
     }
 
     [Fact]
-    public void A_missing_quote_that_joins_two_lines_is_told()
+    public void A_missing_quote_that_joins_two_lines_produces_a_warning()
     {
         var source = File("id,title\n1,Nail\n2,\"Vinyl\n3,\"Glue\"\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.StartsWith("line 3 has text behind a closing quote", Assert.Single(source.Notes), StringComparison.Ordinal);

@@ -28,7 +28,7 @@ public sealed class TableTests
     [InlineData("# Exported: today\n# by me\nid,name,price,due,\n1,Ann,1.5,2024-12-31,\n2,Bob,12.25,2025-01-02,\n")]
     [InlineData("```csv\nid,name,price,due\n1,Ann,1.5,2024-12-31\n2,Bob,12.25,2025-01-02\n```\n")]
     [InlineData("id,name,price,due\n1,Ann,1.5E+00,2024-12-31\n2,Bob,1.225E+01,2025-01-02\n")]
-    public void A_table_reads_the_same_however_it_is_saved(string text)
+    public void A_CSV_table_gives_the_same_rows_for_different_separators_encodings_and_layouts(string text)
     {
         Assert.Equal(Expected, Rows(text));
         Assert.Equal(Expected, Rows(File([.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)])));
@@ -38,7 +38,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Another_encoding_is_refused_by_line_and_read_when_it_is_named()
+    public void A_file_that_is_not_UTF_8_is_refused_with_the_line_number_and_read_with_the_Encoding_option()
     {
         byte[] western = Encoding.Latin1.GetBytes("id,name\n1,Ann\n2,Jörg Müller\n");
         var (cause, option) = Refused(File(western));
@@ -52,7 +52,7 @@ public sealed class TableTests
     [InlineData("id\tkm\n1\t1,234\n", "1,234", nameof(ImportOptions.Decimal))]
     [InlineData("id,due\n1,01/02/2024\n", "01/02/2024", nameof(ImportOptions.Dates))]
     [InlineData("1,Ann\n2,Bob\n", "'1' where the columns' names", nameof(ImportOptions.Header))]
-    public void What_can_be_read_in_two_ways_is_refused_with_the_line_and_the_option(string text, string cause, string option)
+    public void An_ambiguous_number_date_or_header_is_refused_with_the_line_and_the_option_to_set(string text, string cause, string option)
     {
         var refused = Refused(File(text));
         Assert.Contains(cause, refused.Cause, StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void An_option_decides()
+    public void Import_options_resolve_ambiguous_numbers_dates_and_headers()
     {
         Assert.Equal(["""{"id":1,"km":1234}"""], Rows("id;km\n1;1.234\n", new() { Decimal = DecimalMark.Comma }));
         Assert.Equal(["""{"id":1,"km":1.234}"""], Rows("id;km\n1;1.234\n", new() { Decimal = DecimalMark.Point }));
@@ -74,7 +74,7 @@ public sealed class TableTests
     [Theory]
     [InlineData("id;km;kg\n1;1.234;1,5\n", """{"id":1,"kg":1.5,"km":1234}""")]
     [InlineData("id,due,made\n1,01/02/2024,31/01/2024\n", """{"due":"2024-02-01","id":1,"made":"2024-01-31"}""")]
-    public void One_column_decides_for_the_others(string text, string row) => Assert.Equal([row], Rows(text));
+    public void An_unambiguous_column_determines_the_number_and_date_format_of_the_other_columns(string text, string row) => Assert.Equal([row], Rows(text));
 
     [Theory]
     [InlineData("01234", "99999", "zeros in front")]
@@ -83,7 +83,7 @@ public sealed class TableTests
     [InlineData("1.9", "1.10", "versions")]
     [InlineData("1.5", "1,5", "two decimal marks")]
     [InlineData("yes", "no", "words")]
-    public void A_column_with_one_value_that_is_no_number_has_texts(string one, string other, string why)
+    public void A_column_is_read_as_text_if_one_of_its_values_is_not_a_plain_number(string one, string other, string why)
     {
         Assert.NotEmpty(why);
         Assert.Equal([Json(("id", 1), ("x", one)), Json(("id", 2), ("x", other))], Rows($"id;x\n1;{one}\n2;{other}\n"));
@@ -102,7 +102,7 @@ public sealed class TableTests
     [InlineData("4711-1-2", "4711-1-3", "articles")]
     [InlineData("Vero", "Vero", "a name that is a word for true")]
     [InlineData("NaN", "null", "words for nothing")]
-    public void A_column_of_codes_has_texts_though_each_could_be_a_value(string one, string other, string why)
+    public void A_column_of_codes_stays_text_although_each_code_could_be_parsed_as_a_value(string one, string other, string why)
     {
         Assert.NotEmpty(why);
         Assert.Equal([Json(("id", 1), ("x", one)), Json(("id", 2), ("x", other))], Rows($"id;x\n1;{one}\n2;{other}\n"));
@@ -115,11 +115,11 @@ public sealed class TableTests
     [InlineData("15", "(12)", 15, -12)]
     [InlineData("(1.50)", "(2.50)", -1.5, -2.5)]
     [InlineData("1.234.567.890", "2", 1234567890, 2)]
-    public void What_can_be_a_code_is_a_number_beside_such_that_cannot(string one, string other, double first, double second) =>
+    public void A_value_that_could_be_a_code_is_read_as_a_number_if_its_column_is_clearly_numeric(string one, string other, double first, double second) =>
         Assert.Equal([Json(("id", 1), ("x", first)), Json(("id", 2), ("x", second))], Rows($"id;x\n1;{one}\n2;{other}\n"));
 
     [Fact]
-    public void Versions_are_dates_where_somebody_says_so_or_another_one_shows_it()
+    public void A_value_like_a_version_number_is_a_date_if_the_Dates_option_or_another_row_says_so()
     {
         Assert.Equal(["""{"due":"2010-02-01","id":1}"""], Rows("id,due\n1,1.2.10\n", new() { Dates = DateOrder.DayFirst }));
         Assert.Equal("""{"due":"2010-02-01","id":1}""", Rows("id,due\n1,1.2.10\n2,05.02.10\n")[0]);
@@ -129,17 +129,18 @@ public sealed class TableTests
     [InlineData("TRUE", "FALSE")]
     [InlineData("WAHR", "FALSCH")]
     [InlineData("true", "false")]
-    public void Truths_are_known_in_the_languages_of_spreadsheets(string yes, string no) => Assert.Equal(["""{"id":1,"x":true}""", """{"id":2,"x":false}"""], Rows($"id,x\n1,{yes}\n2,{no}\n"));
+    public void English_and_German_spreadsheet_booleans_are_recognized(string yes, string no) =>
+        Assert.Equal(["""{"id":1,"x":true}""", """{"id":2,"x":false}"""], Rows($"id,x\n1,{yes}\n2,{no}\n"));
 
     [Fact]
-    public void What_says_that_there_is_no_value_is_none_beside_numbers_and_a_word_beside_words()
+    public void Placeholders_for_missing_values_are_empty_in_a_number_column_and_kept_in_a_text_column()
     {
         Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}""", """{"id":3}"""], Rows("id,x\n1,5\n2,n/a\n3,#DIV/0!\n"));
         Assert.Equal(["""{"id":1,"x":"Smith"}""", """{"id":2,"x":"Null"}"""], Rows("id,x\n1,Smith\n2,Null\n"));
     }
 
     [Fact]
-    public void A_line_with_too_many_values_is_not_taken_and_says_why()
+    public void A_line_with_too_many_values_is_skipped_with_the_reason()
     {
         string[] rows = Rows("id,name\n1,Ann\n2,Bob, the builder\n3,\"Cid, the other\"\n");
         Assert.StartsWith("line 3: it has 3 values, and there are 2 columns", rows[1], StringComparison.Ordinal);
@@ -147,14 +148,14 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Quotes_within_a_value_and_lines_within_quotes_do_no_harm()
+    public void Quotes_inside_values_and_line_breaks_inside_quotes_are_preserved()
     {
         string[] rows = Rows("id,size,note\n1,12\" pipe,\"two\nlines\"\n2,5\"\" tube,\"say \"\"hi\"\"\"\n");
         Assert.Equal([Json(("id", 1), ("note", "two\nlines"), ("size", "12\" pipe")), Json(("id", 2), ("note", "say \"hi\""), ("size", "5\"\" tube"))], rows);
     }
 
     [Fact]
-    public void Units_below_the_names_and_totals_below_the_rows_are_left_out_and_told()
+    public void A_row_of_units_and_a_row_of_totals_are_skipped_with_a_note()
     {
         var source = File("id,name,price,kg\n-,-,$,kg\n1,Ann,1.5,2\n2,Bob,2.5,3\nTotal,,4,5\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(2, source.Rows().Count());
@@ -168,10 +169,11 @@ public sealed class TableTests
     [InlineData("Итого:")]
     [InlineData("合計")]
     [InlineData("Toplam")]
-    public void Totals_are_known_in_other_languages(string word) => Assert.Equal(2, Rows($"id,name,price\n1,Ann,1.5\n2,Bob,2.5\n{word},,4\n").Length);
+    public void A_row_of_totals_is_recognized_in_Russian_Japanese_and_Turkish(string word) =>
+        Assert.Equal(2, Rows($"id,name,price\n1,Ann,1.5\n2,Bob,2.5\n{word},,4\n").Length);
 
     [Fact]
-    public void Times_and_versions_do_not_decide_in_silence_what_a_point_means()
+    public void A_decimal_mark_guessed_from_times_gives_a_note_and_one_guessed_from_versions_is_refused()
     {
         var source = File("id;start;sum\n1;8.30;1.234\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["'sum' is read with a decimal point: 1.234 in line 2 is taken for 1.234"], source.Notes);
@@ -182,14 +184,14 @@ public sealed class TableTests
     [InlineData("id;x\n1;-23,45\n2;1.250\n3;7,5\n", -23.45, 1250, 7.5)]
     [InlineData("id;x\n1;1.250\n2;1.000.000\n3;0,5\n", 1250, 1_000_000, 0.5)]
     [InlineData("id;x\n1;23.45\n2;1,250\n3;7.5\n", 23.45, 1250, 7.5)]
-    public void Thousands_beside_decimals_have_no_zeros_to_lose(string text, double first, double second, double third) =>
+    public void Thousands_separators_are_recognized_in_a_column_that_also_has_decimals(string text, double first, double second, double third) =>
         Assert.Equal([Json(("id", 1), ("x", first)), Json(("id", 2), ("x", second)), Json(("id", 3), ("x", third))], Rows(text));
 
     [Theory]
     [InlineData("")]
     [InlineData("2.11.26;Rent;Out;IBAN 1;-800,50;\n")]
     [InlineData("2.11.26;Rent;Out;IBAN 1;-800,50;\n3.11.26;Sale;In;IBAN 2;12,00;7\n")]
-    public void What_a_bank_says_of_the_account_is_no_row_however_few_there_are(string rows)
+    public void Account_details_above_the_header_of_a_bank_statement_are_skipped_even_with_few_rows(string rows)
     {
         const string Account = "Account;DE0212\nPeriod:;01.11.2026 - 30.11.2026\nBalance:;1.234,56 €\n\"\"\n";
         var source = File($"{Account}Date;Text;Kind;IBAN;Amount (€);Reference\n{rows}").Scan(new(), valueName: null, CancellationToken.None);
@@ -199,7 +201,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Short_dates_alone_are_told_with_what_decides()
+    public void A_column_of_only_short_dates_gives_a_note_and_is_parsed_with_the_Dates_option()
     {
         const string Payments = "id;date\n1;30.11.26\n2;28.11.26\n";
         Assert.EndsWith("can be a code, unless you specify the order of day and month", File(Payments).Scan(new(), valueName: null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
@@ -207,7 +209,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Amounts_are_numbers_without_their_unit_where_somebody_says_so()
+    public void The_Number_option_parses_amounts_with_currency_symbols()
     {
         const string Prices = "id,price\n1,$4.50\n2,\"$1,299.00\"\n3,-$3\n4,($2)\n5,free\n6,\n7,8\n";
         Assert.Contains("\"price\":\"$4.50\"", Rows(Prices)[0], StringComparison.Ordinal);
@@ -231,13 +233,14 @@ public sealed class TableTests
     [InlineData("3-4 €", "3-4 €")]
     [InlineData("5 m2", "5 m2")]
     [InlineData("none", "none")]
-    public void A_unit_is_what_stands_around_a_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
+    public void A_currency_or_unit_before_or_after_a_number_is_stripped(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
 
     [Fact]
-    public void Names_without_rows_are_told() => Assert.Equal(["no row is below the columns' names in line 1"], File("id,name\n").Scan(new(), valueName: null, CancellationToken.None).Notes);
+    public void A_file_with_only_a_header_gives_a_note() =>
+        Assert.Equal(["no row is below the columns' names in line 1"], File("id,name\n").Scan(new(), valueName: null, CancellationToken.None).Notes);
 
     [Fact]
-    public void Columns_without_a_name_and_with_one_name_get_their_own()
+    public void Unnamed_and_duplicate_columns_get_unique_names()
     {
         var source = File(",name,name\n0,Ann,Lee\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["A", "name", "name 2"], source.Columns.Select(c => c.Name));
@@ -245,7 +248,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Of_one_column_the_rows_are_its_values()
+    public void A_single_column_gives_plain_values_and_needs_a_known_header_or_the_Header_option()
     {
         Assert.Equal(["\"milk\"", "\"bread, sliced\""], Rows("element\nmilk\nbread, sliced\n", valueName: "element"));
         Assert.Equal(nameof(ImportOptions.Header), Refused(File("milk\nbread\n"), valueName: "element").Option);
@@ -262,5 +265,6 @@ public sealed class TableTests
     [InlineData("<html><table>", "it is HTML or XML")]
     [InlineData("\n\n", "there is nothing in it")]
     [InlineData("", "there is nothing in it")]
-    public void What_is_no_table_is_said_to_be_so(string text, string cause) => Assert.StartsWith(cause, Refused(File(text)).Cause, StringComparison.Ordinal);
+    public void A_file_that_is_empty_or_not_a_table_is_refused_with_its_detected_format(string text, string cause) =>
+        Assert.StartsWith(cause, Refused(File(text)).Cause, StringComparison.Ordinal);
 }

@@ -35,10 +35,11 @@ public sealed class WorkbookTests
 
     [Theory]
     [MemberData(nameof(Saved))]
-    public void A_workbook_reads_the_same_however_its_table_stands_in_it(string how) => Assert.Equal(Expected, Rows(File(Books[how].ToBytes(), "people.xlsx")));
+    public void A_workbook_gives_the_same_rows_regardless_of_date_system_extra_sheets_and_table_position(string how) =>
+        Assert.Equal(Expected, Rows(File(Books[how].ToBytes(), "people.xlsx")));
 
     [Fact]
-    public void Of_several_tables_one_has_to_be_named()
+    public void A_workbook_with_several_tables_requires_the_Sheet_option()
     {
         var file = File(new Workbook(("May", IsHidden: false, People), ("June", IsHidden: false, People[..2])).ToBytes(), "people.xlsx");
         Assert.Equal(nameof(ImportOptions.Sheet), Refused(file).Option);
@@ -66,7 +67,7 @@ public sealed class WorkbookTests
     [InlineData(612345678, "0#\" \"##\" \"##\" \"##\" \"##", "06 12 34 56 78")]
     [InlineData(5551234567, "[<=9999999]###\\-####;\\(###\\)\\ ###\\-####", "(555) 123-4567")]
     [InlineData(42, "\"INV-\"0000", "INV-0042")]
-    public void A_cell_is_what_people_see_in_it(double value, string format, string seen) =>
+    public void Formatted_date_time_and_code_cells_are_imported_according_to_their_display_format(double value, string format, string seen) =>
         Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
@@ -74,7 +75,7 @@ public sealed class WorkbookTests
     [InlineData(0.354166666666667, 55, "8:30")]
     [InlineData(0.354166666666667, 32, "8:30")]
     [InlineData(45657, 71, "2024-12-31")]
-    public void Dates_and_times_of_East_Asia_and_Thailand_are_known_by_the_id_of_their_format(double value, int id, string seen) =>
+    public void Built_in_East_Asian_and_Thai_date_and_time_formats_are_recognized_by_id(double value, int id, string seen) =>
         Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.BuiltIn(value, id)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
@@ -82,7 +83,7 @@ public sealed class WorkbookTests
     [InlineData("1900-01-01T02:30:00", "[h]:mm", "26:30")]
     [InlineData("2024-12-31", "d/m/yyyy", "2024-12-31")]
     [InlineData("2024-12-31T08:29:59.9999999999", "d/m/yyyy h:mm", "2024-12-31T08:30:00")]
-    public void A_strict_workbook_has_dates_and_times_as_text(string value, string format, string seen) =>
+    public void ISO_dates_and_times_in_a_strict_workbook_are_parsed(string value, string format, string seen) =>
         Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Iso(value, format)]])) { IsStrict = true }.ToBytes(), "a.xlsx")));
 
     [Theory]
@@ -92,18 +93,18 @@ public sealed class WorkbookTests
     [InlineData(5, "0\" days\"")]
     [InlineData(-5, "000")]
     [InlineData(1.5e20, "0.00E+00")]
-    public void A_number_stays_one_whatever_stands_beside_it(double value, string format) =>
+    public void A_number_with_a_currency_percent_or_unit_format_stays_a_number(double value, string format) =>
         Assert.Equal([Json(("id", 1), ("x", value))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData("1-2")]
     [InlineData("May 2024")]
     [InlineData("12E1")]
-    public void A_text_stays_one_in_a_cell_for_dates(string text) =>
+    public void Text_in_a_cell_with_a_date_format_stays_text(string text) =>
         Assert.Equal([Json(("id", 1), ("x", text))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(text, "d/m/yyyy")]])).ToBytes(), "a.xlsx")));
 
     [Fact]
-    public void A_formula_that_was_never_calculated_is_named()
+    public void A_formula_that_was_never_calculated_is_refused_with_its_position()
     {
         object?[][] Bill(string? result) => [["id", "price", "sum"], [1, 3, new Workbook.Formula("6")], [2, 4, new Workbook.Formula(result)]];
         Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", IsHidden: false, Bill(null))).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
@@ -113,7 +114,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void Cells_that_are_one_for_people_say_the_same_in_each_of_their_rows()
+    public void Merged_cells_repeat_their_value_in_each_row()
     {
         object?[][] rows = [["team", "name", "address", null], [null, null, "street", "city"], ["red", "Ann", "Main St", "Rome"], [null, "Bob", "High St", "Oslo"], ["blue", "Cid", "Low St", "Bonn"]];
         Assert.Equal(["""{"city":"Rome","name":"Ann","street":"Main St","team":"red"}""", """{"city":"Oslo","name":"Bob","street":"High St","team":"red"}""", """{"city":"Bonn","name":"Cid","street":"Low St","team":"blue"}"""],
@@ -122,7 +123,7 @@ public sealed class WorkbookTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void A_cell_that_unpacks_to_more_than_any_has_is_refused()
+    public void An_oversized_compressed_cell_is_refused_with_bounded_memory()
     {
         Assert.Contains("characters", Refused(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new string('0', Cell.UnitsMax + 1)]])).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
         byte[] bomb = new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Formula(new string('0', 100 * Cell.UnitsMax))]])).ToBytes();
@@ -132,13 +133,13 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void A_formula_without_a_result_is_no_value() =>
+    public void A_cell_with_a_formula_error_is_imported_as_empty() =>
         Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}"""], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, 5], [2, new Workbook.Error()]])).ToBytes(), "a.xlsx")));
 
     [Theory]
     [InlineData(100)]
     [InlineData(1_000)]
-    public void A_damaged_workbook_is_said_to_be_one(int length)
+    public void A_truncated_workbook_is_refused_with_advice_to_save_it_again(int length)
     {
         byte[] whole = Books["alone"].ToBytes();
         Assert.Contains("save it again", Refused(File(whole[..Math.Min(length, whole.Length - 50)], "a.xlsx")).Cause, StringComparison.Ordinal);

@@ -8,7 +8,7 @@ public sealed class FilesSample : Scratch
     internal sealed record Person(string Name, string Town);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_sample_does_what_its_comments_say()
+    public async Task The_sample_of_the_manual_imports_a_CSV_file_and_moves_the_map_to_another_node_by_archive()
     {
         string folder = Path.GetDirectoryName(Write("people.csv", "email;name;town\nann@x.example;Ann;Rome\n"))!;
         var node = Node;

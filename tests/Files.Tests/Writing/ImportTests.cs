@@ -9,7 +9,7 @@ public sealed class ImportTests : Scratch
     internal sealed record Person(string Name, int Age, DateOnly Born, decimal? Fee);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_items_of_an_apps_own_type_and_twice_changes_nothing()
+    public async Task Rows_become_typed_map_items_and_a_second_import_changes_nothing()
     {
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
@@ -26,7 +26,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_has_nothing_of_the_removed_item_with_its_key()
+    public async Task A_row_with_the_key_of_a_removed_item_does_not_inherit_its_old_properties()
     {
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
@@ -36,7 +36,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_that_is_none_of_the_type_is_not_taken()
+    public async Task A_row_that_does_not_match_the_item_type_is_skipped_and_reported()
     {
         var people = await Node.MapAsync<Person>("people");
         var report = await people.ImportAsync(Write("a.csv", "id,name,age\nann,Ann,36\nbob,Bob,old\ncid,Cid,\n"));
@@ -48,7 +48,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_records_of_an_apps_own_type()
+    public async Task Rows_become_typed_log_records()
     {
         var people = await Node.LogAsync<Person>("guests");
         string file = Write("a.csv", "Name;AGE;born;fee\nAnn;36;1.2.1989;2,5\nBob;old;;\n");
@@ -60,7 +60,7 @@ public sealed class ImportTests : Scratch
     internal sealed record Customer(string Phone, decimal? Balance, bool IsMember, DateOnly? Since);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Cells_are_taken_for_what_the_properties_are()
+    public async Task Cells_are_converted_to_the_types_of_their_properties()
     {
         var customers = await Node.MapAsync<Customer>("customers");
         var report = await customers.ImportAsync(Write("a.csv", "id;phone;balance;is member;since\nann;123456;1.234,5;1;31.12.2020\nbob;030 12;0,10;0;\ncid;;much;0;\ndan;1;;WAHR;soon\neve;;-3;;\n"));
@@ -76,7 +76,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_empty_cell_takes_a_value_away_and_a_column_that_is_missing_leaves_it()
+    public async Task An_empty_cell_removes_a_property_and_a_missing_column_keeps_it()
     {
         var notes = await Node.MapAsync<Dictionary<string, object?>>("notes");
         await notes.ImportAsync(Write("a.csv", "key,x,y\n1,one,two\n"));
@@ -87,7 +87,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_cannot_be_an_item_is_told_with_its_line()
+    public async Task Rows_with_empty_duplicate_or_oversized_keys_or_oversized_values_are_reported_by_line()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         string rows = $"id,x\n1,a\n,b\n1,c\n{new string('k', 200)},d\n5,{new string('v', 70_000)}\n6,f\n";
@@ -98,7 +98,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_has_as_many_properties_as_the_sheet_has_columns()
+    public async Task A_row_with_200_columns_becomes_an_item_with_200_properties()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("wide.csv", $"key,{string.Join(',', Enumerable.Range(0, 200).Select(i => $"q{i}"))}\na,{string.Join(',', Enumerable.Range(0, 200))}\nb,{string.Join(',', Enumerable.Range(0, 200))}\n");
@@ -108,7 +108,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_that_was_removed_comes_back_as_the_file_has_it()
+    public async Task A_removed_item_is_imported_again_with_only_the_values_of_the_file()
     {
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
@@ -119,7 +119,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Letters_with_accents_are_the_same_however_they_are_stored()
+    public async Task Keys_and_column_names_match_regardless_of_Unicode_normalization()
     {
         var map = await Node.MapAsync<Dictionary<string, string>>("places");
         await map.ImportAsync(Write("a.csv", "key,caf\u00e9\nOrl\u00e9ans,one\n"));
@@ -129,7 +129,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Large_values_take_as_many_operations_as_they_need()
+    public async Task Sixty_rows_with_large_values_are_all_imported()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("a.csv", $"key,x\n{string.Join('\n', Enumerable.Range(0, 60).Select(i => $"{i},{new string('v', 60_000)}"))}\n");
@@ -137,7 +137,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_column_that_tells_items_apart_nothing_is_made()
+    public async Task Import_into_a_map_without_a_key_column_is_refused_and_suggests_unique_columns()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("a.csv", "name,town\nAnn,Rome\n");
@@ -151,7 +151,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Statements_that_overlap_are_told_and_taken_once_under_one_name()
+    public async Task Overlapping_files_give_a_warning_and_are_deduplicated_under_the_same_import_name()
     {
         string november = Write("nov.csv", "date,amount\n2026-11-01,5\n2026-11-30,7\n"), december = Write("dec.csv", "date,amount\n2026-11-30,7\n2026-12-01,9\n");
         var log = await Node.Objects.CreateAsync<LogHandle>();
@@ -162,7 +162,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_elements_of_sets_once()
+    public async Task Importing_into_a_set_skips_duplicate_and_existing_elements()
     {
         var set = await Node.Objects.CreateAsync<SetHandle>();
         var grown = await Node.Objects.CreateAsync<GrowSetHandle>();
@@ -178,7 +178,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_records_of_a_log_as_often_as_they_are_in_the_file()
+    public async Task A_log_keeps_the_duplicate_rows_of_a_file_and_a_repeated_import_adds_only_new_rows()
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         string file = Write("cash.csv", "what,amount\ncoffee,3.5\ncoffee,3.5\ntea,3\n");
@@ -195,7 +195,7 @@ public sealed class ImportTests : Scratch
     [InlineData("log")]
     [InlineData("map")]
     [InlineData("set")]
-    public async Task One_that_is_stopped_says_how_far_it_is_and_goes_on_without_making_anything_twice(string kind)
+    public async Task A_cancelled_import_reports_its_progress_and_resumes_without_duplicates(string kind)
     {
         var handle = kind switch { "log" => (await Node.Objects.CreateAsync<LogHandle>()).Object, "set" => (await Node.Objects.CreateAsync<SetHandle>()).Object, _ => (await Node.Objects.CreateAsync<RecordHandle>()).Object };
         string file = Write("many.csv", $"id,x\n{string.Join('\n', Enumerable.Range(0, 5_000).Select(i => $"{i},{i % 7}"))}\n");
@@ -211,7 +211,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_dry_run_says_what_would_be_and_writes_nothing()
+    public async Task A_dry_run_reports_the_result_and_writes_nothing()
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         var report = await log.Object.ImportAsync(Write("a.csv", "a,b\n1,x\n2,y\n"), new() { DryRun = true });
@@ -221,7 +221,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Other_objects_are_refused()
+    public async Task Import_into_a_counter_or_a_plain_record_is_refused()
     {
         var counter = await Node.Objects.CreateAsync<CounterHandle>();
         Assert.Contains("a map, a set or a log", (await Assert.ThrowsAsync<HhsException>(() => counter.Object.ImportAsync(Write("a.csv", "a,b\n1,2\n")))).Message, StringComparison.Ordinal);

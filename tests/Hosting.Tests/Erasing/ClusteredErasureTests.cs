@@ -23,7 +23,7 @@ public sealed class ClusteredErasureTests
     private sealed record Tally([Counter] int Count);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_addition_counts_once_and_a_deletion_reaches_the_other_instance()
+    public async Task On_two_cluster_instances_increments_count_once_while_history_is_forgotten_and_a_deletion_reaches_both()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var database = PostgresServer.Start();

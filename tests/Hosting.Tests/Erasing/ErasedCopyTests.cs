@@ -12,7 +12,7 @@ public sealed class ErasedCopyTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData("forget"), InlineData("delete"), InlineData("lose access")]
-    public async Task A_name_and_a_photo_vanish_from_a_connected_app_and_from_one_that_edited_them_offline(string way)
+    public async Task Erased_data_and_its_photo_vanish_from_the_disks_of_a_connected_app_and_of_an_app_that_edited_them_offline(string way)
     {
         using DataFolder ofAnn = new(), ofEve = new();
         await using var server = await StartAsync(wipes: true);
@@ -55,7 +55,7 @@ public sealed class ErasedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Nothing_is_replayed_into_a_name_that_was_deleted_and_used_again()
+    public async Task An_offline_write_is_rejected_if_its_collection_was_deleted_and_created_again()
     {
         await using var server = await StartAsync();
         await server.Parts().PutAsync("old", new("old"));
@@ -74,7 +74,7 @@ public sealed class ErasedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wiped_copy_fills_again_when_the_access_returns()
+    public async Task A_wiped_collection_syncs_again_when_the_user_regains_access()
     {
         await using var server = await StartAsync(wipes: true);
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -99,7 +99,7 @@ public sealed class ErasedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_photo_of_a_dismissed_write_stays_for_a_correction_until_the_collection_is_deleted()
+    public async Task The_photo_of_a_dismissed_rejected_write_stays_on_the_device_until_the_collection_is_deleted()
     {
         await using var server = await StartAsync();
         await server.Parts().PutAsync("pen", new("pen"));
@@ -118,7 +118,7 @@ public sealed class ErasedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wipe_lists_the_unsent_photo_of_a_saved_item_without_the_other_values()
+    public async Task After_a_wipe_an_unsent_photo_is_listed_as_rejected_without_the_other_values_of_its_item()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

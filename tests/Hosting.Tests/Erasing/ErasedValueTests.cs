@@ -32,7 +32,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_update_a_put_and_a_form_write_only_the_corrected_street()
+    public async Task Offline_edits_of_one_property_do_not_bring_back_the_erased_properties_of_the_item()
     {
         var map = await OpenOfflineAsync("update", "put", "form");
         await map.UpdateAsync("update", CorrectStreet);
@@ -55,7 +55,8 @@ public sealed class ErasedValueTests : IAsyncLifetime
     [InlineData("""{"a":{"x":1,"code":"secret"}}""", """{"a":{"x":2,"code":"secret"}}""", """{"a":null}""", null)]
     [InlineData("""{"a":[{"x":1,"code":"secret"}]}""", """{"a":[{"x":2,"code":"secret"}]}""", """{"a":[{"x":1}]}""", null)]
     [InlineData("""{"a":["x","y","secret"]}""", """{"a":["y","x","secret"]}""", """{"a":["x","y"]}""", null)]
-    public async Task An_edit_inside_an_object_or_array_is_merged_or_rejected(string original, string edited, string erased, string? merged)
+    public async Task An_offline_edit_of_a_nested_value_is_merged_or_rejected_and_never_brings_back_erased_data(
+        string original, string edited, string erased, string? merged)
     {
         var raw = _server.Services.GetRequiredService<IReplicatedMaps<JsonElement>>();
         await raw["a"].PutAsync("key", JsonElement.Parse(original));
@@ -72,7 +73,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("undo"), InlineData("undo, redo, undo"), InlineData("restore"), InlineData("put")]
-    public async Task A_removal_and_an_edit_that_are_taken_back_leave_the_item_with_the_values_of_the_server(string way)
+    public async Task Undoing_an_offline_removal_or_edit_does_not_bring_back_values_that_the_server_has_erased(string way)
     {
         var map = await OpenOfflineAsync("removed", "cleared");
         var record = (await map.RecordAsync()).Object;
@@ -98,7 +99,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_undo_and_a_redo_of_the_users_own_values_are_saved()
+    public async Task Offline_undo_and_redo_of_the_users_own_values_are_saved_after_an_erasure()
     {
         var map = await OpenOfflineAsync("key");
         await _writer.DoAsync(() => map.UpdateAsync("key", CorrectStreet));
@@ -129,7 +130,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Choosing_the_hidden_value_of_a_conflict_is_rejected()
+    public async Task Resolving_a_conflict_offline_with_an_erased_value_is_rejected()
     {
         var map = await OpenOfflineAsync("key");
         await map.UpdateAsync("key", customer => customer with { Phone = "secret 1" });
@@ -180,7 +181,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_deletion_rejected_writes_keep_only_the_values_that_the_user_has_typed()
+    public async Task After_a_collection_is_deleted_its_rejected_writes_keep_only_the_values_that_the_user_has_typed()
     {
         var map = await OpenOfflineAsync("key");
         await map.UpdateAsync("key", CorrectStreet);
@@ -194,7 +195,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_deletion_a_rejected_transaction_keeps_no_precondition()
+    public async Task After_a_space_is_deleted_a_rejected_transaction_is_listed_without_its_preconditions()
     {
         await using var server = await Shops.StartAsync();
         await server.Shop().RestockAsync(10);

@@ -11,7 +11,7 @@ public sealed class InterruptedStepTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_restarted_server_finishes_the_step_without_a_use_of_the_name(bool deletes)
+    public async Task A_restarted_server_finishes_an_interrupted_erasure_by_itself(bool deletes)
     {
         using var folder = new DataFolder();
         await using (var first = await StartAsync())
@@ -33,14 +33,14 @@ public sealed class InterruptedStepTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_stalled_forgetting_brings_nothing_back_after_a_deletion() => AtEachCallAsync(
+    public Task A_stalled_ForgetHistory_call_brings_no_data_back_after_the_collection_is_deleted() => AtEachCallAsync(
         steps => steps.ForgetAsync("boards/a"),
         meanwhile: server => server.Boards.DeleteAsync("a"),
         check: server => Task.Run(() => ServerErasureTests.AssertNothingLeft(server)));
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public Task A_stalled_step_does_not_harm_later_writes_and_generations(bool deletes) => AtEachCallAsync(
+    public Task A_stalled_erasure_that_resumes_does_not_harm_later_writes(bool deletes) => AtEachCallAsync(
         steps => deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a"),
         meanwhile: async server =>
         {

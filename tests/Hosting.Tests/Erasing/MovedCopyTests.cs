@@ -13,7 +13,7 @@ public sealed class MovedCopyTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, false), InlineData(true, false), InlineData(true, true)]
-    public async Task A_device_that_missed_two_generations_counts_each_write_once_and_sends_its_file(bool isChecked, bool isEvicted)
+    public async Task A_device_that_was_offline_while_history_was_forgotten_twice_saves_each_write_once_and_uploads_its_file(bool isChecked, bool isEvicted)
     {
         await using var server = await StartAsync(isChecked, devicesMax: 1);
         await server.Parts().PutAsync("pen", new("pen"));
@@ -48,7 +48,7 @@ public sealed class MovedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_to_a_list_a_log_and_a_text_move_and_an_edit_in_the_erased_stretch_is_rejected()
+    public async Task Offline_list_log_and_text_writes_survive_forgotten_history_except_for_edits_of_erased_data()
     {
         await using var server = await StartAsync();
         var keys = await server.Steps().AddRangeAsync([new("a"), new("secret"), new("c")]);
@@ -82,7 +82,7 @@ public sealed class MovedCopyTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task Additions_through_one_handle_count_once_while_the_server_keeps_forgetting(bool isChecked)
+    public async Task Increments_from_a_device_count_once_while_the_server_repeatedly_forgets_history(bool isChecked)
     {
         await using var server = await StartAsync(isChecked);
         await server.Parts().PutAsync("pen", new("pen"));
@@ -103,7 +103,7 @@ public sealed class MovedCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_that_restarts_from_any_half_written_commit_finishes_the_move_and_the_scrub()
+    public async Task A_device_that_crashes_while_applying_forgotten_history_still_erases_the_old_data_and_saves_its_write_once()
     {
         await using var server = await StartAsync();
         await server.Parts().PutAsync("pen", new("pen", "secret"));

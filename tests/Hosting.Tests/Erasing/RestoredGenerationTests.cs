@@ -17,7 +17,7 @@ public sealed class RestoredGenerationTests : IDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
     [Trait("Category", "Long")]
-    public async Task A_device_that_is_ahead_keeps_its_data_until_the_operator_repeats_the_call(bool deletes)
+    public async Task If_a_restored_backup_lacks_an_erasure_the_device_keeps_its_data_until_the_server_erases_again(bool deletes)
     {
         await using (var first = await StartAsync(_folder)) await first.Boards["a"].AddAsync(new("in the backup"));
         foreach (string file in Directory.GetFiles(_folder.Path)) File.Copy(file, Path.Combine(_backup.Path, Path.GetFileName(file)));

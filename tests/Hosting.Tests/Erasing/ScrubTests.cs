@@ -14,7 +14,7 @@ public sealed class ScrubTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task An_item_its_photo_and_a_refusal_that_names_it_are_gone_and_the_files_of_other_boards_stay(bool deletes)
+    public async Task Scrubbing_removes_every_trace_of_an_erased_item_and_its_photo_but_keeps_files_of_other_collections(bool deletes)
     {
         await using var server = await StartAsync();
         var (photo, shared, undoable) = (await AttachAsync(server), await AttachAsync(server), await AttachAsync(server));
@@ -39,7 +39,7 @@ public sealed class ScrubTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_that_is_being_read_is_reported_and_goes_with_a_later_call()
+    public async Task Scrubbing_reports_a_file_that_is_being_read_and_a_later_scrub_removes_the_file()
     {
         await using var server = await StartAsync();
         var photo = await AttachAsync(server);
@@ -54,7 +54,7 @@ public sealed class ScrubTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_interrupted_deletion_is_finished_first_and_one_that_cannot_be_finished_is_reported()
+    public async Task Scrubbing_finishes_an_interrupted_deletion_and_reports_an_erasure_that_cannot_be_finished()
     {
         await using var server = await StartAsync();
         await server.Boards["a"].PutAsync("job", new(Customer));

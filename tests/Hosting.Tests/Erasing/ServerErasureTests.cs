@@ -24,7 +24,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Deleting_leaves_no_record_with_the_name_and_the_next_use_begins_empty()
+    public async Task A_deleted_collection_leaves_nothing_in_the_store_and_is_empty_at_its_next_use()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddMaps<Card>("boards").Check(string? (Change<Card> _) => null) }.StartAsync();
         var boards = server.Boards;
@@ -53,7 +53,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_with_unnoticed_damage_refuses_to_forget_until_a_device_has_repaired_it()
+    public async Task Forgetting_the_history_of_a_damaged_collection_fails_until_a_device_has_repaired_the_damage()
     {
         using var folder = new DataFolder();
         using var ofAnn = new MemoryJournal();
@@ -80,7 +80,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Unawaited_writes_keep_their_order_and_count_once_across_forgettings()
+    public async Task Unawaited_writes_keep_their_order_and_count_once_while_history_is_forgotten()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLogs<int>("boards") }.StartAsync();
         var logs = server.Services.GetRequiredService<IReplicatedLogs<int>>();
@@ -101,7 +101,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_and_a_text_stay_usable()
+    public async Task A_list_and_a_text_stay_usable_after_their_history_is_forgotten_and_after_they_are_deleted()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLists<string>("lists").AddTexts("texts") }.StartAsync();
         var (lists, texts) = (server.Services.GetRequiredService<IReplicatedLists<string>>(), server.Services.GetRequiredService<IReplicatedTexts>());
@@ -121,7 +121,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_refuses_to_forget_and_begins_empty_after_a_deletion()
+    public async Task A_space_refuses_to_forget_its_history_and_is_empty_after_a_deletion()
     {
         await using var server = await Shops.StartAsync();
         var shops = server.Services.GetRequiredService<IReplicatedSpaces<Shop>>();
@@ -136,7 +136,7 @@ public sealed class ServerErasureTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_stream_and_a_stored_version_fail_and_a_new_stream_works(bool deletes)
+    public async Task An_erasure_fails_open_change_streams_and_old_versions_but_a_new_stream_works(bool deletes)
     {
         await using var server = await new TeamServer().StartAsync();
         var board = server.Boards["a"];
@@ -155,7 +155,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_worker_that_had_read_everything_goes_on_after_a_forgetting_and_hears_of_a_deletion()
+    public async Task An_up_to_date_feed_continues_after_history_is_forgotten_and_gets_a_reset_after_a_deletion()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync("x", new("first"));
@@ -173,7 +173,7 @@ public sealed class ServerErasureTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, false), InlineData(false, true), InlineData(true, true)]
-    public async Task A_worker_that_was_behind_is_told_that_it_missed_changes(bool deletes, bool hasCursor)
+    public async Task A_feed_that_was_behind_at_an_erasure_gets_a_reset_that_reports_missed_changes(bool deletes, bool hasCursor)
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync("x", new("first"));

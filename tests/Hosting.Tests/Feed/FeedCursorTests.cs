@@ -20,7 +20,7 @@ public sealed class FeedCursorTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1_200, 1), InlineData(60, 40_000)]
-    public async Task Many_or_large_items_come_once_in_bounded_batches(int count, int length)
+    public async Task The_feed_delivers_many_or_large_items_once_each_in_batches_of_bounded_size(int count, int length)
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync(Enumerable.Range(0, count).ToDictionary(i => $"{i}", _ => new Card(new('x', length))));
@@ -31,7 +31,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_long_history_does_not_hold_up_another_collection()
+    public async Task A_long_history_of_one_collection_does_not_delay_the_feed_of_another()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync(Enumerable.Range(0, 600).ToDictionary(i => $"{i}", _ => new Card("x")));
@@ -49,7 +49,7 @@ public sealed class FeedCursorTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(0), InlineData(1), InlineData(2)]
-    public async Task A_restored_backup_resets_the_collection_whatever_its_new_length(int writesAfterRestore)
+    public async Task After_a_backup_is_restored_the_feed_resets_the_collection_however_many_new_writes_it_has(int writesAfterRestore)
     {
         await using (var first = await StartAsync(_folder)) await first.Boards["a"].PutAsync("kept", new("kept"));
         BackUp();
@@ -71,7 +71,7 @@ public sealed class FeedCursorTests : IDisposable
     // The restored server has forgotten that Eve was removed, and stores her write. Then Ann brings the revocation back.
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_revocation_that_cancels_a_reported_write_changes_the_item_back(bool isLog)
+    public async Task The_feed_reports_a_reverting_change_when_a_revocation_cancels_a_write_that_it_has_reported(bool isLog)
     {
         using MemoryJournal ofAnn = new(), ofEve = new();
         await using (var first = await StartAsync(_folder, isLog)) await WriteAsync(first, "eve", ofEve, "early");
@@ -100,7 +100,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_damaged_cursor_is_refused_and_that_of_another_collection_resets()
+    public async Task A_damaged_cursor_is_refused_and_the_cursor_of_another_collection_causes_a_reset()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].AddAsync(new("x"));
@@ -120,7 +120,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_that_cannot_be_read_is_logged_and_the_others_go_on()
+    public async Task An_unreadable_collection_is_logged_and_the_feed_continues_with_the_others()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Node.TextAsync("boards/a");

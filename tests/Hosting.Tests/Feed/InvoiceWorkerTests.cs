@@ -77,7 +77,7 @@ public sealed partial class InvoiceWorkerTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Names_and_keys_that_the_database_takes_for_equal_or_cannot_store_each_get_an_invoice()
+    public async Task Jobs_whose_keys_differ_only_in_case_or_contain_a_null_character_each_get_an_invoice()
     {
         using var app = Start($"Hhs:DataDirectory={At("data")}");
         await app.ReadyAsync();

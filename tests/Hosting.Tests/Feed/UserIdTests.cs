@@ -39,7 +39,7 @@ public sealed class UserIdTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_maps_changes_name_the_user_who_added_or_removed_the_item()
+    public async Task Map_changes_report_the_user_who_added_or_removed_the_item()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -56,7 +56,7 @@ public sealed class UserIdTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lists_changes_name_the_user_who_moved_the_item()
+    public async Task List_changes_report_the_user_who_moved_the_item()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLists<Card>("boards") }.StartAsync();
         var list = server.Services.GetRequiredService<IReplicatedLists<Card>>()["a"];
@@ -70,7 +70,7 @@ public sealed class UserIdTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_logs_items_name_their_user()
+    public async Task Log_items_report_the_user_who_appended_them()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLogs<Card>("boards") }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -82,7 +82,7 @@ public sealed class UserIdTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_texts_passages_name_their_user()
+    public async Task The_authors_of_a_text_include_the_user_id()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddTexts("boards") }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

@@ -19,7 +19,7 @@ public sealed partial class AppLoginTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_wait_through_a_restart_and_a_bad_token_and_signing_out_leaves_no_file()
+    public async Task Writes_with_an_expired_token_are_saved_after_a_new_login_and_signing_out_then_deletes_the_store()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].AddAsync(new("of the server"));
@@ -45,7 +45,7 @@ public sealed partial class AppLoginTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wrong_token_another_team_another_type_and_another_user_are_refused_by_name()
+    public async Task A_wrong_token_team_collection_type_or_user_each_gives_an_error_with_its_reason()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var app = Start(server);
@@ -68,7 +68,7 @@ public sealed partial class AppLoginTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removed_user_is_told_what_was_rejected()
+    public async Task A_user_demoted_to_reader_sees_the_rejected_offline_write_and_can_dismiss_it()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var app = Start(server);

@@ -18,7 +18,7 @@ public sealed partial class AppRefusalTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Another_user_neither_reads_nor_writes_until_the_first_user_is_back()
+    public async Task A_devices_store_refuses_another_user_and_stays_locked_until_its_owner_logs_in_again()
     {
         var network = new Proxy();
         await using var server = await StartWithCardAsync(network);
@@ -67,7 +67,7 @@ public sealed partial class AppRefusalTests : IDisposable
     [InlineData("token", "does not accept your token")]
     [InlineData("server", "cannot be reached")]
     [InlineData("proxy", "a proxy probably does not forward WebSockets")]
-    public async Task Connections_has_the_reason_at_a_first_start(string fault, string reason)
+    public async Task Connections_reports_why_the_first_connection_to_the_server_failed(string fault, string reason)
     {
         await using var server = await StartAsync(new() { IsDown = fault == "server", DropsUpgrade = fault == "proxy" });
         if (fault == "token") _token = "expired";

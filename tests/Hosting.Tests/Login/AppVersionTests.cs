@@ -27,7 +27,7 @@ public sealed class AppVersionTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_property_that_the_server_has_removed_is_refused_even_as_null_unless_unknown_ones_are_allowed(bool allowUnknown)
+    public async Task A_property_removed_from_the_servers_class_is_refused_even_as_null_unless_unknown_properties_are_allowed(bool allowUnknown)
     {
         await using var server = await StartAsync<JobWithoutFax>(new() { AllowUnknownProperties = allowUnknown });
         await using var device = await UserDevice.LogInAsync(server, "ann");
@@ -41,7 +41,7 @@ public sealed class AppVersionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_property_without_a_default_refuses_the_new_items_of_an_old_app()
+    public async Task New_items_from_an_old_app_are_refused_if_the_server_requires_a_property_that_they_lack()
     {
         await using var server = await StartAsync<JobWithOwner>();
         await using var device = await UserDevice.LogInAsync(server, "ann");

@@ -25,7 +25,7 @@ public sealed class CookieRenewalTests
     [InlineData("session store", false), InlineData("session store", true)]
     [InlineData("events that refresh the claims", false)]
     [InlineData("policy with schemes", false)]
-    public async Task A_renewed_cookie_keeps_its_time_and_stays_revoked(string renewal, bool isFromBeforeUpgrade)
+    public async Task A_renewed_cookie_keeps_its_login_time_and_stays_revoked(string renewal, bool isFromBeforeUpgrade)
     {
         var authentication = AuthenticationOf(renewal);
         await using var server = await new TeamServer { Authentication = authentication }.StartAsync((builder, _) => AddSharedServices(builder.Services));

@@ -8,7 +8,7 @@ public sealed class CopiedFileTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData("signs out"), InlineData("loses the source"), InlineData("is revoked"), InlineData("replaces the device")]
-    public async Task A_copy_reaches_its_readers_after_the_writer_has_left_and_a_stolen_reference_does_not(string eveThen)
+    public async Task A_copied_file_stays_available_after_the_copier_loses_access_and_a_stolen_reference_gives_no_file(string eveThen)
     {
         await using var server = await NewServer().StartAsync(options => options.DevicesMax = 1);
         var (copied, stolen) = await CopyAndStealAsync(server, async eve =>
@@ -27,7 +27,7 @@ public sealed class CopiedFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restart_and_a_later_right_of_the_thief_change_no_decision()
+    public async Task Access_to_copied_and_stolen_file_references_is_unchanged_by_a_restart_and_by_later_changes_of_rights()
     {
         using var folder = new DataFolder();
         Attachment copied, stolen;
@@ -42,7 +42,7 @@ public sealed class CopiedFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_copy_of_a_copy_reaches_its_readers_and_a_copy_of_a_stolen_reference_does_not()
+    public async Task A_file_reference_copied_twice_gives_the_file_unless_the_first_copy_was_stolen()
     {
         await using var server = await NewServer().StartAsync();
         var (copied, stolen) = await CopyAndStealAsync(server, eve => eve.LeaveAsync());
@@ -56,7 +56,7 @@ public sealed class CopiedFileTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("b", "b"), InlineData("a", "b")]
-    public async Task Forgetting_histories_keeps_a_copy_available_and_a_stolen_reference_useless(string first, string second)
+    public async Task After_history_is_forgotten_a_copied_file_stays_available_and_a_stolen_reference_gives_no_file(string first, string second)
     {
         await using var server = await NewServer().StartAsync();
         var (copied, stolen) = await CopyAndStealAsync(server, eve => eve.LeaveAsync());
@@ -72,7 +72,7 @@ public sealed class CopiedFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stolen_reference_stays_useless_if_the_server_edits_another_property_of_its_item()
+    public async Task A_stolen_reference_gives_no_file_even_after_the_server_edits_another_property_of_its_item()
     {
         await using var server = await NewServer().StartAsync();
         var (copied, stolen) = await CopyAndStealAsync(server, eve => eve.LeaveAsync());

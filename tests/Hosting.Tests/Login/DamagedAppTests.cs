@@ -10,7 +10,7 @@ public sealed partial class DamagedAppTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("UPDATE payload SET checksum = checksum + 1 WHERE instr(body, CAST('\"second\"' AS BLOB))")]
     [InlineData("UPDATE entry SET checksum = checksum + 1 WHERE place IN (SELECT place FROM payload WHERE instr(body, CAST('\"second\"' AS BLOB)))")]
-    public async Task Lost_changes_come_again_from_the_server_and_signing_out_erases_the_damaged_copies(string damage)
+    public async Task A_damaged_store_is_repaired_from_the_server_and_signing_out_deletes_the_damaged_files(string damage)
     {
         await using var server = await new TeamServer().StartAsync();
         using var folder = new DataFolder();

@@ -15,7 +15,7 @@ public sealed class EndpointTests
     private const string OtherSite = "http://localhost:1";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_socket_needs_a_login_and_from_another_origin_a_token_with_its_own_pass()
+    public async Task A_WebSocket_needs_a_login_and_a_cross_origin_one_also_needs_a_token_and_a_pass_issued_for_that_token()
     {
         await using var server = await new TeamServer().StartAsync();
         string token = TeamServer.TokenOf("ann"), cookie = await server.LogInAsync("ann"), own = server.Address.GetLeftPart(UriPartial.Authority);
@@ -50,7 +50,7 @@ public sealed class EndpointTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_token_is_in_no_log_and_no_store()
+    public async Task A_token_is_never_written_to_the_logs_or_the_stored_settings()
     {
         await using var server = await new TeamServer().StartAsync((builder, _) => builder.Logging.SetMinimumLevel(LogLevel.Trace));
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -69,7 +69,7 @@ public sealed class EndpointTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Garbage_ends_its_own_socket_and_nothing_else()
+    public async Task An_invalid_message_closes_only_the_WebSocket_that_sent_it()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

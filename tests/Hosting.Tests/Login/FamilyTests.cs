@@ -42,7 +42,7 @@ public sealed class FamilyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_callback_takes_services_of_its_own_scope_and_can_read_a_collection()
+    public async Task The_access_callback_gets_scoped_services_and_can_read_a_collection()
     {
         var scopes = new List<Scoped>();
         await using var server = await new TeamServer { Callback = AskAsync }

@@ -25,7 +25,7 @@ public sealed class ForgedWriteTests
     [InlineData("vic", "own", "author")]
     [InlineData("vic", "of an editor", "signature")]
     [InlineData("vic", "none", "needs an author")]
-    public async Task A_forged_card_reaches_the_server_and_counts_only_from_an_editor(string user, string author, string? refusal)
+    public async Task A_hand_made_entry_is_accepted_only_if_an_editor_has_signed_it(string user, string author, string? refusal)
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -54,7 +54,7 @@ public sealed class ForgedWriteTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("vic", "add-identity"), InlineData("eve", "add-identity"), InlineData("eve", "revoke")]
-    public async Task A_forged_change_of_the_permissions_reaches_the_server_and_is_refused(string user, string action)
+    public async Task The_server_refuses_a_users_forged_change_of_the_permissions(string user, string action)
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -81,7 +81,7 @@ public sealed class ForgedWriteTests
 
     // The entry is valid at the version that it names, so the server stores it.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_back_dated_card_of_a_demoted_user_reaches_the_server_and_counts_nowhere_even_after_a_new_grant()
+    public async Task A_back_dated_write_of_a_demoted_user_is_ignored_everywhere_even_after_a_new_grant()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

@@ -17,7 +17,7 @@ public sealed class HandlerTests
     [InlineData("AddIdentityApiEndpoints with tokens")]
     [InlineData("AddJwtBearer")]
     [InlineData("AddOpenIdConnect")]
-    public async Task Rights_follow_the_user_a_revocation_refuses_only_earlier_logins_and_no_token_is_kept(string handler)
+    public async Task With_each_authentication_handler_rights_apply_revocation_refuses_only_earlier_logins_and_no_token_is_stored(string handler)
     {
         await using var provider = await new MockProvider().StartAsync();
         await using var server = await new TeamServer { Authentication = AuthenticationOf(handler, provider) }
@@ -49,7 +49,7 @@ public sealed class HandlerTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("AddJwtBearer")]
     [InlineData("AddOpenIdConnect")]
-    public async Task A_silent_login_at_the_provider_does_not_end_a_revocation(string handler)
+    public async Task A_revoked_user_stays_revoked_after_a_silent_login_at_the_identity_provider(string handler)
     {
         await using var provider = await new MockProvider { HasSessions = true }.StartAsync();
         await using var server = await new TeamServer { Authentication = AuthenticationOf(handler, provider) }.StartAsync();

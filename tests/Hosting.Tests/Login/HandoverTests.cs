@@ -16,7 +16,7 @@ public sealed class HandoverTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("callback", false), InlineData("refresh", true), InlineData("revoke", false), InlineData("revoke", true)]
     [InlineData("delete user", true), InlineData("read", false), InlineData("forget", false), InlineData("forget", true)]
-    public async Task An_offline_device_learns_which_writes_were_saved_and_uploads_only_their_files(string way, bool wipes)
+    public async Task A_device_that_loses_access_learns_which_writes_were_saved_and_uploads_only_their_files(string way, bool wipes)
     {
         await using var server = await StartAsync(isChecked: false, wipes: wipes);
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -71,7 +71,7 @@ public sealed class HandoverTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_sync_that_ends_the_users_own_access_returns_only_when_her_photo_has_arrived(bool wipes)
+    public async Task If_a_write_ends_the_users_own_access_SyncAsync_still_waits_until_its_photo_is_uploaded(bool wipes)
     {
         using var folder = new DataFolder();
         await using var server = await StartAsync(wipes: wipes);
@@ -112,7 +112,7 @@ public sealed class HandoverTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_former_writer_uploads_no_file_of_a_teammate_and_cannot_fetch_her_own_afterwards()
+    public async Task A_user_who_lost_write_access_uploads_only_her_own_file_and_cannot_download_it_afterwards()
     {
         await using var server = await StartAsync(isChecked: false);
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -133,7 +133,7 @@ public sealed class HandoverTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wiped_device_frees_a_missing_file_when_its_collection_is_deleted()
+    public async Task A_wiped_device_frees_a_file_that_it_could_not_upload_when_the_collection_is_deleted()
     {
         using var folder = new DataFolder();
         await using var server = await StartInAsync(folder, wipes: true, fetchMax: 1);

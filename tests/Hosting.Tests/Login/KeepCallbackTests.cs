@@ -8,7 +8,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class KeepCallbackTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_callback_can_return_any_sequence_of_keys_or_whole_names()
+    public async Task The_Keep_callback_can_return_any_sequence_of_keys_or_full_names()
     {
         await using var server = await new TeamServer
         {
@@ -23,7 +23,7 @@ public sealed class KeepCallbackTests
     }
 
     [Fact]
-    public void A_misdeclared_callback_is_refused_at_once()
+    public void A_Keep_callback_with_a_wrong_return_type_or_without_a_family_is_refused_at_registration()
     {
         var hhs = new ServiceCollection().AddHhs(_ => { });
         Assert.Contains("sequence of strings", Assert.Throws<ArgumentException>(() => hhs.AddMaps<Card>("jobs").Keep(() => new List<int>())).Message);
@@ -31,7 +31,7 @@ public sealed class KeepCallbackTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_is_sent_when_it_changes_gives_no_access_and_does_not_count_as_created()
+    public async Task The_list_of_kept_collections_is_sent_only_when_it_changes_and_grants_no_access()
     {
         string[] keys = ["a", "b"];
         await using var server = await Keeping(() => keys).StartAsync(options => options.CreatedMax = 0);
@@ -52,7 +52,7 @@ public sealed class KeepCallbackTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(null, "returned null"), InlineData("a,", "cannot be a key"), InlineData("a,b,c", "more than 2 keys")]
-    public async Task A_wrong_list_is_logged_and_never_sent_in_part(string? keys, string logged)
+    public async Task An_invalid_result_of_the_Keep_callback_is_logged_and_the_device_gets_an_error_instead_of_a_list(string? keys, string logged)
     {
         await using var server = await Keeping(() => keys?.Split(',')).StartAsync(options => options.NamesMax = 2);
         await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
@@ -61,7 +61,7 @@ public sealed class KeepCallbackTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task One_regular_check_of_a_device_has_one_scope_for_all_its_names()
+    public async Task A_periodic_access_check_uses_one_service_scope_for_all_collections_of_a_device()
     {
         List<Database> used = [];
         await using var server = await new TeamServer { Callback = Answer }.StartAsync((builder, _) =>

@@ -27,7 +27,7 @@ public sealed class LoginTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_from_a_time_without_the_right_are_rejected_also_after_a_new_grant()
+    public async Task Writes_made_while_the_user_had_no_access_stay_rejected_after_access_is_granted_again()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var eve = await UserDevice.LogInAsync(server, "eve");

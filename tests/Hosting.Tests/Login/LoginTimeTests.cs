@@ -21,7 +21,7 @@ public sealed class LoginTimeTests
     [InlineData(Bearer, "Cookies,BearerToken")]
     [InlineData(Cookies, Cookies)]
     [InlineData(Cookies, "Cookies,BearerToken")]
-    public async Task An_old_login_is_refused_on_a_new_device_and_a_new_login_works_on_the_old_device(string scheme, string schemesOfPolicy)
+    public async Task After_a_revocation_the_old_login_is_refused_on_a_new_device_and_a_new_login_works_on_the_old_device(string scheme, string schemesOfPolicy)
     {
         await using var server = await StartAsync(schemesOfPolicy);
         await using var own = await UserDevice.LogInAsync(server, "eve", token: await SignInAsync(server, scheme));
@@ -42,7 +42,7 @@ public sealed class LoginTimeTests
     [InlineData("auth_time", "iat")]
     [InlineData(ClaimTypes.AuthenticationInstant, "iat")]
     [InlineData("iat", "other")]
-    public async Task A_token_that_is_issued_later_for_an_old_login_is_refused(string first, string second)
+    public async Task A_token_issued_after_a_revocation_is_refused_if_its_login_time_is_before_the_revocation(string first, string second)
     {
         await using var server = await StartAsync();
         var old = Now(first);
@@ -53,7 +53,7 @@ public sealed class LoginTimeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_cookie_does_not_make_an_old_token_valid()
+    public async Task A_new_cookie_does_not_make_a_revoked_token_valid()
     {
         await using var server = await StartAsync("Cookies,BearerToken");
         string old = await SignInAsync(server, Bearer);
@@ -63,7 +63,7 @@ public sealed class LoginTimeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_login_without_a_time_is_refused_after_a_revocation_until_the_option_supplies_one()
+    public async Task After_a_revocation_a_login_without_a_time_is_refused_until_the_LoginTime_option_supplies_the_time()
     {
         await using var server = await StartAsync(hasTickets: false);
         string token = await SignInAsync(server, Bearer, new("auth_time", "soon"), new("iat", "99999999999999999999"));

@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class LostRightTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task No_user_changes_the_permissions()
+    public async Task A_user_with_write_access_cannot_change_the_permissions_of_a_collection()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -52,7 +52,7 @@ public sealed class LostRightTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_sync_state_has_one_list_with_a_refused_write_and_a_write_after_the_lost_right()
+    public async Task RejectedWrites_lists_both_a_write_refused_by_the_check_and_a_write_made_after_access_was_lost()
     {
         await using var server = await PartsServer.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -72,7 +72,7 @@ public sealed class LostRightTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_that_a_demoted_user_sends_by_her_other_device_never_count_even_without_a_refresh()
+    public async Task Writes_that_a_demoted_user_relays_through_her_other_device_never_count()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var hidden = await UserDevice.LogInAsync(server, "eve");
@@ -101,7 +101,7 @@ public sealed class LostRightTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_revocation_ends_all_devices_until_a_later_login()
+    public async Task Revoking_a_user_stops_all_her_devices_from_syncing_until_she_logs_in_again()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var online = await UserDevice.LogInAsync(server, "eve");

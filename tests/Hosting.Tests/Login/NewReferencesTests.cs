@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class NewReferencesTests
 {
     [Fact]
-    public void A_transaction_vouches_only_for_a_reference_that_is_new_in_its_item()
+    public void A_file_reference_in_a_transaction_counts_as_new_only_if_its_item_did_not_have_it_before()
     {
         var file = Attachment.Create(ContentHash.Of([1]), new byte[32], "plan.pdf", size: 100, type: null, preview: null);
         var item = Literal.Map.Of(("file", file.ToLiteral()));

@@ -7,7 +7,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class OpenResponseTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Closing_frees_a_place_and_the_closed_collections_key_can_still_be_revoked()
+    public async Task A_closed_collection_no_longer_counts_against_the_limit_and_its_write_key_can_still_be_revoked()
     {
         await using var server = await new TeamServer { Rights = { [("ann", "boards/b")] = Access.Write } }
             .StartAsync(options => (options.NamesMax, options.CreatedMax) = (1, 2));
@@ -24,7 +24,7 @@ public sealed class OpenResponseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connected_device_hears_of_a_move_a_deletion_and_a_reuse_and_erases_only_once()
+    public async Task A_connected_device_is_notified_once_each_when_a_collection_forgets_its_history_is_deleted_and_is_reused()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await ScriptedDevice.ConnectAsync(server, "ann");
@@ -48,7 +48,7 @@ public sealed class OpenResponseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_move_stops_an_old_app_and_a_newer_copy_and_is_hidden_from_a_user_without_access()
+    public async Task After_history_is_forgotten_an_old_app_and_a_too_new_copy_get_errors_and_a_user_without_access_learns_nothing()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var old = await ScriptedDevice.ConnectAsync(server, "ann", saysHello: false);
@@ -84,7 +84,7 @@ public sealed class OpenResponseTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task Lost_access_and_a_revocation_wipe_only_with_the_option_and_a_failed_callback_never(bool wipes)
+    public async Task Lost_access_wipes_a_device_only_with_WipeOnLostAccess_and_a_failing_access_callback_never_does(bool wipes)
     {
         await using var server = await new TeamServer().StartAsync(options => options.WipeOnLostAccess = wipes);
         await using var vic = await ScriptedDevice.ConnectAsync(server, "vic");

@@ -13,7 +13,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class OtherTeamTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Ids_and_an_invitation_lead_to_no_entry_by_the_login_the_nodes_own_port_or_a_teammate()
+    public async Task A_user_of_another_team_gets_no_data_by_id_or_invitation_from_the_server_or_from_a_members_device()
     {
         await using var server = await new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:listen:0"] = "ws://127.0.0.1:0");
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -41,7 +41,7 @@ public sealed class OtherTeamTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_copied_reference_gives_the_file_only_if_its_writer_may_have_it()
+    public async Task A_copied_file_reference_gives_the_file_only_if_the_user_who_copied_it_may_read_the_file()
     {
         await using var server = await new TeamServer { Rights = { [("eve", "boards/b")] = Access.Write } }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -99,7 +99,7 @@ public sealed class OtherTeamTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task No_spelling_of_a_name_passes_the_callback_and_no_refusal_tells_whether_it_exists()
+    public async Task No_other_spelling_of_a_name_bypasses_the_access_callback_and_refusals_do_not_reveal_whether_a_collection_exists()
     {
         const string closed = "boards/caf\u00e9";
         await using var server = await new TeamServer { Callback = (string name) => name is closed or "boards/none" ? Access.None : Access.Write }.StartAsync();

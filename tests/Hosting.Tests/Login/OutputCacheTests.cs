@@ -12,7 +12,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class OutputCacheTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_client_gets_an_encoding_that_it_accepts()
+    public async Task With_output_caching_each_client_gets_the_script_in_an_encoding_that_it_accepts()
     {
         var folder = Directory.CreateTempSubdirectory();
         try

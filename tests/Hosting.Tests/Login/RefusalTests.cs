@@ -11,7 +11,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class RefusalTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Too_long_and_too_many_names_are_refused_and_the_others_sync_on()
+    public async Task Too_long_names_and_too_many_collections_are_refused_while_the_other_collections_keep_syncing()
     {
         await using var server = await new TeamServer { Callback = () => Access.Write }.StartAsync(options => options.NamesMax = 2);
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -30,7 +30,7 @@ public sealed class RefusalTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task One_device_too_many_is_refused_while_all_are_connected_and_then_retires_the_oldest()
+    public async Task A_device_over_the_limit_is_refused_while_all_others_are_connected_and_otherwise_evicts_the_oldest()
     {
         await using var server = await new TeamServer().StartAsync(options => options.DevicesMax = 1);
         await using var old = await UserDevice.LogInAsync(server, "ann");
@@ -55,7 +55,7 @@ public sealed class RefusalTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
     [Trait("Category", "Long")]
-    public async Task A_callback_that_throws_or_hangs_changes_no_right_and_the_writes_arrive_afterwards(bool hangs)
+    public async Task An_access_callback_that_throws_or_hangs_changes_no_right_and_waiting_writes_are_saved_after_it_recovers(bool hangs)
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -78,7 +78,7 @@ public sealed class RefusalTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_regular_check_finds_a_removal_and_an_expired_login_loses_nothing()
+    public async Task The_periodic_check_detects_lost_access_and_an_expired_login_loses_no_write()
     {
         var clock = new MovedClock();
         await using var server = await new TeamServer().StartAsync((builder, _) => builder.Services.AddSingleton<TimeProvider>(clock));

@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class RestartTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restarted_server_takes_the_writes_that_waited_and_still_knows_the_offline_devices()
+    public async Task A_restarted_server_saves_waiting_writes_and_rejects_those_of_a_user_who_lost_access_meanwhile()
     {
         using var folder = new DataFolder();
         MemoryJournal ofAnn = new(), ofEve = new();
@@ -31,7 +31,7 @@ public sealed class RestartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Devices_fill_a_server_that_has_lost_its_disk_and_refuse_one_with_another_identity()
+    public async Task A_device_restores_the_data_of_a_server_that_lost_its_disk_and_refuses_a_server_with_another_identity()
     {
         using DataFolder folder = new(), empty = new();
         var journal = new MemoryJournal();

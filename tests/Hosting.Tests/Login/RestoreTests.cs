@@ -19,7 +19,7 @@ public sealed class RestoreTests : IDisposable
     // The order of docs/server/restore.md.
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task The_card_stays_if_a_teammate_syncs_before_the_removal_and_a_later_write_never_counts(bool wasRemoved)
+    public async Task After_a_restore_a_removed_users_saved_write_stays_if_a_teammate_syncs_it_before_the_removal(bool wasRemoved)
     {
         await WriteAfterBackupAsync(wasRemoved);
         await using var server = await StartAsync(_backup);
@@ -41,7 +41,7 @@ public sealed class RestoreTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("ann", false), InlineData("ann", true), InlineData("vic", true)]
-    public async Task A_teammate_sees_the_card_as_rejected_until_it_is_dismissed_if_the_removal_comes_first(string user, bool wasRemoved)
+    public async Task After_a_restore_a_teammate_sees_a_users_saved_write_as_rejected_if_that_user_is_removed_before_the_sync(string user, bool wasRemoved)
     {
         await WriteAfterBackupAsync(wasRemoved);
         await using var server = await StartAsync(_backup);

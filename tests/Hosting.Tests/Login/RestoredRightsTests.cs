@@ -10,7 +10,7 @@ public sealed class RestoredRightsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_keeps_the_only_copy_while_the_callback_throws_and_then_brings_it_back()
+    public async Task A_device_keeps_its_copy_while_a_restored_servers_access_callback_throws_and_uploads_it_afterwards()
     {
         await using var ann = await SaveOnLostServerAsync();
         await using var restored = await StartAsync(kept: []);

@@ -12,7 +12,7 @@ public sealed class RetiredKeyTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(Cause.TeamSwitch, false), InlineData(Cause.CopySignsOut, false), InlineData(Cause.Eviction, false)]
     [InlineData(Cause.TeamSwitch, true), InlineData(Cause.CopySignsOut, true), InlineData(Cause.Eviction, true)]
-    public async Task The_write_arrives_once_under_a_new_key(Cause cause, bool isChecked)
+    public async Task An_offline_write_whose_key_was_retired_is_saved_once_under_a_new_key(Cause cause, bool isChecked)
     {
         await using var server = await StartAsync(cause, isChecked);
         await using var laptop = await WriteOfflineAsync(server);
@@ -27,7 +27,7 @@ public sealed class RetiredKeyTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Cause.TeamSwitch, false), InlineData(Cause.CopySignsOut, false), InlineData(Cause.Eviction, false), InlineData(Cause.Eviction, true)]
-    public async Task The_write_never_counts_if_the_user_was_removed_meanwhile_even_after_a_new_grant(Cause cause, bool isRevoked)
+    public async Task An_offline_write_with_a_retired_key_is_rejected_if_the_user_lost_access_meanwhile_even_after_a_new_grant(Cause cause, bool isRevoked)
     {
         await using var server = await StartAsync(cause, isChecked: cause == Cause.Eviction);
         await using var laptop = await WriteOfflineAsync(server);
@@ -43,7 +43,7 @@ public sealed class RetiredKeyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_also_ends_a_permit_that_the_device_has_received_but_not_used()
+    public async Task Losing_access_cancels_a_permission_to_replay_writes_that_the_device_has_not_used_yet()
     {
         await using var server = await StartAsync(Cause.TeamSwitch, isChecked: false);
         await using var laptop = await WriteOfflineAsync(server);
@@ -70,7 +70,7 @@ public sealed class RetiredKeyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_recently_closed_collections_keep_their_right_and_an_older_one_opens_with_a_new_key()
+    public async Task Only_recently_closed_collections_keep_their_write_key_and_an_older_one_reopens_with_a_new_key()
     {
         await using var server = await new TeamServer { Callback = () => Access.Write }.StartAsync(options => options.ClosedRightsMax = 1);
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -103,7 +103,7 @@ public sealed class RetiredKeyTests
 
     // The sign-out deletes the record of the device, which RefreshAsync and the check both need.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_that_is_connected_while_its_copy_signs_out_writes_on_and_can_still_lose_its_right()
+    public async Task A_device_keeps_writing_after_a_clone_of_its_store_signs_out_and_its_access_can_still_be_revoked()
     {
         await using var server = await StartAsync(Cause.CopySignsOut, isChecked: true);
         await using var tablet = await UserDevice.LogInAsync(server, "eve");

@@ -79,7 +79,7 @@ public sealed partial class SignOutTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_attachment_that_no_item_names_yet_prevents_signing_out()
+    public async Task An_attachment_that_no_item_refers_to_yet_prevents_signing_out()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var app = Start(server);
@@ -98,7 +98,7 @@ public sealed partial class SignOutTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_that_two_local_objects_name_prevents_signing_out_while_their_peer_lacks_it()
+    public async Task A_file_used_by_two_local_objects_prevents_signing_out_while_no_peer_has_the_file()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -140,7 +140,7 @@ public sealed partial class SignOutTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restored_server_has_the_file_again_when_it_is_shown_as_saved()
+    public async Task After_a_restore_the_device_shows_saved_only_when_the_server_has_its_attachment_again()
     {
         using DataFolder folder = new(), backup = new();
         var journal = new MemoryJournal();

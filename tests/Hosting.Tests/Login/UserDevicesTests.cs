@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class UserDevicesTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_offline_device_is_behind_in_changed_and_newly_kept_collections_until_it_syncs()
+    public async Task DevicesAsync_lists_the_collections_in_which_an_offline_device_is_behind_until_the_device_syncs()
     {
         string[] keys = ["changed", "same", "deleted"];
         await using var server = await new TeamServer
@@ -67,7 +67,7 @@ public sealed class UserDevicesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Deleting_a_user_leaves_her_writes_and_only_the_time_of_the_revocation()
+    public async Task Deleting_a_user_keeps_her_writes_and_removes_all_her_records_except_the_revocation()
     {
         await using var server = await new TeamServer().StartAsync((builder, _) =>
         {

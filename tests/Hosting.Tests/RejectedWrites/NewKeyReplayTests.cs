@@ -43,7 +43,7 @@ public sealed class NewKeyReplayTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task An_addition_in_a_backup_counts_once_although_each_restored_device_gets_another_key(bool isChecked)
+    public async Task An_unsaved_increment_in_a_device_backup_counts_once_even_if_the_backup_is_restored_twice(bool isChecked)
     {
         await using var server = await StartAsync(isChecked);
         await server.Parts().PutAsync("pen", new("pen"));
@@ -69,7 +69,7 @@ public sealed class NewKeyReplayTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task Writes_during_the_change_of_keys_succeed_and_count_once(bool isChecked)
+    public async Task Writes_made_while_the_device_changes_its_key_succeed_and_count_once(bool isChecked)
     {
         await using var server = await StartAsync(isChecked, devicesMax: 1);
         await server.Parts().PutAsync("pen", new("pen"));

@@ -29,7 +29,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_subscriber_gets_the_removal_and_the_replayed_items_in_one_batch_from_which_it_can_resume()
+    public async Task After_a_refusal_a_subscriber_gets_the_removal_and_the_replayed_items_in_one_resumable_batch()
     {
         var map = await _ann.MapAsync<Row>(Board);
         await map.PutAsync("kept", new("kept"));
@@ -104,7 +104,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_and_an_undo_step_outlast_a_retired_key()
+    public async Task An_open_form_and_an_undo_step_still_work_after_the_devices_key_is_replaced()
     {
         await using var server = await new TeamServer().StartAsync(options => options.DevicesMax = 1);
         await using var laptop = await UserDevice.LogInAsync(server, "ann");
@@ -157,7 +157,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
-    public async Task A_live_list_becomes_current_if_a_write_vanishes_just_before_it_subscribes(bool hasShownWrite)
+    public async Task A_live_list_drops_a_write_that_is_rejected_just_before_the_list_subscribes(bool hasShownWrite)
     {
         var map = (ReplicatedMap<Row>)await _ann.MapAsync<Row>(Board);
         await LeaveAsync();
@@ -174,7 +174,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Live_lists_follow_a_forgetting_and_become_empty_after_a_deletion()
+    public async Task Live_lists_keep_updating_after_history_is_forgotten_and_become_empty_after_a_deletion()
     {
         var (lists, logs) = (_server.Services.GetRequiredService<IReplicatedLists<Row>>(), _server.Services.GetRequiredService<IReplicatedLogs<Row>>());
         var (list, log, writer) = (await _ann.ListAsync<Row>(Steps), await _ann.LogAsync<Row>(Log), new Writer());
@@ -210,7 +210,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Presence_from_before_a_forgetting_meets_a_device_that_comes_later()
+    public async Task Presence_set_before_history_is_forgotten_is_exchanged_with_a_device_that_connects_later()
     {
         var early = (await (await _ann.OpenAsync()).RecordAsync()).Object.Presence;
         await early.SetAsync(Literal.Map.Of(("name", "ann")));

@@ -41,7 +41,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
     [InlineData("-11 undo", 10, 1), InlineData("500 undo", 10, 1), InlineData("-11 undo redo", 10, 1), InlineData("-11 undo redo undo", 10, 1)]
     [InlineData("-6 -6 undo", 4, 1), InlineData("-11 5 undo", 10, 1), InlineData("-11 5 undo undo 1", 11, 1), InlineData("-11 -12 undo undo", 10, 2)]
     [InlineData("-6,-6 undo", 10, 1), InlineData("5,500 undo", 10, 1), InlineData("500,5,600,1 undo", 10, 2), InlineData("5,500 undo redo", 15, 1)]
-    public async Task An_undo_subtracts_only_the_additions_that_were_saved(string actions, int stock, int rejectedCount)
+    public async Task An_undo_subtracts_only_the_increments_that_were_saved(string actions, int stock, int rejectedCount)
     {
         await DoAsync(actions);
 
@@ -50,7 +50,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_redo_goes_with_a_refused_undo()
+    public async Task A_redo_is_dropped_if_its_undo_is_refused()
     {
         await DoAsync("-5 undo redo");
         await _server.Parts().AddStockAsync("pen", 94);
@@ -61,7 +61,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task The_undo_goes_with_its_write_after_a_restart_and_after_a_forgetting(bool forgets)
+    public async Task The_undo_of_a_refused_write_is_dropped_also_after_a_restart_and_after_history_is_forgotten(bool forgets)
     {
         await DoAsync("1 -12 undo");
         await _ann.DisposeAsync();
@@ -74,7 +74,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_revert_and_a_restore_go_with_the_write_that_they_take_back(bool restores)
+    public async Task A_revert_or_restore_of_a_refused_write_is_dropped_with_that_write(bool restores)
     {
         var record = (await _parts.RecordAsync()).Object;
         var start = (await record.HistoryAsync())[0].Version;
@@ -127,7 +127,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_list_keeps_one_place_for_an_item_whose_refused_move_or_removal_was_undone(bool removes)
+    public async Task A_list_item_appears_once_after_its_refused_move_or_removal_was_undone(bool removes)
     {
         string key = (await _steps.ToListAsync())[0].Key;
         await _writer.DoAsync(() => removes ? _steps.RemoveAsync(key) : _steps.MoveAsync(key, 1));

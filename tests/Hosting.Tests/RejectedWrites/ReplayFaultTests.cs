@@ -14,7 +14,7 @@ public sealed class ReplayFaultTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_device_that_restarts_from_any_half_written_commit_reaches_the_same_result(bool isEvicted)
+    public async Task A_device_that_crashes_at_any_commit_of_a_replay_reaches_the_same_result_after_a_restart(bool isEvicted)
     {
         await using var server = await StartAsync(devicesMax: 1);
         ConcurrentQueue<byte[]> crashes = [];
@@ -40,7 +40,7 @@ public sealed class ReplayFaultTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_disk_is_reported_and_the_replay_follows_when_there_is_room()
+    public async Task A_full_disk_during_a_replay_is_reported_and_the_replay_finishes_when_space_is_free()
     {
         await using var server = await StartAsync();
         await using var ann = await WriteOfflineAsync(server);
@@ -55,7 +55,7 @@ public sealed class ReplayFaultTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_round_that_breaks_off_is_repeated_on_the_next_connection()
+    public async Task Refusals_that_are_cut_off_by_a_disconnect_are_sent_again_on_the_next_connection()
     {
         await using var server = await StartAsync();
         await using var ann = await WriteOfflineAsync(server);

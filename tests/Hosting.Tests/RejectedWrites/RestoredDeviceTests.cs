@@ -22,7 +22,7 @@ public sealed class RestoredDeviceTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task Rejected_transactions_stay_rejected_and_saved_ones_count_once(bool isRefusedBeforeDownload)
+    public async Task On_a_device_restored_from_a_backup_rejected_transactions_stay_rejected_and_saved_ones_count_once(bool isRefusedBeforeDownload)
     {
         await using var server = await Shops.StartAsync(CheckSale);
         await server.Shop().RestockAsync(10);
@@ -48,7 +48,7 @@ public sealed class RestoredDeviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_transaction_can_build_on_a_list_element_of_the_backup()
+    public async Task A_restored_device_can_insert_between_list_items_that_were_unsaved_in_its_backup()
     {
         await using var server = await Shops.StartAsync(CheckSale);
         await server.Shop().RestockAsync(10);
@@ -73,7 +73,7 @@ public sealed class RestoredDeviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Additions_appends_and_inserts_keep_their_verdicts_under_a_new_key_and_after_a_restart_of_the_server()
+    public async Task Writes_in_a_device_backup_stay_saved_or_rejected_under_a_new_key_and_after_a_server_restart()
     {
         using var folder = new DataFolder();
         await using (var first = await NewPartsServer().StartAsync(folder))
@@ -148,7 +148,7 @@ public sealed class RestoredDeviceTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1), InlineData(2)]
-    public async Task After_a_forgetting_new_work_is_saved_and_the_unsaved_write_of_the_backup_counts_once(int forgettings)
+    public async Task After_history_is_forgotten_a_restored_device_saves_its_new_write_and_the_backups_unsaved_write_counts_once(int forgettings)
     {
         await using var server = await NewPartsServer().StartAsync();
         await server.Parts().PutAsync("pen", new("pen"));

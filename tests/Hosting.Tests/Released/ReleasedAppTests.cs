@@ -25,7 +25,7 @@ public sealed class ReleasedAppTests : IDisposable
     public void Dispose() => _folders.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_server_and_devices_of_0bc3fe50_open_whole_and_sync()
+    public async Task Server_and_device_stores_of_release_0bc3fe50_open_with_all_data_and_sync()
     {
         await _folders.ExtractAsync("0bc3fe50");
         await using var app = await StartServerAsync();
@@ -48,7 +48,7 @@ public sealed class ReleasedAppTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_91a925b3_keeps_its_keys_its_unsaved_and_refused_writes_and_its_partly_fetched_file()
+    public async Task A_device_store_of_release_91a925b3_keeps_its_keys_its_unsaved_and_refused_writes_and_its_partly_fetched_file()
     {
         await _folders.ExtractAsync("91a925b3");
         await using var app = await StartServerAsync();

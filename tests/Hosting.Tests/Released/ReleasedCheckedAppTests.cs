@@ -27,7 +27,7 @@ public sealed class ReleasedCheckedAppTests : IDisposable
     public void Dispose() => _folders.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_server_and_device_of_c818b2a0_open_whole_and_sync()
+    public async Task Server_and_device_stores_of_release_c818b2a0_open_with_all_data_and_sync()
     {
         await _folders.ExtractAsync("c818b2a0");
         await using var app = await _folders.StartServerAsync(AddCollections, (_, _) => Access.Write);

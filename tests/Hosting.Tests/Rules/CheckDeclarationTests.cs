@@ -11,14 +11,14 @@ public sealed class CheckDeclarationTests
     private readonly HhsBuilder _hhs = new ServiceCollection().AddHhs(_ => { });
 
     [Fact]
-    public void A_check_returns_a_string()
+    public void A_check_that_does_not_return_a_string_is_refused_at_registration()
     {
         var failure = Assert.Throws<ArgumentException>(() => _hhs.AddMaps<Card>("boards").Check((Change<Card> change) => Task.FromResult(true)));
         Assert.StartsWith("the check of 'boards' returns Task<Boolean>: it has to return string", failure.Message);
     }
 
     [Fact]
-    public void A_check_takes_the_item_type_of_its_own_registration()
+    public void A_check_that_takes_the_item_type_of_another_collection_is_refused_at_registration()
     {
         var todos = _hhs.AddMaps<Todo>("todos");
         _hhs.AddMaps<Card>("boards");
@@ -27,7 +27,7 @@ public sealed class CheckDeclarationTests
     }
 
     [Fact]
-    public void A_check_never_falls_back_to_an_earlier_registration()
+    public void Calling_Check_after_a_registration_that_cannot_have_a_check_throws()
     {
         var boards = _hhs.AddMaps<Card>("boards");
         HhsBuilder[] others = [_hhs, boards.AddTexts("notes"), boards.AddPrivateMap<Card>("secrets")];
@@ -35,7 +35,7 @@ public sealed class CheckDeclarationTests
     }
 
     [Fact]
-    public void A_second_check_does_not_replace_the_first()
+    public void Adding_a_second_check_to_a_collection_throws()
     {
         _hhs.AddMap<Card>("board").Check(Accept);
         Assert.Contains("has a check already", Assert.Throws<InvalidOperationException>(() => _hhs.AddMap<Card>("board").Check(Accept)).Message);

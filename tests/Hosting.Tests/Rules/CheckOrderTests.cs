@@ -30,7 +30,7 @@ public sealed class CheckOrderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_approval_does_not_count_if_the_server_has_closed_the_item_during_the_check()
+    public async Task A_write_is_checked_again_if_the_server_changes_its_item_during_the_check()
     {
         await using var server = await StartAsync(async (Change<Card> change, IReplicatedMaps<Card> boards) =>
         {

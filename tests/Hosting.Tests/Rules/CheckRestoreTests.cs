@@ -20,7 +20,7 @@ public sealed class CheckRestoreTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("ann", true), InlineData("vic", true), InlineData("vic", false)]
-    public async Task Any_device_brings_accepted_writes_back_and_only_unsaved_ones_are_judged(string first, bool isBoardInBackup)
+    public async Task Any_device_can_bring_saved_writes_back_to_a_restored_server_and_only_unsaved_writes_are_checked(string first, bool isBoardInBackup)
     {
         await BackUpAsync(isBoardInBackup);
         await using (var lost = await StartAsync(_folder, refusal: null))
@@ -50,7 +50,7 @@ public sealed class CheckRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saved_writes_of_a_key_that_was_retired_after_the_backup_come_back()
+    public async Task A_restored_server_takes_back_saved_writes_whose_key_was_retired_after_the_backup()
     {
         await BackUpAsync(hasBoard: true);
         await using (var lost = await StartAsync(_folder, refusal: null))
@@ -71,7 +71,7 @@ public sealed class CheckRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_that_the_backup_lacks_comes_back_in_its_order()
+    public async Task A_restored_server_gets_a_list_that_its_backup_lacks_back_in_the_right_order()
     {
         await BackUpAsync(hasBoard: false);
         await using (var lost = await StartAsync(_folder, refusal: null))
@@ -91,7 +91,7 @@ public sealed class CheckRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_receipt_with_other_heads_gets_no_write_past_the_check()
+    public async Task A_forged_receipt_does_not_get_a_write_past_the_check()
     {
         await using var server = await StartAsync(_folder, "Frozen.");
         await using var ann = await UserDevice.LogInAsync(server, "ann");

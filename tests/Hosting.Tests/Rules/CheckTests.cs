@@ -12,7 +12,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class CheckTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_check_gets_the_writer_the_change_and_scoped_services_but_no_write_of_the_server()
+    public async Task The_check_gets_the_user_the_change_and_scoped_services_and_is_not_called_for_the_servers_own_writes()
     {
         var calls = new ConcurrentQueue<(string? User, Change<Card> Change, Scoped Service)>();
         await using var server = await With((ClaimsPrincipal user, Change<Card> change, [FromKeyedServices("db")] Scoped service) =>
@@ -50,7 +50,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_single_map_is_checked_and_only_the_writer_hears_a_reason_of_any_length()
+    public async Task A_check_works_on_a_single_map_and_its_long_reason_is_sent_only_to_the_writer()
     {
         string reason = new('\u0001', 10_000);
         await using var server = await new TeamServer
@@ -72,7 +72,7 @@ public sealed class CheckTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("throws", "has failed"), InlineData("hangs", "has not returned"), InlineData("blocks", "has not returned")]
-    public async Task While_the_check_fails_the_write_stays_unsaved_with_a_reason_and_others_go_on(string fault, string logged)
+    public async Task While_the_check_throws_or_hangs_the_write_stays_unsaved_with_a_reason_and_other_users_keep_syncing(string fault, string logged)
     {
         var repaired = new TaskCompletionSource();
         await using var server = await With(async Task<string?> (Change<Card> change) =>
@@ -104,7 +104,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_the_first_version_is_told_to_update_and_syncs_unchecked_collections()
+    public async Task A_device_with_the_first_protocol_version_is_told_to_update_and_syncs_only_unchecked_collections()
     {
         await using var server = await With(RefuseBad).StartAsync((_, hhs) => hhs.AddMaps<Todo>("notes"));
         server.Rights[("ann", "notes/a")] = Access.Write;
@@ -128,7 +128,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_check_that_is_added_later_keeps_the_saved_items_and_judges_the_unsaved_ones()
+    public async Task A_check_that_is_added_later_keeps_saved_items_and_applies_to_unsaved_writes()
     {
         using var folder = new DataFolder();
         await using var ann = await WriteBeforeTheCheckAsync();

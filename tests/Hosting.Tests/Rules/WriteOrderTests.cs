@@ -15,7 +15,7 @@ public sealed class WriteOrderTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_chain_over_three_collections_is_saved_also_after_a_restart_while_offline(bool restarts)
+    public async Task Dependent_writes_in_three_collections_are_all_saved_also_after_an_offline_restart(bool restarts)
     {
         await using var server = await StartAsync();
         var store = new MemoryJournal();
@@ -56,7 +56,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_the_bad_writes_and_those_that_need_them_are_refused()
+    public async Task Only_invalid_writes_and_the_writes_that_depend_on_them_are_refused()
     {
         await using var server = await StartAsync();
         var clock = new StoppedClock();
@@ -84,7 +84,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_waits_for_an_unchecked_collection_that_is_not_open_yet()
+    public async Task A_dependent_write_waits_for_an_earlier_write_to_an_unchecked_collection_that_is_not_open_yet()
     {
         await using var server = await new TeamServer
         {
@@ -142,7 +142,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_waits_for_a_failing_check_that_recovers()
+    public async Task A_dependent_write_waits_until_the_failing_check_of_an_earlier_write_recovers()
     {
         await using var server = await StartAsync();
         await using var ann = await OpenAndLeaveAsync(server);
@@ -183,7 +183,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_of_version_2_gets_its_refusal_without_a_question()
+    public async Task A_device_with_protocol_version_2_gets_a_refusal_without_being_asked_about_its_earlier_writes()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(
@@ -194,7 +194,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_that_does_not_answer_saves_nothing_and_stops_no_other_device()
+    public async Task A_device_that_never_answers_about_its_held_write_does_not_block_other_devices()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

@@ -16,7 +16,7 @@ namespace Samples.Login;
 public sealed class LoginSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_server_of_the_page_knows_its_user_and_reports_her_board()
+    public async Task The_login_sample_identifies_a_logged_in_user_and_returns_her_teams_cards_in_its_report()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Configuration.Sources.Clear();   // the samples' settings lie beside the tests

@@ -16,7 +16,7 @@ using Program = RulesApp::Program;
 public sealed class RulesSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_user_writes_comments_only_in_her_own_name()
+    public async Task A_comment_written_in_the_name_of_another_user_is_rejected()
     {
         await using var app = new TestApp();
         await using var bob = app.LogIn("bob");
@@ -54,7 +54,7 @@ public sealed class RulesSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_closed_job_is_frozen_and_a_visit_needs_its_job()
+    public async Task An_edit_of_a_closed_job_and_a_visit_to_a_missing_job_are_rejected()
     {
         await using var app = new TestApp();
         await using var bob = app.LogIn("bob");

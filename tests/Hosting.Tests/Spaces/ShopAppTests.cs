@@ -22,7 +22,7 @@ public sealed class ShopAppTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_hosts_that_are_apart_sell_the_last_pen_and_one_sale_is_in_the_review()
+    public async Task Two_disconnected_hosts_sell_the_last_pen_and_one_sale_is_rolled_back_and_listed_for_review()
     {
         var anns = await StartAsync();
         var bobs = await StartAsync();

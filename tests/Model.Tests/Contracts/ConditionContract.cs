@@ -13,7 +13,7 @@ public abstract partial class ReplicatedTypeContract
     protected abstract Literal.Map NextCondition(ReplicatedObject obj, DagVersion at, Random random);
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_condition_comes_to_the_same_on_all_replicas(int seed, bool guarded)
+    public void A_condition_evaluates_to_the_same_result_on_all_replicas(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 53);
@@ -31,7 +31,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Only_what_can_falsify_a_condition_does(int seed, bool guarded)
+    public void An_operation_falsifies_a_condition_only_if_the_type_reports_that_it_can(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 59);
@@ -45,7 +45,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void What_is_no_condition_is_refused_and_nothing_ever_throws(int seed, bool guarded)
+    public void Malformed_conditions_are_refused_and_fuzzed_conditions_never_throw(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 61);
@@ -61,7 +61,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Entries_that_are_void_with_all_above_them_are_as_if_never_written(int seed, bool guarded)
+    public void Ignoring_entries_and_their_descendants_gives_the_same_view_as_never_writing_them(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 67);

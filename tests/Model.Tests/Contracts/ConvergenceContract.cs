@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.Contracts;
 public abstract partial class ReplicatedTypeContract
 {
     [Theory, InlineData(false), InlineData(true)]
-    public void Replicas_that_hold_the_same_entries_show_the_same(bool guarded) =>
+    public void Replicas_with_the_same_entries_show_the_same_data(bool guarded) =>
         Prop.ForAll(Schedule.Arbitrary, schedule => Converge(schedule, guarded)).Check(Config.QuickThrowOnFailure.WithMaxTest(SchedulesTried).WithEndSize(StepsMax));
 
     private void Converge(Schedule schedule, bool guarded)

@@ -46,7 +46,7 @@ public abstract partial class ReplicatedTypeContract
     protected static TheoryData<int, bool> SeedsOf(params bool[] guarded) => [.. Enumerable.Range(1, 12).SelectMany(seed => guarded.Select(g => (seed, g)))];
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_view_is_a_function_of_its_two_versions(int seed, bool guarded)
+    public void A_view_of_fixed_versions_does_not_change_when_more_entries_arrive(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 37);
@@ -63,7 +63,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_delta_says_what_comparing_the_views_says_and_nothing_changes_below_its_bound(int seed, bool guarded)
+    public void A_delta_matches_the_difference_of_two_views_and_nothing_changes_below_its_revision_bound(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 41);
@@ -88,7 +88,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void What_is_valid_on_its_own_history_stays_valid_whatever_else_is_known(int seed, bool guarded)
+    public void An_entry_is_valid_both_with_only_its_own_history_and_with_all_other_entries_present(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 43);
@@ -104,7 +104,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Reopened_from_stored_tags_it_shows_and_takes_the_same(int seed, bool guarded)
+    public void A_replica_reopened_from_stored_tags_shows_the_same_data_and_admits_the_same_entries(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 47);
@@ -128,7 +128,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Equal_operations_on_one_version_are_two_entries(int seed, bool guarded)
+    public void Equal_operations_on_one_version_become_two_entries_except_in_the_TypeScript_formats(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 53);

@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.Contracts;
 public abstract partial class ReplicatedTypeContract
 {
     [Theory, MemberData(nameof(Seeds))]
-    public void A_state_is_the_same_however_it_came_about(int seed, bool guarded)
+    public void A_snapshot_does_not_depend_on_the_order_in_which_entries_arrived(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 59);
@@ -30,7 +30,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_state_is_the_same_made_from_an_earlier_one_and_from_nothing(int seed, bool guarded)
+    public void A_snapshot_built_incrementally_equals_one_built_from_scratch(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 71);
@@ -50,7 +50,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void An_item_is_found_by_its_key_as_it_is_among_all(int seed, bool guarded)
+    public void Looking_up_a_snapshot_item_by_key_gives_the_same_item_as_listing_all_items(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 79);

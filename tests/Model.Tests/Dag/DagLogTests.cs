@@ -24,7 +24,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Two_roots_have_nothing_in_common_and_are_each_others_forks()
+    public void Two_root_entries_have_no_common_history_and_each_is_a_fork()
     {
         int a = Add(), b = Add();
         var fork = _log.Fork(_log.VersionOf(a), _log.VersionOf(b));
@@ -35,7 +35,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_version_keeps_its_meaning_while_the_log_grows()
+    public void A_version_keeps_the_same_entries_while_the_log_grows()
     {
         int root = Add(), a = Add(root);
         var version = _log.FrontierVersion;
@@ -49,7 +49,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Lone_tags_are_those_of_one_entry_and_have_it_as_their_cover()
+    public void SingleEntryTags_returns_each_tag_that_only_one_entry_has_together_with_that_entry()
     {
         var random = new Random(1);
         var bearers = new Dictionary<string, int>();
@@ -73,7 +73,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void The_predicate_is_not_asked_about_entries_below_one_that_passed()
+    public void A_cover_query_does_not_call_its_predicate_for_ancestors_of_a_matching_entry()
     {
         int last = Add([]);
         for (int i = 0; i < 100; i++) last = Add([last], new Tag("k", "v"));
@@ -84,7 +84,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_cover_is_in_the_order_of_hashes_not_of_arrival()
+    public void A_cover_query_returns_entries_in_hash_order_and_not_in_arrival_order()
     {
         int root = Add();
         for (int i = 0; i < 50; i++) Add([root], new Tag("k", "v"));
@@ -95,7 +95,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_tag_by_text_and_by_hash_is_one_tag()
+    public void A_tag_given_as_text_equals_the_same_tag_given_as_a_hash()
     {
         var hash = ContentHash.Of([7]);
         int entry = Add([], new Tag("elmts", hash.ToString()), new Tag("elmts", hash));
@@ -104,7 +104,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Writers_that_fork_and_join_for_ever_need_as_many_chains_as_writers()
+    public void Five_writers_that_fork_and_merge_repeatedly_need_only_five_chains()
     {
         int joined = Add();
         for (int round = 0; round < 1000; round++)
@@ -116,7 +116,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Entries_of_a_linear_run_share_their_clock()
+    public void Appending_to_a_linear_history_allocates_no_new_clock()
     {
         int last = Add(Add(), Add(), Add());
         for (int i = 0; i < 5000; i++) last = Add(last);   // lets the lists grow
@@ -146,7 +146,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void The_hostile_shapes_stay_quick()
+    public void Queries_give_correct_results_for_20000_concurrent_entries()
     {
         // 20 000 concurrent entries, all in one frontier, then merged 1000 at a time.
         int root = Add();

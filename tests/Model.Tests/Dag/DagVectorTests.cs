@@ -19,7 +19,7 @@ public class DagVectorTests
     }
 
     [Fact]
-    public void Entries_hash_to_their_names_and_the_frontier_grows_as_in_the_original()
+    public void Entry_hashes_and_frontiers_match_the_TypeScript_vectors()
     {
         var log = new DagLog();
         _named.Clear();
@@ -41,7 +41,7 @@ public class DagVectorTests
 
     [Theory]
     [MemberData(nameof(Queries))]
-    public void A_query_has_the_result_of_the_original(int number)
+    public void Graph_query_results_match_the_TypeScript_vectors(int number)
     {
         var query = File.GetProperty("queries")[number];
         switch (query.Text("fn"))
@@ -74,13 +74,13 @@ public class DagVectorTests
     }
 
     [Fact]
-    public void A_linear_chain_hashes_as_in_the_original()
+    public void The_hashes_of_a_linear_chain_match_the_TypeScript_vectors()
     {
         foreach (var entry in File.GetProperty("linearChain").EnumerateArray()) Assert.Equal(entry.Text("hash"), HeaderOf(entry).Hash.ToString());
     }
 
     [Fact]
-    public void A_header_of_eleven_predecessors_hashes_as_in_the_original()
+    public void The_hash_of_a_header_with_eleven_predecessors_matches_the_TypeScript_vector()
     {
         var entry = File.GetProperty("elevenPredecessors");
         var header = HeaderOf(entry);
@@ -89,7 +89,7 @@ public class DagVectorTests
     }
 
     [Fact]
-    public void Odd_appends_are_taken_or_refused_as_in_the_original_but_for_a_repeated_one()
+    public void Unusual_appends_behave_as_in_TypeScript_except_that_a_duplicate_entry_is_refused()
     {
         var cases = File.GetProperty("edgeBehaviour");
         var log = new DagLog();

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Dag;
 public class HistoryClockTests
 {
     [Fact]
-    public void A_clock_holds_what_was_put_into_it_and_keeps_the_higher_count() => Prop.ForAll(Pairs, pairs =>
+    public void A_clock_keeps_the_highest_count_set_for_each_chain() => Prop.ForAll(Pairs, pairs =>
     {
         var expected = new Dictionary<int, int>();
         foreach (var (chain, count) in pairs) expected[chain] = Math.Max(count, expected.GetValueOrDefault(chain));
@@ -19,7 +19,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Max_is_the_higher_count_of_each_chain_whatever_the_order() => Prop.ForAll(Pairs, Pairs, Pairs, (p, q, r) =>
+    public void Max_takes_the_higher_count_of_each_chain_and_is_commutative_and_associative() => Prop.ForAll(Pairs, Pairs, Pairs, (p, q, r) =>
     {
         HistoryClock a = ClockOf(p), b = ClockOf(q), c = ClockOf(r);
         var max = HistoryClock.Max(a, b);
@@ -30,7 +30,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Max_is_one_of_its_inputs_when_that_contains_the_other() => Prop.ForAll(Pairs, Pairs, (p, q) =>
+    public void Max_returns_the_same_clock_instance_if_that_clock_includes_the_other() => Prop.ForAll(Pairs, Pairs, (p, q) =>
     {
         HistoryClock a = ClockOf(p), b = ClockOf([.. p, .. q]);
         Assert.Same(b, HistoryClock.Max(b, a));
@@ -42,7 +42,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void With_is_the_same_clock_when_the_count_is_not_higher() => Prop.ForAll(Pairs, pairs =>
+    public void With_returns_the_same_clock_instance_if_the_count_is_not_higher() => Prop.ForAll(Pairs, pairs =>
     {
         var clock = ClockOf(pairs);
         foreach (var (chain, count) in pairs) Assert.Same(clock, clock.With(chain, count));
@@ -58,7 +58,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void One_changed_chain_among_many_costs_a_few_nodes()
+    public void Changing_one_of_many_chains_in_a_clock_allocates_little_memory()
     {
         var clock = HistoryClock.Empty;
         for (int chain = 0; chain < 1 << 16; chain++) clock = clock.With(chain, chain + 1);

@@ -7,7 +7,7 @@ public class RandomGraphTests
 {
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Frontier_and_minimal_covers_are_those_of_the_naive_graph(int block) => Each(block, graph =>
+    public void Frontiers_and_minimal_covers_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         Assert.Equal(graph.Naive.Frontier(), graph.Log.Frontier.Select(h => graph.Log.TryIndex(h, out int e) ? e : -1));
         for (int i = 0; i < 4; i++)
@@ -21,7 +21,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Histories_and_what_is_between_them_are_those_of_the_naive_graph(int block) => Each(block, graph =>
+    public void Ancestry_queries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         int[] a = graph.Position(), b = graph.Position();
         var inA = graph.Naive.History(a);
@@ -40,7 +40,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Fork_positions_and_meets_are_those_of_the_naive_graph(int block) => Each(block, graph =>
+    public void Fork_and_meet_queries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 4; i++)
         {
@@ -60,7 +60,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Covers_are_what_the_walk_of_the_specification_finds(int block) => Each(block, graph =>
+    public void Cover_queries_match_the_algorithm_of_the_specification(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -74,7 +74,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Concurrent_covers_are_what_the_walk_of_the_specification_finds(int block) => Each(block, graph =>
+    public void Concurrent_cover_queries_match_the_algorithm_of_the_specification(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -89,7 +89,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Entries_that_lack_a_tip_are_concurrent_with_the_version_where_the_rules_say_so(int block) => Each(block, graph =>
+    public void Concurrency_queries_with_lackingAnyTip_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -106,7 +106,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void What_was_appended_comes_back(int block) => Each(block, graph =>
+    public void The_log_returns_the_headers_and_tags_that_were_appended(int block) => Each(block, graph =>
     {
         for (int entry = 0; entry < graph.Log.Count; entry++)
         {

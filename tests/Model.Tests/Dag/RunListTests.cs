@@ -5,7 +5,7 @@ namespace Hhs.Model.Tests.Dag;
 public class RunListTests
 {
     [Fact]
-    public void It_gives_back_what_was_added_one_by_one_or_in_runs()
+    public void A_run_length_list_returns_the_values_that_were_added_singly_or_in_runs()
     {
         for (int seed = 0; seed < 300; seed++)
         {

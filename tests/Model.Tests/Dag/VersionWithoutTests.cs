@@ -6,7 +6,7 @@ namespace Hhs.Model.Tests.Dag;
 public sealed class VersionWithoutTests
 {
     [Fact]
-    public void The_version_without_some_entries_has_all_others_that_do_not_build_on_them()
+    public void VersionWithout_excludes_exactly_the_given_entries_and_their_descendants()
     {
         for (int seed = 0; seed < 200; seed++)
         {

@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.Hashing;
 public class ContentHashTests
 {
     [Fact]
-    public void Text_is_the_padded_Base64_of_the_digest_and_reads_back() => Prop.ForAll(Digests, digest =>
+    public void A_hash_is_formatted_as_padded_Base64_and_round_trips() => Prop.ForAll(Digests, digest =>
     {
         var hash = ContentHash.FromDigest(digest);
         string text = Convert.ToBase64String(digest);
@@ -27,7 +27,7 @@ public class ContentHashTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Order_is_the_ordinal_order_of_the_texts() => Prop.ForAll(Digests, Digests, Gen.Choose(0, 255).ToArbitrary(), (a, b, bit) =>
+    public void Hashes_sort_in_the_ordinal_order_of_their_Base64_text() => Prop.ForAll(Digests, Digests, Gen.Choose(0, 255).ToArbitrary(), (a, b, bit) =>
     {
         // Independent digests differ in the first digit most often; a flipped bit reaches all the others.
         byte[] near = (byte[])a.Clone();
@@ -53,7 +53,7 @@ public class ContentHashTests
         Assert.Equal(SHA256.HashData("abc"u8), ContentHash.Of("abc"u8).ToBytes());
 
     [Fact]
-    public void Of_the_four_spellings_that_decode_to_one_digest_only_the_canonical_one_is_taken() => Prop.ForAll(Digests, digest =>
+    public void Parsing_a_hash_refuses_Base64_with_nonzero_spare_bits() => Prop.ForAll(Digests, digest =>
     {
         const string alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
         string text = Convert.ToBase64String(digest);
@@ -80,7 +80,7 @@ public class ContentHashTests
     [InlineData("YeG+SWyMfUqORJixEoqT++55nDRqVnnbbttTptLaNG\u00ff=")]
     [InlineData("YeG+SWyMfUqORJixEoqT++55nDRqVnnbbttTptLaNG\u4e8c=")]
     [InlineData("=eG+SWyMfUqORJixEoqT++55nDRqVnnbbttTptLaNGk=")]
-    public void Anything_but_44_characters_of_padded_standard_Base64_is_refused(string text)
+    public void Parsing_a_hash_refuses_anything_but_44_characters_of_padded_standard_Base64(string text)
     {
         Assert.False(ContentHash.TryParse(text, out _));
         Assert.False(ContentHash.TryParse(Encoding.UTF8.GetBytes(text), out _));
@@ -88,7 +88,7 @@ public class ContentHashTests
     }
 
     [Fact]
-    public void Every_changed_character_changes_the_hash_or_is_refused()
+    public void Changing_any_character_of_a_hash_string_gives_another_hash_or_a_parse_failure()
     {
         const string text = "YeG+SWyMfUqORJixEoqT++55nDRqVnnbbttTptLaNGk=";
         var hash = ContentHash.Parse(text);
@@ -110,7 +110,7 @@ public class ContentHashTests
     [InlineData(28, false)]
     [InlineData(0, true)]     // System.HashCode takes a word for the difference of its halves
     [InlineData(24, true)]
-    public void Names_that_a_stranger_makes_up_do_not_share_a_hash_code(int at, bool twice)
+    public void Hashes_that_differ_in_only_a_few_bytes_rarely_collide_in_GetHashCode(int at, bool twice)
     {
         var codes = new HashSet<int>();
         byte[] digest = new byte[ContentHash.SizeBytes];
@@ -127,7 +127,7 @@ public class ContentHashTests
     [InlineData(0)]
     [InlineData(31)]
     [InlineData(33)]
-    public void A_digest_of_another_length_is_the_callers_mistake(int length) =>
+    public void FromDigest_throws_for_a_digest_of_the_wrong_length(int length) =>
         Assert.Throws<ArgumentException>(() => ContentHash.FromDigest(new byte[length]));
 
     private static Arbitrary<byte[]> Digests =>

@@ -10,24 +10,24 @@ public class CurveProvidersTests
     internal static ICurveProvider[] Both { get; } = [CurveProviders.Choose(SodiumProvider.Library), CurveProviders.Choose("no-such-library")];
 
     [Fact]
-    public void Libsodium_signs_where_its_package_has_a_file_for_the_platform()
+    public void Libsodium_is_the_provider_when_its_native_library_is_available()
     {
         Assert.IsType<SodiumProvider>(Both[0]);
         Assert.Equal("libsodium", Ed25519.Library);
     }
 
     [Fact]
-    public void BouncyCastle_signs_where_the_file_does_not_load() => Assert.IsType<BouncyCastleProvider>(Both[1]);
+    public void BouncyCastle_is_the_provider_when_libsodium_does_not_load() => Assert.IsType<BouncyCastleProvider>(Both[1]);
 
     [Fact]
-    public void BouncyCastle_signs_where_the_file_is_another_library()
+    public void BouncyCastle_is_the_provider_when_the_loaded_library_is_not_libsodium()
     {
         Assert.True(SodiumProvider.TryOpen("libSystem.Native", out _));
         Assert.IsType<BouncyCastleProvider>(CurveProviders.Choose("libSystem.Native"));
     }
 
     [Fact]
-    public void A_library_of_the_system_is_not_taken_for_that_of_the_package()
+    public void Libsodium_is_not_loaded_from_the_system_library_path()
     {
         string system = OperatingSystem.IsWindows() ? "kernel32" : "libc";
         Assert.True(NativeLibrary.TryLoad(system, typeof(SodiumProvider).Assembly, searchPath: null, out _));

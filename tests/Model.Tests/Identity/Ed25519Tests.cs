@@ -34,7 +34,7 @@ public class Ed25519Tests
 
     [Theory]
     [MemberData(nameof(Rfc8032))]
-    public void Every_provider_and_the_exact_check_give_the_vectors_of_RFC_8032(string seed, string key, string message, string signature)
+    public void Every_provider_and_the_ZIP_215_verifier_match_the_RFC_8032_vectors(string seed, string key, string message, string signature)
     {
         byte[] k = Convert.FromHexString(key), m = Convert.FromHexString(message), s = Convert.FromHexString(signature);
         foreach (var provider in CurveProvidersTests.Both)
@@ -50,7 +50,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void Each_pair_of_small_order_encodings_with_S_of_zero_is_accepted()
+    public void Signatures_with_small_order_points_and_a_zero_scalar_are_accepted_as_ZIP_215_requires()
     {
         int accepted = 0;
         foreach (string a in SmallOrder)
@@ -67,7 +67,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void A_provider_never_says_yes_where_the_exact_check_says_no_on_small_order_and_mixed_points()
+    public void No_provider_accepts_a_small_order_or_mixed_order_signature_that_the_ZIP_215_verifier_refuses()
     {
         // Keys and R's with every torsion part, S right and wrong, and encodings that are not canonical.
         var random = new Random(215);
@@ -86,7 +86,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void The_exact_check_agrees_with_the_textbook_on_mixed_points_right_and_wrong()
+    public void The_ZIP_215_verifier_matches_a_naive_implementation_on_mixed_order_points()
     {
         var random = new Random(8032);
         for (int i = 0; i < 60; i++)
@@ -100,7 +100,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void The_exact_check_agrees_with_the_textbook_on_which_encodings_are_points()
+    public void Point_decoding_accepts_the_same_encodings_as_a_naive_implementation()
     {
         var random = new Random(25519);
         var encoding = new byte[32];
@@ -118,7 +118,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void A_scalar_S_of_L_or_more_is_refused()
+    public void A_signature_whose_scalar_is_not_below_the_group_order_is_refused()
     {
         var key = SecretKey.FromSeed(Convert.FromHexString("4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb"));
         var signature = key.Sign("m"u8);
@@ -133,7 +133,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void Only_scalars_below_L_have_the_one_spelling_that_S_may_have()
+    public void IsScalar_accepts_only_values_below_the_group_order()
     {
         foreach (var (offset, below) in new[] { (-2, true), (-1, true), (0, false), (1, false) })
             Assert.Equal(below, Zip215.IsScalar(SlowCurve.Bytes(SlowCurve.L + offset)));
@@ -149,7 +149,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void The_exact_check_takes_scalars_at_both_ends_of_their_range()
+    public void The_ZIP_215_verifier_accepts_scalars_at_both_ends_of_their_range()
     {
         // R = [S]B - [k]A for S = 0, 1, L-1, L-2: k depends on R, so A = identity takes k out of the equation.
         byte[] identity = Convert.FromHexString(SmallOrder[0]);
@@ -175,7 +175,7 @@ public class Ed25519Tests
     [InlineData(true, "f7badec5b8abeaf699583992219b7b223f1df3fbbea919844e3f7c554a43dd43", "9bedc267423725d473888631ebf45988bad3db83851ee85c85e241a07d148b41", "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffca8c5b64cd208982aa38d4936621a4775aa233aa0505711d8fdcfdaa943d4908")]
     [InlineData(true, "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff", "e96b7021eb39c1a163b6da4e3093dcd3f21387da4cc4572be588fafae23c155b", "a9d55260f765261eb9b84e106f665e00b867287a761990d7135963ee0a7d59dca5bb704786be79fc476f91d3f3f89b03984d8068dcf1bb7dfc6637b45450ac04")]
     [InlineData(true, "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff", "39a591f5321bbe07fd5a23dc2f39d025d74526615746727ceefd6e82ae65c06f", "a9d55260f765261eb9b84e106f665e00b867287a761990d7135963ee0a7d59dca5bb704786be79fc476f91d3f3f89b03984d8068dcf1bb7dfc6637b45450ac04")]
-    public void The_published_odd_signatures_get_the_verdict_of_ZIP_215(bool accepted, string key, string message, string signature)
+    public void Published_edge_case_signatures_get_the_verdicts_of_ZIP_215(bool accepted, string key, string message, string signature)
     {
         byte[] k = Convert.FromHexString(key), m = Convert.FromHexString(message), s = Convert.FromHexString(signature);
         Assert.Equal(accepted, Zip215.Verify(k, m, s));
@@ -185,7 +185,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void The_original_and_we_accept_all_cofactored_messages_of_the_vectors()
+    public void Cofactored_signatures_get_the_same_verdicts_as_in_TypeScript()
     {
         var zip215 = CryptoVectors.Root.GetProperty("zip215");
         int cases = 0;
@@ -199,7 +199,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void Random_signatures_whole_and_with_a_flipped_bit_get_one_verdict_from_all()
+    public void All_verifiers_accept_random_signatures_and_refuse_them_after_a_bit_flip()
     {
         var random = new Random(1);
         for (int i = 0; i < 300; i++)
@@ -227,7 +227,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void Stricter_rules_refuse_exactly_keys_of_small_order_and_second_spellings_of_points()
+    public void Strict_verification_additionally_refuses_exactly_small_order_keys_and_noncanonical_points()
     {
         var random = new Random(255);
         int passed = 0;
@@ -250,7 +250,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void A_y_of_the_prime_or_above_is_a_second_spelling_and_one_below_is_not()
+    public void A_signature_is_weak_if_its_y_coordinate_is_not_below_the_field_prime()
     {
         byte[] key = SecretKey.FromSeed(new byte[32]).PublicKey.Key.ToArray();
         for (int low = 0xE0; low <= 0xFF; low++)
@@ -267,7 +267,7 @@ public class Ed25519Tests
     [InlineData(0, 0)]
     [InlineData(32, 63)]
     [InlineData(32, 65)]
-    public void Keys_and_signatures_of_another_length_are_refused(int keyBytes, int signatureBytes)
+    public void Keys_and_signatures_of_the_wrong_length_are_refused(int keyBytes, int signatureBytes)
     {
         Assert.False(Ed25519.Suite.Verify(new byte[keyBytes], "m"u8, new byte[signatureBytes]));
         Assert.False(Zip215.Verify(new byte[keyBytes], "m"u8, new byte[signatureBytes]));

@@ -15,7 +15,7 @@ public class FieldElementTests
     }
 
     [Fact]
-    public void Products_of_unreduced_sums_are_those_of_whole_numbers()
+    public void Multiplying_unreduced_field_elements_matches_BigInteger_arithmetic()
     {
         var random = new Random(51);
         var most = BigInteger.Pow(2, 255) - 1;   // every limb full

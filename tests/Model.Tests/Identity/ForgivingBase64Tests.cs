@@ -17,7 +17,7 @@ public class ForgivingBase64Tests
     [InlineData("Y Q = =", "61")]
     [InlineData("YWJjZA= =\n", "61626364")]
     [InlineData("+/+/", "fbffbf")]
-    public void Text_that_browsers_decode_is_decoded(string text, string hex)
+    public void Base64_that_browsers_decode_is_decoded(string text, string hex)
     {
         Assert.True(ForgivingBase64.TryDecode(text, 100, out var bytes));
         Assert.Equal(hex, Convert.ToHexStringLower(bytes));
@@ -40,18 +40,18 @@ public class ForgivingBase64Tests
     [InlineData("YW\u000bJj")]            // a vertical tab is no white space here
     [InlineData("YW\u00a0Jj")]
     [InlineData("YWJ\u017f")]
-    public void Text_that_browsers_refuse_is_refused(string text) =>
+    public void Base64_that_browsers_refuse_is_refused(string text) =>
         Assert.False(ForgivingBase64.TryDecode(text, 100, out _));
 
     [Fact]
-    public void A_value_over_the_bound_is_refused_and_one_at_the_bound_is_not()
+    public void Decoding_accepts_a_value_at_the_size_limit_and_refuses_a_longer_one()
     {
         Assert.True(ForgivingBase64.TryDecode(Convert.ToBase64String(new byte[64]), 64, out _));
         Assert.False(ForgivingBase64.TryDecode(Convert.ToBase64String(new byte[65]), 64, out _));
     }
 
     [Fact]
-    public void Random_text_never_throws_and_agrees_with_a_plain_decoder_of_the_same_rules()
+    public void Decoding_random_text_never_throws_and_matches_a_naive_decoder()
     {
         const string Pool = "ABCabc019+/=== \n\t-_!\u00e9";
         var random = new Random(64);

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Identity;
 public class IdentityTests
 {
     [Fact]
-    public void Seeds_give_the_keys_serialized_forms_and_ids_of_the_vectors()
+    public void Keys_and_key_ids_derived_from_seeds_match_the_test_vectors()
     {
         int cases = 0;
         foreach (var v in CryptoVectors.Root.GetProperty("identities").EnumerateArray())
@@ -27,7 +27,7 @@ public class IdentityTests
     }
 
     [Fact]
-    public void A_generated_key_signs_what_its_public_half_verifies()
+    public void A_signature_of_a_generated_key_verifies_with_its_public_key()
     {
         var secret = SecretKey.Generate(new SeededRandom(7));
         Assert.True(secret.PublicKey.TryVerify("m"u8, secret.Sign("m"u8), out _));
@@ -59,7 +59,7 @@ public class IdentityTests
     [InlineData("80000000", "", 0)]
     [InlineData("00000004efbbbf6101", "a", 1)] // a byte order mark is dropped
     [InlineData("00000001ff01", "\ufffd", 1)]
-    public void Serialized_keys_are_decoded_as_laxly_as_the_original_does(string hex, string? suite, int keyBytes)
+    public void Serialized_keys_are_decoded_as_leniently_as_in_TypeScript(string hex, string? suite, int keyBytes)
     {
         bool ok = PublicKey.TryDecode(Convert.FromHexString(hex), out var key, out var why);
         Assert.Equal(suite is not null, ok);
@@ -79,7 +79,7 @@ public class IdentityTests
     }
 
     [Fact]
-    public void Key_ids_sort_as_their_texts_do()
+    public void Key_ids_sort_in_the_ordinal_order_of_their_text()
     {
         var random = new Random(3);
         var bytes = new byte[32];
@@ -93,7 +93,7 @@ public class IdentityTests
     }
 
     [Fact]
-    public void Random_bytes_decode_to_a_key_or_a_reason_and_never_throw()
+    public void Decoding_random_bytes_as_a_public_key_never_throws()
     {
         var random = new Random(44);
         byte[] valid = new PublicKey("ed25519", new byte[32]).Serialized.ToArray();

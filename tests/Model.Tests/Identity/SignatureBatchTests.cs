@@ -10,7 +10,7 @@ public class SignatureBatchTests
     [InlineData(31)]
     [InlineData(130)]
     [InlineData(450)]
-    public void Good_signatures_of_several_keys_pass_together_and_one_bad_one_among_them_is_noticed(int count)
+    public void A_batch_of_valid_signatures_verifies_and_one_invalid_signature_fails_the_batch(int count)
     {
         var random = new Random(count);
         var keys = Enumerable.Range(0, 5).Select(_ => SecretKey.FromSeed(Bytes(random, 32))).ToArray();
@@ -33,7 +33,7 @@ public class SignatureBatchTests
     }
 
     [Fact]
-    public void A_batch_gives_the_verdict_of_the_exact_check_on_small_order_and_mixed_points()
+    public void Batch_verification_matches_the_ZIP_215_verifier_on_small_order_and_mixed_order_points()
     {
         var random = new Random(2011);
         var honest = new SignatureBatch();
@@ -50,7 +50,7 @@ public class SignatureBatchTests
     }
 
     [Fact]
-    public void Two_wrongs_that_cancel_out_without_weights_are_noticed()
+    public void A_batch_fails_for_two_invalid_signatures_whose_errors_would_cancel_out()
     {
         var key = SecretKey.FromSeed(new byte[32]);
         byte[] one = key.Sign("one"u8), two = key.Sign("two"u8);
@@ -64,7 +64,7 @@ public class SignatureBatchTests
     }
 
     [Fact]
-    public void What_can_be_no_signature_is_not_taken_into_a_batch()
+    public void TryAdd_refuses_malformed_signatures_and_unusable_keys()
     {
         var key = SecretKey.FromSeed(new byte[32]);
         byte[] signature = key.Sign("m"u8), noScalar = [.. signature[..63], 0xFF], noPoint = [2, .. new byte[31], .. signature[32..]];

@@ -17,7 +17,7 @@ public class SignedPayloadTests
     }
 
     [Fact]
-    public void Signing_gives_the_payloads_of_the_vectors_and_they_verify()
+    public void Signed_payloads_match_the_test_vectors_and_verify()
     {
         int cases = 0;
         foreach (var v in CryptoVectors.Root.GetProperty("signedPayloads").EnumerateArray())
@@ -36,7 +36,7 @@ public class SignedPayloadTests
     }
 
     [Fact]
-    public void Odd_signature_texts_get_the_verdict_of_the_original_and_never_throw()
+    public void Unusual_signature_encodings_get_the_same_verdicts_as_in_TypeScript_without_throwing()
     {
         var message = Encoding.UTF8.GetBytes(CryptoVectors.Root.Text("signatureEdgeMessageUtf8"));
         var alice = Key("alice").PublicKey;
@@ -70,7 +70,7 @@ public class SignedPayloadTests
     }
 
     [Fact]
-    public void A_payload_that_names_another_author_or_none_is_refused()
+    public void Verification_refuses_a_payload_with_a_wrong_or_missing_author()
     {
         var alice = Key("alice");
         var signed = SignedPayload.Sign(Literal.Map.Empty.With("action", "add"), alice);
@@ -87,7 +87,7 @@ public class SignedPayloadTests
     }
 
     [Fact]
-    public void A_top_level_field_named_proto_is_not_covered_as_in_the_original()
+    public void A_top_level_field_named_proto_is_not_covered_by_the_signature_as_in_TypeScript()
     {
         var alice = Key("alice");
         var signed = SignedPayload.Sign(Literal.Map.Empty.With("action", "add"), alice);

@@ -6,7 +6,7 @@ public class X25519Tests
 {
     // RFC 7748 section 5.2, first vector.
     [Fact]
-    public void Every_provider_gives_the_product_of_RFC_7748()
+    public void Every_provider_matches_the_RFC_7748_vector()
     {
         byte[] scalar = Convert.FromHexString("a546e36bf0527c9d3b16154b82465edd62144c0ac1fc5a18506a2244ba449ac4");
         byte[] point = Convert.FromHexString("e6db6867583030db3594c1a424b15f7c726624ec26b3353b10a903a6d0ab1c4c");
@@ -19,7 +19,7 @@ public class X25519Tests
     }
 
     [Fact]
-    public void The_shared_secret_is_that_of_the_vectors()
+    public void The_shared_secret_matches_the_test_vector()
     {
         var v = CryptoVectors.Root.GetProperty("kem")[0];
         var shared = new byte[32];
@@ -72,7 +72,7 @@ public class X25519Tests
     }
 
     [Fact]
-    public void Keys_of_another_length_are_the_callers_mistake()
+    public void Key_agreement_throws_for_buffers_of_the_wrong_length()
     {
         Assert.Throws<ArgumentException>(() => X25519.TryAgree(new byte[31], new byte[32], new byte[32]));
         Assert.Throws<ArgumentException>(() => X25519.TryAgree(new byte[32], new byte[33], new byte[32]));

@@ -13,7 +13,7 @@ public class CanonicalJsonTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void A_text_is_canonicalized_and_hashed_or_refused_as_by_the_original(int number)
+    public void Canonical_JSON_hashes_and_parse_errors_match_the_TypeScript_vectors(int number)
     {
         var vector = Cases[number];
         bool read = LiteralReader.TryRead(Encoding.UTF8.GetBytes(vector.Text("json")), out var literal, out var why);
@@ -36,14 +36,14 @@ public class CanonicalJsonTests
     }
 
     [Fact]
-    public void All_cases_of_the_original_are_there() => Assert.Equal(69, Cases.Length);
+    public void The_vector_file_has_all_69_TypeScript_cases() => Assert.Equal(69, Cases.Length);
 
     [Fact]
-    public void Control_characters_and_lone_surrogates_are_escaped_and_nothing_else() =>
+    public void HasEscapes_is_true_only_for_control_characters_and_lone_surrogates() =>
         Assert.All(Enumerable.Range(0, 1 << 16), unit => Assert.Equal(unit < 0x20 || char.IsSurrogate((char)unit), JsonText.HasEscapes($"a{(char)unit}b")));
 
     [Fact]
-    public void The_order_of_keys_in_the_text_does_not_matter() => Prop.ForAll(
+    public void Canonical_JSON_does_not_depend_on_the_key_order_of_the_input() => Prop.ForAll(
         (from key in Literals.Texts from value in Literals.Of(3) select KeyValuePair.Create(key, value)).ArrayOf().ToArbitrary(),
         Gen.Choose(0, int.MaxValue).ToArbitrary(),
         (pairs, seed) =>
@@ -57,7 +57,7 @@ public class CanonicalJsonTests
         }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Keys_are_in_the_order_of_their_UTF_16_units() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Map_keys_are_sorted_by_UTF_16_code_units() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         if (literal is not Literal.Map map) return;
         for (int i = 1; i < map.Count; i++) Assert.True(string.CompareOrdinal(map.Entries[i - 1].Key, map.Entries[i].Key) < 0);
@@ -76,7 +76,7 @@ public class CanonicalJsonTests
     [InlineData(1000)]
     [InlineData(1001)]
     [InlineData(12345)]
-    public void Arrays_are_in_the_string_order_of_their_indices(int length)
+    public void Canonical_JSON_orders_array_items_by_their_indices_as_strings(int length)
     {
         Literal array = new Literal.Array([.. Enumerable.Range(0, length).Select(i => (Literal)i)]);
         var indices = Enumerable.Range(0, length).Select(i => i.ToString()).Order(StringComparer.Ordinal);

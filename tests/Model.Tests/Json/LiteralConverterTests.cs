@@ -16,7 +16,7 @@ public sealed class LiteralConverterTests
     private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 200 };
 
     [Fact]
-    public void Every_literal_reads_back_as_itself() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_literal_round_trips_through_JsonSerializer() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         string text = JsonSerializer.Serialize(literal, Deep);
         Assert.Equal(literal, JsonSerializer.Deserialize<Literal>(text, Deep));
@@ -26,11 +26,11 @@ public sealed class LiteralConverterTests
     }).Check(Config.QuickThrowOnFailure.WithMaxTest(500));
 
     [Fact]
-    public void A_power_of_two_reads_back_as_itself() =>
+    public void Every_power_of_two_round_trips_through_JsonSerializer() =>
         Assert.All(Enumerable.Range(-1074, 2098).Select(power => (Literal)Math.ScaleB(1, power)), number => Assert.Equal(number, JsonSerializer.Deserialize<Literal>(JsonSerializer.Serialize(number))));
 
     [Fact]
-    public void A_literal_is_the_JSON_value_that_it_is()
+    public void JsonSerializer_writes_and_reads_a_literal_as_plain_JSON()
     {
         var map = Literal.Map.Of(("name", "ann"), ("age", 42), ("tags", new Literal.Array(true, 1.5)));
         Assert.Equal("""{"age":42,"name":"ann","tags":[true,1.5]}""", JsonSerializer.Serialize<Literal>(map));
@@ -43,11 +43,11 @@ public sealed class LiteralConverterTests
     [InlineData("1e999", "not finite")]
     [InlineData("[1e999]", "not finite")]
     [InlineData("{\"id\":725653563933458433}", "write it as text")]
-    public void What_is_no_literal_is_refused_with_the_reason(string text, string why) =>
+    public void Deserializing_null_or_an_inexact_number_as_a_literal_throws_with_the_reason(string text, string why) =>
         Assert.Contains(why, Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Literal>(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_literal_is_bounded_as_a_payload_is()
+    public void Deserializing_a_literal_enforces_the_depth_and_size_limits_of_payloads()
     {
         string deep = new string('[', Limits.JsonTextDepthMax + 1) + new string(']', Limits.JsonTextDepthMax + 1);
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Literal>(deep));
@@ -57,7 +57,7 @@ public sealed class LiteralConverterTests
     }
 
     [Fact]
-    public void Of_equal_keys_the_last_wins_and_a_lone_surrogate_is_replaced_in_a_value_and_kept_in_a_key()
+    public void Deserializing_keeps_the_last_duplicate_key_and_replaces_lone_surrogates_only_in_values()
     {
         Assert.Equal(Literal.Map.Of(("a", 2)), JsonSerializer.Deserialize<Literal>("""{"a":1,"a":2}"""));
         Assert.Equal((Literal)"\ufffd", JsonSerializer.Deserialize<Literal>("\"\\ud800\""));
@@ -66,11 +66,11 @@ public sealed class LiteralConverterTests
     }
 
     [Fact]
-    public void A_kind_of_literal_is_not_read_from_another() =>
+    public void Deserializing_an_array_as_a_map_throws() =>
         Assert.Contains("Map", Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Literal.Map>("[1]")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Ids_are_their_texts_as_values_and_as_keys()
+    public void Ids_serialize_as_strings_both_as_values_and_as_dictionary_keys()
     {
         var hash = ContentHash.Of([1]);
         var key = SecretKey.FromSeed(new byte[SecretKey.SeedBytes]).PublicKey;
@@ -90,14 +90,14 @@ public sealed class LiteralConverterTests
     [InlineData("\"\"", "44 characters")]
     [InlineData("\"short\"", "44 characters")]
     [InlineData("null", "")]
-    public void What_is_no_id_is_refused_with_the_reason(string text, string why)
+    public void Deserializing_an_invalid_id_throws_with_the_reason(string text, string why)
     {
         Assert.Contains(why, Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<ContentHash>(text)).Message, StringComparison.Ordinal);
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<KeyId>(text));
     }
 
     [Fact]
-    public void Texts_and_numbers_are_bounded_before_they_are_read()
+    public void Deserializing_refuses_oversized_id_strings_and_big_integers()
     {
         string Refusal<T>(string json, JsonSerializerOptions? options = null) => Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<T>(json, options)).Message;
         var exact = new JsonSerializerOptions { Converters = { new ExactNumberConverter() } };
@@ -108,7 +108,7 @@ public sealed class LiteralConverterTests
     }
 
     [Fact]
-    public void A_secret_key_is_never_written_nor_read()
+    public void Serializing_or_deserializing_a_secret_key_throws()
     {
         var secret = SecretKey.FromSeed(new byte[SecretKey.SeedBytes]);
         Assert.Contains("secret", Assert.Throws<NotSupportedException>(() => JsonSerializer.Serialize(secret)).Message, StringComparison.Ordinal);

@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.Json;
 public class LiteralReaderTests
 {
     [Fact]
-    public void Every_literal_written_as_text_reads_back_as_itself() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_literal_round_trips_through_JSON_text() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         byte[] text = JsonText.Write(literal);
         Assert.True(LiteralReader.TryRead(text, int.MaxValue, out var read, out var why), why.Detail);
@@ -20,7 +20,7 @@ public class LiteralReaderTests
     }).Check(Config.QuickThrowOnFailure.WithMaxTest(300));
 
     [Fact]
-    public void Canonical_text_reads_back_as_what_has_that_text() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Literals_without_lone_surrogates_round_trip_through_canonical_JSON() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         Assert.True(LiteralReader.TryReadCanonical(CanonicalJson.Write(literal), out var read, out var why), why.Detail);
         if (PayloadBounds.Check(literal, refusesLoneSurrogates: true) is null) Assert.Equal(literal, read);   // half a character in a key is written as what stands for any
@@ -30,7 +30,7 @@ public class LiteralReaderTests
     [InlineData(10)]
     [InlineData(11)]
     [InlineData(1_234)]
-    public void Canonical_text_of_a_long_array_reads_back_in_its_own_order(int length)
+    public void A_long_array_keeps_its_order_in_a_round_trip_through_canonical_JSON(int length)
     {
         var array = new Literal.Array([.. Enumerable.Range(0, length).Select(i => (Literal)i)]);
         Assert.True(LiteralReader.TryReadCanonical(CanonicalJson.Write(array), out var read, out _));
@@ -38,7 +38,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Texts_written_are_JSON_to_an_independent_reader() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Written_literals_are_valid_JSON_for_JsonDocument() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         using var parsed = System.Text.Json.JsonDocument.Parse(JsonText.Write(literal), new() { MaxDepth = 100 });
         Assert.NotEqual(System.Text.Json.JsonValueKind.Undefined, parsed.RootElement.ValueKind);
@@ -55,7 +55,7 @@ public class LiteralReaderTests
     [InlineData("1.000000000000000001")]
     [InlineData("0.12345678901234567890e5")]
     [InlineData("1e-400")]
-    public void A_number_that_a_double_would_change_is_refused_where_people_write_it_and_read_where_it_is_stored(string text)
+    public void A_number_that_loses_precision_as_a_double_is_refused_as_user_input_but_read_from_storage(string text)
     {
         Assert.False(LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out _, out var why));
         Assert.Contains("write it as text", why.Detail, StringComparison.Ordinal);
@@ -73,10 +73,11 @@ public class LiteralReaderTests
     [InlineData("1.2345678901234567E+25")]
     [InlineData("12.500")]
     [InlineData("-1e-7")]
-    public void A_number_that_a_double_holds_is_taken_however_it_is_written(string text) => Assert.True(LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out _, out _));
+    public void A_number_that_fits_a_double_is_accepted_as_user_input_in_any_notation(string text) =>
+        Assert.True(LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out _, out _));
 
     [Fact]
-    public void A_program_s_whole_numbers_are_kept_or_refused_alike()
+    public void Converting_an_integer_or_decimal_to_a_literal_keeps_its_value_or_throws()
     {
         Assert.All((long[])[0, -5, 1L << 53, 1_000_000_000_000_000_000], number => Assert.Equal($"{number}", ((Literal)number).ToString()));
         Assert.All((long[])[725653563933458433, (1L << 53) + 1, long.MinValue, long.MaxValue], number => Assert.Throws<ArgumentOutOfRangeException>(() => (Literal)number));
@@ -89,7 +90,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void What_we_write_is_taken_from_people_too() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_written_literal_is_accepted_as_user_input() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         Assert.True(LiteralReader.TryReadInput(JsonText.Write(literal), out var read, out var why), why.Detail);
         Assert.Equal(literal, read);
@@ -164,7 +165,7 @@ public class LiteralReaderTests
     [InlineData("/* c */1")]
     [InlineData("True")]
     [InlineData("undefined")]
-    public void What_is_no_literal_is_refused(string text) => AssertRefused(Encoding.UTF8.GetBytes(text), RejectCode.Malformed);
+    public void Parsing_refuses_invalid_JSON_and_null(string text) => AssertRefused(Encoding.UTF8.GetBytes(text), RejectCode.Malformed);
 
     [Theory]
     [InlineData("22c02022")]                 // a lead byte alone
@@ -206,14 +207,14 @@ public class LiteralReaderTests
     [InlineData("9007199254740993", 9007199254740992.0)]
     [InlineData("1.7976931348623157e308", double.MaxValue)]
     [InlineData("0.1e1", 1.0)]
-    public void Numbers_are_the_nearest_doubles(string text, double expected)
+    public void Numbers_are_parsed_to_the_nearest_double(string text, double expected)
     {
         double value = Assert.IsType<Literal.Number>(Read(text)).Value;
         Assert.Equal(BitConverter.DoubleToInt64Bits(expected), BitConverter.DoubleToInt64Bits(value));
     }
 
     [Fact]
-    public void Of_equal_keys_the_last_wins_however_they_are_spelt()
+    public void Parsing_keeps_the_last_duplicate_key_even_if_it_is_escaped_differently()
     {
         var map = Assert.IsType<Literal.Map>(Read("{\"b\":0,\"a\":1,\"\\u0061\":2,\"b\":3}"));
         Assert.Equal(2, map.Count);
@@ -222,7 +223,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Keys_that_differ_in_lone_surrogates_stay_apart()
+    public void Keys_that_differ_only_in_lone_surrogates_stay_distinct()
     {
         var map = Assert.IsType<Literal.Map>(Read("{\"\\ud800\":1,\"\\ufffd\":2,\"\\udc00\":3}"));
         Assert.Equal(["\ud800", "\udc00", "\ufffd"], map.Entries.ToArray().Select(e => e.Key));
@@ -245,7 +246,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Text_over_the_size_limit_is_refused_unread()
+    public void Parsing_refuses_JSON_over_the_size_limit()
     {
         byte[] most = Encoding.UTF8.GetBytes($"\"{new string('a', Limits.PayloadBytesMax - 2)}\"");
         Assert.True(LiteralReader.TryRead(most, out _, out _));
@@ -257,7 +258,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Every_truncation_of_a_text_is_refused()
+    public void Parsing_refuses_every_truncation_of_a_JSON_document()
     {
         const string text = "{\"k\\u00e9\\n\":[true,false,-1.5e+10,\"\\ud83d\\ude00 \u00e9\u4e8c\ud83d\ude00\\\\\",{\"\":{}}],\"z\":[[],\"\"]}";
         byte[] whole = Encoding.UTF8.GetBytes(text);
@@ -271,7 +272,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Every_changed_byte_gives_a_literal_that_survives_a_round_trip_or_a_reason()
+    public void JSON_with_any_one_byte_changed_either_round_trips_or_is_refused_with_a_reason()
     {
         byte[] whole = Encoding.UTF8.GetBytes("{\"k\\u00e9\":[true,-1.5e+1,\"\\ud83d\\ude00 \u00e9\\\\\",{\"\":{}}]}");
         for (int at = 0; at < whole.Length; at++)
@@ -286,7 +287,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void No_bytes_at_all_make_the_reader_throw() => Prop.ForAll(
+    public void Parsing_random_bytes_never_throws() => Prop.ForAll(
         Gen.Elements("{}[]\":,\\u dtrufalsen019.eE+-\n\u0000\u00ff\u00c3\u00a9".Select(c => (byte)c).ToArray()).ArrayOf().ToArbitrary(),
         AssertReadOrReason).Check(Config.QuickThrowOnFailure.WithMaxTest(20_000));
 

@@ -55,11 +55,11 @@ public class NumberTextTests
     [InlineData(1e100, "1e+100")]
     [InlineData(123.456, "123.456")]
     [InlineData(100.5, "100.5")]
-    public void Layouts_change_where_ECMA_262_says(double value, string expected) => Assert.Equal(expected, Print(value));
+    public void Numbers_switch_to_exponent_notation_where_ECMA_262_specifies(double value, string expected) => Assert.Equal(expected, Print(value));
 
     // Around a power of two the doubles below are closer than those above, where printing the shortest digits goes wrong most easily.
     [Fact]
-    public void Powers_of_two_and_their_neighbours_have_the_digits_of_ECMAScript()
+    public void Powers_of_two_and_adjacent_doubles_are_printed_as_in_ECMAScript()
     {
         int power = -1074;
         foreach (var around in Vector.File("powers_of_two.json").GetProperty("numbers").EnumerateArray())
@@ -78,7 +78,7 @@ public class NumberTextTests
     }
 
     [Fact]
-    public void Every_number_reads_back_exactly_and_fits_its_room() => Prop.ForAll(Literals.Numbers.ToArbitrary(), value =>
+    public void Every_printed_number_round_trips_and_fits_the_maximum_length() => Prop.ForAll(Literals.Numbers.ToArbitrary(), value =>
     {
         string text = Print(value);
         Assert.Equal(value == 0 ? 0 : value, double.Parse(text, CultureInfo.InvariantCulture));

@@ -9,7 +9,7 @@ public class TextPackerTests
     private static readonly ContentHash[] Names = [.. Enumerable.Range(0, 500).Select(i => ContentHash.Of(BitConverter.GetBytes(i)))];
 
     [Fact]
-    public void Texts_come_back_byte_for_byte()
+    public void Packed_texts_unpack_to_the_same_bytes()
     {
         string signature = Convert.ToBase64String(Enumerable.Range(0, 64).Select(i => (byte)(i * 37)).ToArray());
         string[] texts =
@@ -23,7 +23,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void A_log_of_keystrokes_takes_a_few_bytes_for_each()
+    public void Keystroke_payloads_pack_into_a_few_bytes_each()
     {
         var packer = new TextPacker();
         for (int i = 1; i < 257; i++)
@@ -35,7 +35,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void A_hash_that_both_sides_know_from_elsewhere_is_a_number()
+    public void A_hash_known_to_both_sides_is_packed_as_a_short_reference()
     {
         string text = $"{{\"a\":\"{Names[30]}\",\"b\":\"{Names[7]}\",\"c\":\"{Names[30]}\",\"d\":\"{Names[400]}\"}}";
         var packer = new TextPacker { FindEarlier = hash => Array.IndexOf(Names, hash, 0, 100) };
@@ -55,7 +55,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void Whatever_is_altered_is_read_within_bounds_or_refused()
+    public void Corrupted_packed_data_is_refused_or_unpacks_within_the_size_limit()
     {
         var random = new Random(1);
         byte[] packed = Pack([.. Enumerable.Range(0, 40).Select(i => $"{{\"entry\":\"{Names[i / 2]}\",\"n\":\"Ab0{i:D13}\"}}")]);
@@ -79,7 +79,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void Texts_over_the_bound_are_refused_before_they_are_unpacked()
+    public void Unpacking_refuses_data_that_would_expand_beyond_the_size_limit()
     {
         byte[] packed = Pack([new string('a', 1_000_000)]);
         Assert.InRange(packed.Length, 1, 2_000);

@@ -38,7 +38,7 @@ public sealed class PollTests : ReplicatedTypeContract
     protected override string Patch(ReplicatedObject obj, DagVersion start, ObjectDelta delta) => ((PollDelta)delta).After.ToString();
 
     [Fact]
-    public void A_vote_counts_once_and_only_if_every_closing_has_seen_it()
+    public void Only_the_last_vote_of_a_voter_counts_and_a_vote_concurrent_with_the_closing_is_ignored()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Bob, Carol);
         people.Write(Creator, people.Grant(Bob, "write"));
@@ -77,7 +77,7 @@ public sealed class PollTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Payloads_out_of_bounds_are_refused()
+    public void Creating_a_poll_without_permissions_or_with_invalid_options_is_refused()
     {
         var type = new PollType();
         Assert.Null(type.CheckCreate(Create, Registry, null));

@@ -42,7 +42,7 @@ public sealed class GuardedObjectTests
         Write(box, Creator, CapabilityPayloads.RefAdvance(_caps.Object.Id, _caps.Replica.Log.Frontier), at);
 
     [Fact]
-    public void Without_an_authority_anybody_may_write_and_nobody_signs()
+    public void An_object_without_permissions_admits_unsigned_writes_and_refuses_an_author_field()
     {
         var box = MemoryReplica.Of(BoxType.Create(), BoxType.Registry);
         box.Append(Put("a"));
@@ -52,7 +52,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void Only_holders_may_write_once_the_reference_has_been_advanced_to_their_grant()
+    public void A_user_may_write_only_after_the_object_references_the_permissions_version_with_their_grant()
     {
         var box = Open();
         Assert.Equal([_caps.Object.Id], box.Replica.References);
@@ -67,7 +67,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void A_write_concurrent_with_the_news_of_the_revocation_is_void_and_one_before_it_stays()
+    public void A_write_concurrent_with_applying_a_revoke_is_void_and_an_earlier_write_stays()
     {
         var box = Open();
         _caps.Write(Creator, _caps.Grant(Bob, "write"));
@@ -85,7 +85,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void A_revocation_is_not_escaped_by_writing_on_an_older_version_of_the_capabilities_as_well()
+    public void A_writer_cannot_evade_a_revoke_by_also_building_on_an_older_permissions_version()
     {
         var box = Open();
         _caps.Write(Creator, _caps.Grant(Bob, "write"));
@@ -106,7 +106,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void An_operation_appended_again_elsewhere_or_in_another_object_is_refused()
+    public void A_signed_operation_replayed_at_another_position_or_in_another_object_is_refused()
     {
         var box = Open();
         var other = MemoryReplica.Of(BoxType.Create(Rules with { RefAdvance = ["admin"] }), BoxType.Registry, ForeignObjects.Of(_caps.Replica));
@@ -120,7 +120,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void What_is_not_known_yet_is_waited_for()
+    public void An_entry_is_deferred_while_its_permissions_object_version_or_author_key_is_missing()
     {
         var orphan = MemoryReplica.Of(BoxType.Create(Rules), BoxType.Registry);
         var put = Entry.Make(Object(orphan).Sign(Put("a"), orphan.Log.FrontierVersion, Bob), orphan.Log.Frontier);
@@ -137,7 +137,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void What_can_never_count_is_refused_and_not_waited_for()
+    public void An_entry_whose_author_lacks_the_permission_in_its_history_is_refused_and_not_deferred()
     {
         var box = Open();
         Entry[] early = [Make(box, Carol, Put("a")), Make(box, Carol, CapabilityPayloads.RefAdvance(_caps.Object.Id, Position.Of(ContentHash.Of([1]))))];
@@ -149,7 +149,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void A_ref_advance_is_strict_and_goes_forward_only()
+    public void A_ref_advance_is_refused_if_it_goes_backwards_is_malformed_or_is_unauthorized()
     {
         var box = Open();
         var old = _caps.Replica.Log.Frontier;
@@ -168,7 +168,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void An_operation_on_a_nested_object_is_authored_checked_and_voided_as_the_containers()
+    public void An_operation_on_a_nested_object_follows_the_permissions_of_its_container()
     {
         var box = Open();
         _caps.Write(Creator, _caps.Grant(Bob, "write"));
@@ -188,7 +188,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void Predecessors_that_reach_one_another_and_second_roots_are_refused()
+    public void An_entry_with_redundant_predecessors_or_no_predecessors_is_refused()
     {
         var box = MemoryReplica.Of(BoxType.Create(), BoxType.Registry);
         var tip = box.Append(Put("a"));
@@ -197,7 +197,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void The_settings_of_an_authority_have_their_limits()
+    public void A_create_payload_with_incomplete_or_oversized_permission_settings_is_refused()
     {
         var create = BoxType.Create(Rules);
         AssertValid(valid: true, create);

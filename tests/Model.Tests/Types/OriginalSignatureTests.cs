@@ -24,7 +24,7 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void A_signature_names_predecessors_and_nested_objects_as_the_original_does()
+    public void A_signature_covers_the_predecessors_and_the_nesting_path_as_in_TypeScript()
     {
         foreach (var v in Root.GetProperty("signing").EnumerateArray())
         {
@@ -48,7 +48,7 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void By_the_first_rule_set_the_payload_alone_is_signed()
+    public void The_oldest_TypeScript_rules_sign_only_the_payload()
     {
         var scope = ScopeOf(RuleSet.D3c0937, []);
         var signed = TypeScriptSignature.Sign(Literal.Map.Of(("action", "add"), ("element", "e")), Admin, scope, Position.Empty);
@@ -57,7 +57,7 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void A_signature_that_fits_any_message_is_refused_by_the_newest_rule_set_alone()
+    public void Only_the_newest_TypeScript_rules_refuse_a_weak_signature_that_fits_any_message()
     {
         byte[] one = [1, .. new byte[31]];
         var weak = new PublicKey("ed25519", one);
@@ -73,7 +73,7 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void A_signature_that_names_predecessors_needs_some()
+    public void The_newest_TypeScript_rules_cannot_sign_or_verify_an_entry_without_predecessors()
     {
         var scope = ScopeOf(RuleSet.Newest, []);
         Assert.Throws<ArgumentException>(() => TypeScriptSignature.Sign(Literal.Map.Empty, Admin, scope, Position.Empty));
@@ -83,7 +83,7 @@ public sealed class OriginalSignatureTests
     }
 
     [Fact]
-    public void A_signature_that_was_verified_ahead_counts_by_the_rule_set_that_it_was_verified_for()
+    public void A_preverified_signature_counts_only_for_the_same_rule_set_and_position()
     {
         var scope = ScopeOf(RuleSet.Newest, []);
         var at = Position.Of(ContentHash.Of("at"u8));

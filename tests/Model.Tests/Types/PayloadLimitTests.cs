@@ -22,7 +22,7 @@ public sealed class PayloadLimitTests
     public static TheoryData<string> Whats => [.. PayloadLimits.All.Select(row => row.What)];
 
     [Theory, MemberData(nameof(Whats))]
-    public void What_is_at_the_limit_is_taken_and_one_more_is_refused(string what)
+    public void Each_payload_limit_allows_its_maximum_and_refuses_one_more(string what)
     {
         var row = PayloadLimits.All.Single(r => r.What == what);
         var atLimit = row.Judge(row.Most);
@@ -50,7 +50,7 @@ public sealed class PayloadLimitTests
 
     // One literal, one verdict: what is admitted can be stored, read back and sent, and nothing else is.
     [Fact]
-    public void What_is_admitted_can_be_read_back()
+    public void The_payload_size_check_and_the_JSON_reader_agree_at_the_size_limit()
     {
         int framing = JsonText.Write(SetPayloads.Add(new Literal.Array())).Length - 1;
         // Whatever takes more room in one text than in another.
@@ -67,7 +67,7 @@ public sealed class PayloadLimitTests
     }
 
     [Fact]
-    public void What_a_peer_calls_its_type_is_quoted_in_short()
+    public void A_long_type_name_from_a_peer_is_truncated_in_error_messages()
     {
         string name = new string('t', 63) + "\ud83d\ude00" + new string('t', 500_000);
         var create = Entry.Make(Literal.Map.Of(("action", "create"), ("type", name)), Position.Empty);
@@ -89,48 +89,50 @@ public sealed class PayloadLimitTests
     // Limits that are tested next to what they are about, and where.
     private static readonly Dictionary<string, string> Elsewhere = new(StringComparer.Ordinal)
     {
-        ["CapabilityFormats.CreatorsMax"] = nameof(CapabilityLimitTests.A_create_payload_has_its_limits),
-        ["CapabilityFormats.InitialCapsMax"] = nameof(CapabilityLimitTests.A_create_payload_has_its_limits),
-        ["CapabilityFormats.ManagersMax"] = nameof(CapabilityLimitTests.A_list_of_an_operation_has_its_limits),
-        ["CapabilityFormats.NameUnitsMax"] = nameof(CapabilityLimitTests.A_text_field_of_an_operation_has_its_limit),
-        ["CapabilityFormats.OriginsMax"] = nameof(CapabilityLimitTests.A_list_of_an_operation_has_its_limits),
-        ["CapabilityJudge.CutPairsMax"] = nameof(HostileCapabilityTests.Managers_who_all_grant_one_another_keep_what_a_creator_gave_while_they_are_few),
-        ["CapabilityJudge.DepthMax"] = nameof(HostileCapabilityTests.A_delegation_is_followed_to_its_limit_and_not_beyond),
-        ["CounterPayloads.BoundUnitsMax"] = nameof(ConditionLimitTests.A_bound_of_a_counter_has_at_most_40_units),
-        ["Limits.ConditionBytesMax"] = nameof(ConditionLimitTests.At_most_131072_bytes),
-        ["Limits.ConditionDepthMax"] = nameof(ConditionLimitTests.At_most_4_levels),
-        ["Limits.ConditionPartsMax"] = nameof(ConditionLimitTests.At_most_64_parts_itself_included),
-        ["Limits.ConditionSeenBytesMax"] = nameof(ConditionLimitTests.What_a_condition_of_a_type_s_own_has_seen_is_bounded_too),
+        ["CapabilityFormats.CreatorsMax"] = nameof(CapabilityLimitTests.The_create_payload_of_a_permissions_object_is_refused_beyond_each_limit),
+        ["CapabilityFormats.InitialCapsMax"] = nameof(CapabilityLimitTests.The_create_payload_of_a_permissions_object_is_refused_beyond_each_limit),
+        ["CapabilityFormats.ManagersMax"] = nameof(CapabilityLimitTests.A_list_in_a_permission_operation_is_refused_with_too_many_or_too_long_items),
+        ["CapabilityFormats.NameUnitsMax"] =
+            nameof(CapabilityLimitTests.A_string_field_of_a_permission_operation_is_refused_when_too_long_missing_or_of_the_wrong_type),
+        ["CapabilityFormats.OriginsMax"] = nameof(CapabilityLimitTests.A_list_in_a_permission_operation_is_refused_with_too_many_or_too_long_items),
+        ["CapabilityJudge.CutPairsMax"] =
+            nameof(HostileCapabilityTests.Managers_who_all_grant_each_other_keep_a_permission_from_a_creator_up_to_the_cycle_limit),
+        ["CapabilityJudge.DepthMax"] = nameof(HostileCapabilityTests.A_chain_of_delegations_is_followed_only_up_to_the_depth_limit),
+        ["CounterPayloads.BoundUnitsMax"] = nameof(ConditionLimitTests.The_bound_in_a_counter_condition_has_at_most_40_characters),
+        ["Limits.ConditionBytesMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_131072_bytes),
+        ["Limits.ConditionDepthMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_4_levels_of_nesting),
+        ["Limits.ConditionPartsMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_64_parts_including_itself),
+        ["Limits.ConditionSeenBytesMax"] = nameof(ConditionLimitTests.A_custom_condition_reports_an_oversized_observed_value_by_hash),
         ["Limits.JsonTextDepthMax"] = nameof(LiteralReaderTests.Nesting_is_read_up_to_the_limit_and_refused_beyond),
-        ["Limits.TypeScriptDepthMax"] = nameof(SpellingOfObjectsTests.Payloads_of_newer_originals_may_be_deeper),
-        ["Limits.PrevEntryHashesReadMax"] = nameof(HeaderTests.Predecessors_are_bounded),
+        ["Limits.TypeScriptDepthMax"] = nameof(SpellingOfObjectsTests.Each_TypeScript_rule_set_enforces_its_own_payload_depth_limit),
+        ["Limits.PrevEntryHashesReadMax"] = nameof(HeaderTests.Parsing_refuses_a_header_with_too_many_predecessors),
         ["Limits.PublicKeyBytesMax"] = nameof(IdentityTests.A_serialized_key_over_the_limit_is_refused),
-        ["Limits.SpaceMembersMax"] = nameof(SpaceLimitTests.At_most_1024_members),
-        ["Limits.TransactionConditionsMax"] = nameof(SpaceLimitTests.At_most_64_conditions),
-        ["Limits.TransactionOperationsMax"] = nameof(SpaceLimitTests.At_most_1024_operations),
-        ["Limits.WinnersMax"] = nameof(SpaceLimitTests.At_most_16_winners_are_named_and_all_are_counted),
-        ["CandidateList.ObservedMax"] = nameof(ConditionLimitTests.Long_values_and_many_candidates_are_seen_in_short),
-        ["Change.SignatureUnitsMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
-        ["Change.UsesMax"] = nameof(PrivateLimitTests.A_link_lets_in_at_most_1000),
-        ["AccessChangeRules.DevicesByManagerMax"] = nameof(PrivateLimitTests.A_person_brings_16_devices_and_who_manages_256),
-        ["AccessChangeRules.DevicesMax"] = nameof(PrivateLimitTests.A_person_brings_16_devices_and_who_manages_256),
-        ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
-        ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
-        ["ItemNumber.DecimalsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
-        ["ItemNumber.UnitsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
-        ["ItemCounterReader.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
-        ["KeyRotation.TrustedRevocationsMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
-        ["LateTextRecovery.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
-        ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.The_longest_file_has_the_most_pieces),
-        ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
-        ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
-        ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
+        ["Limits.SpaceMembersMax"] = nameof(SpaceLimitTests.A_space_has_at_most_1024_objects),
+        ["Limits.TransactionConditionsMax"] = nameof(SpaceLimitTests.A_transaction_has_at_most_64_conditions),
+        ["Limits.TransactionOperationsMax"] = nameof(SpaceLimitTests.A_transaction_has_at_most_1024_operations),
+        ["Limits.WinnersMax"] = nameof(SpaceLimitTests.A_review_item_names_at_most_16_winning_entries_but_counts_all_of_them),
+        ["CandidateList.ObservedMax"] = nameof(ConditionLimitTests.A_failed_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
+        ["Change.SignatureUnitsMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
+        ["Change.UsesMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
+        ["AccessChangeRules.DevicesByManagerMax"] = nameof(PrivateLimitTests.A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
+        ["AccessChangeRules.DevicesMax"] = nameof(PrivateLimitTests.A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
+        ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
+        ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
+        ["ItemNumber.DecimalsMax"] = nameof(ItemNumberTests.An_item_number_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
+        ["ItemNumber.UnitsMax"] = nameof(ItemNumberTests.An_item_number_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
+        ["ItemCounterReader.RivalsMax"] = nameof(ItemNumberTests.A_conflict_of_many_absolute_counts_lists_the_64_with_the_highest_hashes),
+        ["KeyRotation.TrustedRevocationsMax"] = nameof(PrivateAttackTests.Endless_revocations_of_invented_devices_cause_only_a_bounded_number_of_key_rotations),
+        ["LateTextRecovery.RemovalsMax"] = nameof(GuestTests.Late_writes_can_be_restored_for_at_most_16_removals_at_once),
+        ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.A_file_of_the_maximum_size_has_the_maximum_number_of_pieces),
+        ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
+        ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_membership_changes_and_16_key_requests),
+        ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_membership_changes_and_16_key_requests),
         ["SealedEntry.OwnersMax"] = nameof(PrivateLimitTests.An_object_has_at_most_8_owners),
-        ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
-        ["ObservedValue.ValueBytesMax"] = nameof(ConditionLimitTests.Long_values_and_many_candidates_are_seen_in_short),
-        ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.A_name_has_at_most_64_units),
-        ["Stamp.NameUnitsMax"] = nameof(StampTests.Any_name_becomes_one_that_fits_and_stays_as_it_is),
-        ["Stamp.TimeMax"] = nameof(StampTests.A_time_that_does_not_fit_is_not_told),
+        ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
+        ["ObservedValue.ValueBytesMax"] = nameof(ConditionLimitTests.A_failed_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
+        ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.The_name_of_an_object_in_a_space_has_at_most_64_characters),
+        ["Stamp.NameUnitsMax"] = nameof(StampTests.Any_author_name_is_normalized_to_safe_text_that_round_trips_through_a_stamp),
+        ["Stamp.TimeMax"] = nameof(StampTests.A_time_outside_the_range_of_a_stamp_is_written_as_zero),
     };
 
     // What is held in memory at most, and thrown away beyond; up to where texts are alike; how long a number's text can be; and what is read of a host's own JSON.

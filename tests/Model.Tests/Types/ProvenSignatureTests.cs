@@ -30,7 +30,7 @@ public sealed class ProvenSignatureTests
     private static SignatureClaim ClaimOf(MemoryReplica box, Entry entry) => box.Replica.Object!.SignatureOf((Literal.Map)entry.Payload, entry.Header.PrevEntryHashes)!;
 
     [Fact]
-    public void Of_many_signatures_those_that_are_wrong_are_found()
+    public void Bulk_verification_returns_only_the_valid_signatures()
     {
         var box = Open();
         var good = Enumerable.Range(0, 20).Select(i => Put(box, $"text {i}")).ToArray();
@@ -42,7 +42,7 @@ public sealed class ProvenSignatureTests
     }
 
     [Fact]
-    public void A_good_signature_does_not_make_an_entry_valid_at_another_place_nor_for_another_author()
+    public void A_preverified_signature_does_not_count_at_another_position_or_for_another_author()
     {
         var box = Open();
         var entry = Put(box, "once");
@@ -57,7 +57,7 @@ public sealed class ProvenSignatureTests
     }
 
     [Fact]
-    public void Who_judges_relies_on_what_was_proven_and_verifies_the_rest()
+    public void Admission_trusts_preverified_signatures_and_verifies_the_others()
     {
         var box = Open();
         var forged = Entry.Make(((Literal.Map)Put(box, "a").Payload).With("text", "b"), box.Log.Frontier);
@@ -67,7 +67,7 @@ public sealed class ProvenSignatureTests
     }
 
     [Fact]
-    public void The_signature_of_somebody_who_is_not_known_yet_is_left_to_the_judge()
+    public void An_entry_of_an_unknown_author_is_not_preverified_and_is_deferred()
     {
         var box = Open();
         var stranger = Hhs.Model.Identity.SecretKey.FromSeed(new byte[32]);

@@ -27,7 +27,7 @@ public sealed class SetVectorTests
     public static TheoryData<string> Histories => [.. Vectors.GetProperty("rset").EnumerateArray().Select(h => h.GetProperty("name").GetString()!)];
 
     [Theory, MemberData(nameof(SetCreates))]
-    public void Create_payload_has_the_verdict_text_and_id_of_the_original(string note)
+    public void Validity_canonical_JSON_and_ids_of_set_create_payloads_match_the_TypeScript_vectors(string note)
     {
         var vector = Vectors.GetProperty("creates").EnumerateArray().Single(c => c.GetProperty("note").GetString() == note);
         var payload = vector.GetProperty("payload").AsLiteral();
@@ -38,14 +38,14 @@ public sealed class SetVectorTests
     }
 
     [Fact]
-    public void Element_hashes_are_those_of_the_original()
+    public void Element_hashes_match_the_TypeScript_vectors()
     {
         foreach (var vector in Vectors.GetProperty("elementHashes").EnumerateArray())
             Assert.Equal(vector.GetProperty("hash").GetString(), CanonicalJson.Hash(vector.GetProperty("element").AsLiteral()).ToString());
     }
 
     [Theory, MemberData(nameof(Histories))]
-    public void History_has_the_verdicts_hashes_tags_and_views_of_the_original(string name)
+    public void Set_histories_match_the_TypeScript_vectors_in_verdicts_hashes_tags_and_views(string name)
     {
         var vector = Vectors.GetProperty("rset").EnumerateArray().Single(h => h.GetProperty("name").GetString() == name);
         var history = new ScriptedHistory(Creates[name], vector.GetProperty("rows"));
@@ -65,7 +65,7 @@ public sealed class SetVectorTests
     }
 
     [Fact]
-    public void Nested_sets_have_the_verdicts_hashes_tags_and_views_of_the_original()
+    public void Nested_sets_match_the_TypeScript_vectors_in_verdicts_hashes_tags_and_views()
     {
         var vector = Vectors.GetProperty("nested");
         var history = new ScriptedHistory(SetPayloads.Create(new SetOptions { Seed = "outer", ContentType = SetType.Id }), vector.GetProperty("rows"));

@@ -33,7 +33,7 @@ public sealed class SpellingOfObjectsTests
     private static RejectCode? Offer(MemoryReplica to, Entry entry) => to.Admit(entry) is Judgement.Refused(var why) ? why.Code : null;
 
     [Fact]
-    public void Control_characters_are_taken_in_either_spelling_and_long_arrays_in_that_of_the_object()
+    public void A_TypeScript_set_accepts_control_characters_in_either_canonical_form_but_long_arrays_only_in_its_own()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {
@@ -48,7 +48,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void One_text_is_not_taken_as_two_payloads()
+    public void A_reordered_array_with_the_same_hash_under_the_other_canonical_form_is_refused()
     {
         var set = Set(RuleSet.Newest);
         var right = Add(set, Long, RuleSet.Newest);
@@ -59,7 +59,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void Objects_of_our_types_take_their_own_spelling_alone()
+    public void Native_objects_refuse_entries_hashed_in_the_RFC_8785_canonical_form()
     {
         var log = MemoryReplica.Of(CounterPayloads.Create("c"));
         var add = CounterPayloads.Add(1).With("nonce", "a\nb");
@@ -70,7 +70,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void A_control_character_in_the_create_payload_tells_the_rules_and_a_long_list_does_not()
+    public void A_control_character_in_a_create_payload_identifies_the_TypeScript_rules_but_a_long_array_does_not()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {
@@ -88,7 +88,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void An_entry_with_a_long_array_settles_what_was_assumed()
+    public void An_entry_with_a_long_array_locks_in_the_assumed_TypeScript_rules()
     {
         var create = Entry.Make(SetPayloads.Create(new() { Seed = "s", SupportBarrierDelete = true }), Position.Empty);
         foreach (var (element, rules) in new[] { ((Literal)"plain", RuleSet.D3c0937), (Long, RuleSet.Newest) })
@@ -103,7 +103,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void The_first_entry_of_a_governed_set_can_tell_the_rules_by_which_it_is_spelled()
+    public void A_set_adopts_the_TypeScript_rules_of_its_permissions_object_before_checking_its_first_write()
     {
         var team = new CapabilityScript(CapabilityType.Original, RuleSet.D3c0937, "team", CapabilityScript.Alice);
         var authority = new AuthorityRules(team.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true);
@@ -124,7 +124,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void An_object_in_a_store_of_an_earlier_release_follows_the_rules_that_it_knew()
+    public void An_object_stored_by_an_earlier_release_reopens_with_the_old_TypeScript_rules()
     {
         var set = Set(RuleSet.D3c0937);
         (Header, IReadOnlyList<Tag>) stored = (set.Log.HeaderOf(0), [.. set.Log.TagsOf(0).Where(tag => tag.Key != "rules")]);
@@ -132,7 +132,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void Payloads_of_newer_originals_may_be_deeper()
+    public void Each_TypeScript_rule_set_enforces_its_own_payload_depth_limit()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {
@@ -144,7 +144,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void Half_a_surrogate_pair_in_a_key_is_refused_by_newer_rules_alone()
+    public void Only_the_newest_TypeScript_rules_refuse_a_lone_surrogate_in_a_key()
     {
         var half = Literal.Map.Of(("\ud800", 1));
         var (old, today) = (Set(RuleSet.D3c0937), Set(RuleSet.Newest));
@@ -153,7 +153,7 @@ public sealed class SpellingOfObjectsTests
     }
 
     [Fact]
-    public void Objects_of_unknown_types_of_the_original_pass_in_either_spelling()
+    public void Objects_of_unknown_TypeScript_types_are_admitted_in_either_canonical_form()
     {
         foreach (var rules in RuleSet.TypeScriptVersions)
         {

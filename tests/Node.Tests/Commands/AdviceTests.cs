@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed partial class AdviceTests
 {
     [Fact]
-    public void Each_advised_command_that_has_arguments_is_complete()
+    public void Every_command_that_a_message_suggests_parses_without_errors()
     {
         var advised = Directory.EnumerateFiles(Procedure.PathOf("src"), "*.cs", SearchOption.AllDirectories).SelectMany(File.ReadLines)
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
@@ -23,13 +23,13 @@ public sealed partial class AdviceTests
     [InlineData("tables drop {name}")]
     [InlineData("tables remove")]
     [InlineData("verify --repair")]
-    public void An_incomplete_or_unknown_command_is_noticed(string words) => Assert.NotEmpty(MistakesIn(words));
+    public void The_check_of_suggested_commands_reports_an_incomplete_or_unknown_command(string words) => Assert.NotEmpty(MistakesIn(words));
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task The_table_of_an_earlier_store_gives_way(bool isWritten, bool isServed)
+    public async Task The_suggested_command_frees_a_SQL_table_that_an_earlier_store_created(bool isWritten, bool isServed)
     {
         using DataFolder earlier = new(), now = new();
         string file = Path.Combine(now.Path, "my shop.db");
@@ -47,7 +47,7 @@ public sealed partial class AdviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_that_the_store_does_not_name_keeps_what_is_not_dropped()
+    public async Task Failed_tables_commands_leave_a_database_that_the_store_does_not_know_unchanged()
     {
         using DataFolder earlier = new(), now = new();
         using var own = new SqlTarget(now, "sqlite");
@@ -68,7 +68,7 @@ public sealed partial class AdviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_tables_of_an_app_are_rebuilt_and_dropped_by_commands()
+    public async Task SQL_tables_that_an_app_created_can_be_rebuilt_and_dropped_by_commands()
     {
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, "sqlite");
@@ -85,7 +85,7 @@ public sealed partial class AdviceTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task The_rows_of_a_dropped_object_are_deleted_by_an_address_without_its_password()
+    public async Task The_suggested_command_removes_the_PostgreSQL_table_of_a_dropped_object_whose_address_had_a_password()
     {
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, "postgres");

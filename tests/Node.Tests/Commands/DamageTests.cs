@@ -19,7 +19,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_read_says_how_much_is_missing_until_the_quarantine_is_empty()
+    public async Task Read_commands_warn_of_missing_entries_until_the_quarantine_is_emptied()
     {
         await QuarantineAsync();
         string[][] reads =
@@ -47,7 +47,7 @@ public sealed class DamageTests : IDisposable
     [InlineData("tables add s --to FILE")]
     [InlineData("claim s")]
     [InlineData("fetch s --all --to FOLDER")]
-    public async Task A_copy_fails_unless_the_loss_is_accepted(string command)
+    public async Task Backups_and_exports_of_a_damaged_object_fail_without_accept_loss(string command)
     {
         await QuarantineAsync();
         string[] words = WordsOf(command);
@@ -66,7 +66,7 @@ public sealed class DamageTests : IDisposable
     [InlineData("export s --archive FILE", DamagedPayload)]
     [InlineData("export s --archive FILE", DamagedHeader)]
     [InlineData("create set other --from s", DamagedPayload)]
-    public async Task A_copy_that_is_the_first_to_find_damage_fails_and_keeps_the_earlier_file(string command, string damage)
+    public async Task An_export_or_copy_that_discovers_damage_fails_and_keeps_the_existing_output_file(string command, string damage)
     {
         await DamageAsync(damage);
         _copies.Write("copy", "the complete copy");
@@ -79,7 +79,7 @@ public sealed class DamageTests : IDisposable
     [InlineData("export s --to FILE")]
     [InlineData("export s --archive FILE")]
     [InlineData("create set other --from s")]
-    public async Task A_copy_that_is_the_first_to_find_damage_is_made_if_the_loss_is_accepted(string command)
+    public async Task An_export_or_copy_that_discovers_damage_succeeds_with_accept_loss(string command)
     {
         await DamageAsync();
         var accepted = await _data.HhsAsync([.. WordsOf(command), "--accept-loss"]);
@@ -88,7 +88,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_that_is_the_first_to_find_damage_says_how_much_is_missing()
+    public async Task A_read_that_discovers_damage_reports_the_number_of_missing_entries()
     {
         await DamageAsync();
         Assert.Contains(Missing, (await _data.HhsAsync("log", "s")).Errors);
@@ -110,7 +110,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_salvage_counts_the_entries_that_were_in_quarantine_before()
+    public async Task Salvaging_counts_previously_quarantined_entries_as_lost()
     {
         await QuarantineAsync();
         var salvaged = await _data.HhsAsync("verify", "--salvage", Copy, "--json");
@@ -145,7 +145,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_finds_damage_that_no_read_has_found()
+    public async Task A_backup_fails_on_damage_that_no_read_has_discovered_yet()
     {
         await DamageAsync();
         Assert.Equal((6, false), ((await _data.HhsAsync("backup", Copy)).Code, File.Exists(Copy)));

@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class DataFolderTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tilde_that_no_shell_has_replaced_is_the_home_folder()
+    public async Task A_tilde_in_the_data_directory_is_expanded_to_the_home_folder()
     {
         Platform.NeedsUnix("the variable HOME");
         using var home = new DataFolder();
@@ -25,7 +25,7 @@ public sealed class DataFolderTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Every_file_can_be_in_the_home_folder()
+    public async Task File_arguments_of_commands_expand_a_tilde_to_the_home_folder()
     {
         Platform.NeedsUnix("the variable HOME");
         using var home = new DataFolder();
@@ -44,7 +44,7 @@ public sealed class DataFolderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_home_folder_there_is_no_identity_in_whatever_folder_one_stands_in()
+    public async Task Without_a_home_folder_commands_fail_and_create_no_identity_in_the_working_directory()
     {
         Platform.NeedsUnix("the variable HOME");
         foreach (string[] command in (string[][])[["id"], ["list"], ["id", "--data=~/hhs"]])

@@ -23,7 +23,7 @@ public sealed class DeviceFolderTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Maps_of_a_login_and_private_maps_are_listed_and_shown_without_changing_the_folder()
+    public async Task List_and_show_read_the_login_maps_and_private_maps_of_a_device_without_changing_its_folder()
     {
         await MigrateAsync();
         string[] before = Files();
@@ -68,7 +68,7 @@ public sealed class DeviceFolderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_destroyed_page_that_verify_finds_is_repaired_by_the_next_start_of_the_app()
+    public async Task A_destroyed_database_page_that_verify_finds_is_repaired_at_the_next_start_of_the_app()
     {
         await MigrateAsync();
         long page = (long)Sql("SELECT rootpage FROM sqlite_master WHERE name = 'block'")!;
@@ -80,7 +80,7 @@ public sealed class DeviceFolderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_unmigrated_folder_is_named_and_stays_unchanged()
+    public async Task Commands_refuse_an_unmigrated_device_folder_and_leave_it_unchanged()
     {
         string[] before = Files();
         foreach (string[] command in (string[][])[["list"], ["show", "gifts"], ["verify"], ["backup", Backup]])
@@ -91,7 +91,7 @@ public sealed class DeviceFolderTests : IDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Other_commands_and_a_node_refuse_the_folder(bool isMigrated)
+    public async Task Unsupported_commands_and_HhsNode_refuse_a_device_folder_and_leave_it_unchanged(bool isMigrated)
     {
         if (isMigrated) await MigrateAsync();
         string[] before = Files();

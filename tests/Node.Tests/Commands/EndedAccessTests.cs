@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class EndedAccessTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task All_commands_tell_of_the_removal_and_show_the_last_version_with_the_late_text()
+    public async Task Commands_tell_a_removed_member_of_the_removal_and_show_the_last_version_with_the_offline_writes()
     {
         using DataFolder ann = new(), bob = new();
         await Done(ann, "create", "set", "chat", "--private");
@@ -51,7 +51,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_keeps_the_late_text_until_access_is_back()
+    public async Task A_SQL_table_keeps_the_offline_write_of_a_removed_member_until_access_is_restored()
     {
         using DataFolder ann = new(), bob = new();
         string card = (await Done(bob, "id", "--card", "--json")).Json[0].GetProperty("card").GetString()!, file = Path.Combine(bob.Path, "chat.db");

@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class ErrorTests
 {
     [Fact]
-    public async Task For_scripts_an_error_is_JSON_too()
+    public async Task With_the_json_option_an_error_is_written_as_JSON_to_standard_error()
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync("show", "x", "--json");
@@ -19,7 +19,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_prefix_of_several_ids_is_ambiguous()
+    public async Task A_prefix_that_matches_several_object_ids_is_refused_as_ambiguous()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -35,7 +35,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_port_in_use_is_named()
+    public async Task The_error_for_a_port_in_use_names_the_port_or_its_option()
     {
         using var data = new DataFolder();
         using var taken = new TcpListener(IPAddress.Loopback, 0);
@@ -50,7 +50,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_store_that_another_process_has_open_is_left_alone()
+    public async Task Verify_and_serve_refuse_a_store_that_another_process_has_open()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -66,7 +66,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_store_of_a_newer_release_is_left_alone()
+    public async Task A_store_of_a_newer_release_is_refused()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -77,7 +77,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_file_that_is_no_store_is_left_alone()
+    public async Task A_file_that_is_not_a_store_is_refused_and_left_unchanged()
     {
         using var data = new DataFolder();
         data.Write("store.db", new string('x', 5000));
@@ -88,7 +88,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_damaged_entry_is_found_and_listed()
+    public async Task Verify_finds_a_damaged_entry_and_lists_it_as_quarantined()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -103,7 +103,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task A_store_cut_short_is_reported_and_what_can_be_read_is_salvaged()
+    public async Task A_truncated_store_is_refused_and_its_readable_entries_can_be_salvaged()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -124,7 +124,7 @@ public sealed class ErrorTests
     [Theory]
     [InlineData("not json", "is damaged")]
     [InlineData("""{"suite":"ed25519","publicKey":"AAAA","secretKey":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}""", "does not belong")]
-    public async Task A_wrong_key_file_is_not_replaced(string content, string says)
+    public async Task An_invalid_identity_file_is_refused_and_not_replaced(string content, string says)
     {
         using var data = new DataFolder();
         string file = data.Write("identity.json", content);

@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class HeldStoreTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task What_an_app_has_open_is_read_from_a_copy()
+    public async Task While_an_app_has_the_store_open_show_reads_a_copy_and_set_is_refused()
     {
         using var data = new DataFolder();
         await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path });
@@ -25,7 +25,7 @@ public sealed class HeldStoreTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Commands_that_need_a_running_node_do_not_wait_for_an_app_and_say_what_works()
+    public async Task Commands_that_need_a_running_node_fail_at_once_if_an_app_holds_the_store_and_suggest_backup()
     {
         using var data = new DataFolder();
         await using (await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path }))
@@ -45,7 +45,7 @@ public sealed class HeldStoreTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Peers_in_the_folder_of_an_HhsPeer_does_not_advise_a_node_there()
+    public async Task The_peers_command_in_the_folder_of_an_HhsPeer_points_to_HhsPeer_Connections()
     {
         using var data = new DataFolder();
         data.Write("store.hhs", "");
@@ -68,7 +68,7 @@ public sealed class HeldStoreTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task No_identity_is_made_in_the_folder_of_an_app_that_keeps_its_own_elsewhere()
+    public async Task Show_creates_no_identity_file_in_the_folder_of_an_app_that_keeps_its_identity_elsewhere()
     {
         using DataFolder data = new(), keys = new();
         await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path, IdentityPath = Path.Combine(keys.Path, "key.json") });
@@ -79,7 +79,7 @@ public sealed class HeldStoreTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_lacks_its_capability_object_offline_is_refused_and_not_waited_for()
+    public async Task Show_fails_at_once_for_an_object_whose_permissions_object_is_missing()
     {
         using var data = new DataFolder();
         string id, missing = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
@@ -94,7 +94,7 @@ public sealed class HeldStoreTests
     }
 
     [Fact]
-    public async Task A_configuration_includes_others_that_lie_beside_it()
+    public async Task Configuration_includes_are_read_from_the_same_folder_and_cyclic_or_missing_includes_are_reported()
     {
         using DataFolder data = new(), other = new();
         data.Write("common.conf", "hhs.sync { }\ninclude \"more.conf\"");

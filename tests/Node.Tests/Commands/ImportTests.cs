@@ -11,7 +11,7 @@ public sealed partial class ImportTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Release")]
-    public async Task What_is_told_of_an_interrupted_import_is_how_to_go_on(bool served)
+    public async Task An_interrupted_import_prints_the_name_that_resumes_it_without_duplicates(bool served)
     {
         using var data = new DataFolder();
         await TypeCommandsTests.Do(data, "create", "log", "diary");
@@ -29,7 +29,7 @@ public sealed partial class ImportTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_import_with_a_name_goes_on_after_a_crash(bool served)
+    public async Task A_named_import_resumes_after_a_crash_without_duplicates(bool served)
     {
         using var data = new DataFolder();
         string[] lines = [.. Enumerable.Range(0, 3_000).Select(i => $"line {i / 2}")];   // each twice
@@ -49,7 +49,7 @@ public sealed partial class ImportTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_import_into_a_nested_object_is_not_made_twice()
+    public async Task Repeating_a_named_import_into_a_nested_object_adds_nothing()
     {
         using var data = new DataFolder();
         await TypeCommandsTests.Do(data, "create", "record", "page");
@@ -59,7 +59,7 @@ public sealed partial class ImportTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Every_command_that_takes_many_things_knows_what_it_has_done()
+    public async Task Repeating_add_remove_or_insert_with_the_same_import_name_writes_nothing_new()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -78,7 +78,7 @@ public sealed partial class ImportTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_set_for_originals_has_no_room_for_a_name()
+    public async Task A_set_that_is_compatible_with_the_TypeScript_version_refuses_named_imports()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s", "--for-originals");

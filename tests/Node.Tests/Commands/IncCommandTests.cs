@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class IncCommandTests
 {
     [Fact]
-    public async Task Every_command_shows_the_sum_of_what_two_shops_added_apart()
+    public async Task Commands_show_the_sum_of_concurrent_increments_to_a_map_cell()
     {
         using DataFolder gent = new(), rome = new();
         string archive = Path.Combine(gent.Path, "products.hhs");
@@ -48,7 +48,7 @@ public sealed class IncCommandTests
     }
 
     [Fact]
-    public async Task A_bad_addition_is_explained_and_writes_nothing()
+    public async Task An_invalid_increment_is_explained_and_writes_nothing()
     {
         using var data = new DataFolder();
         await Do(data, "create", "record", "products");

@@ -20,7 +20,7 @@ public sealed class InputTextTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Lines_are_what_was_written_and_nothing_else(string _, byte[] bytes)
+    public void Lines_are_read_alike_with_each_supported_encoding_byte_order_mark_and_line_ending(string _, byte[] bytes)
     {
         using var text = new InputText(() => new MemoryStream(bytes), "it");
         Assert.Equal(("Käse", "milk", null), (text.ReadLine(), text.ReadLine(), text.ReadLine()));
@@ -37,7 +37,7 @@ public sealed class InputTextTests
 
     [Theory]
     [MemberData(nameof(Foreign))]
-    public void What_is_in_no_known_encoding_is_refused_by_name(string says, byte[] bytes)
+    public void Text_in_an_unsupported_encoding_is_refused_with_the_reason(string says, byte[] bytes)
     {
         using InputText lines = new(() => new MemoryStream(bytes), "it"), whole = new(() => new MemoryStream(bytes), "it");
         Assert.Contains($"it {(says[0] == 'N' ? "has" : "is")} {says}", Assert.Throws<CommandException>(() => ReadAll(lines)).Message, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class InputTextTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Standard_input_is_read_so_by_a_command_and_for_a_running_node()
+    public async Task Standard_input_accepts_UTF_16_and_refuses_Latin_1_with_and_without_a_running_node()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -81,7 +81,7 @@ public sealed class InputTextTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Long")]
-    public async Task Of_a_file_that_turns_bad_at_its_end_nothing_is_written_and_of_a_pipe_it_is_said_what(bool served)
+    public async Task An_invalid_byte_late_in_the_input_stores_nothing_from_a_file_and_reports_the_stored_lines_from_a_pipe(bool served)
     {
         Platform.NeedsUnix("sh");
         using var data = new DataFolder();
@@ -110,7 +110,7 @@ public sealed class InputTextTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Files_are_read_so()
+    public async Task Transaction_and_configuration_files_accept_UTF_8_and_UTF_16_and_refuse_Latin_1()
     {
         using var data = new DataFolder();
         Assert.Equal(0, (await data.HhsAsync("create", "space", "shop")).Code);
@@ -137,7 +137,7 @@ public sealed class InputTextTests
     }
 
     [Fact]
-    public async Task An_identity_that_an_editor_has_saved_anew_is_the_same()
+    public async Task An_identity_file_that_an_editor_saved_in_another_encoding_keeps_its_key()
     {
         using var data = new DataFolder();
         string file = Path.Combine(data.Path, "identity.json"), keyId = await TypeCommandsTests.KeyId(data), text = File.ReadAllText(file).ReplaceLineEndings("\r\n");
@@ -149,7 +149,7 @@ public sealed class InputTextTests
     }
 
     [Fact]
-    public async Task What_a_shell_takes_from_a_file_is_an_argument_without_its_line_end()
+    public async Task Arguments_lose_byte_order_marks_and_carriage_returns()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class LinkDeliveryTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_node_says_sent_only_when_a_peer_of_the_invitation_has_the_link()
+    public async Task Share_reports_an_invitation_as_sent_only_if_one_of_its_peers_has_received_it()
     {
         using DataFolder ann = new(), relay = new(), stranger = new();
         await Do(ann, "create", "set", "chat", "--private");
@@ -29,7 +29,7 @@ public sealed class LinkDeliveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Joining_again_without_a_peer_says_that_no_peer_is_reached()
+    public async Task Joining_again_while_offline_reports_that_no_peer_could_be_reached()
     {
         using DataFolder ann = new(), bob = new();
         await Do(ann, "create", "set", "chat", "--private");

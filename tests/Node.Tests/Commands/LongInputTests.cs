@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class LongInputTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_text_of_any_length_is_inserted_in_parts_that_cut_no_character()
+    public async Task A_long_text_is_inserted_in_several_entries_without_splitting_a_character()
     {
         using var data = new DataFolder();
         string text = new string('a', 65_535) + "😀" + new string('b', 70_000);
@@ -20,7 +20,7 @@ public sealed class LongInputTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Standard_input_is_inserted_whole(bool served)
+    public async Task Insert_takes_all_of_a_long_standard_input_into_a_text_or_list(bool served)
     {
         using var data = new DataFolder();
         string text = "\"--json\"\n" + string.Concat(Enumerable.Range(0, 20_000).Select(i => $"line = {i}:\n"));
@@ -34,7 +34,7 @@ public sealed class LongInputTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_blank_line_is_no_element_but_a_line_of_a_log()
+    public async Task Blank_input_lines_are_skipped_for_a_set_and_kept_for_a_log()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("list");
@@ -53,7 +53,7 @@ public sealed class LongInputTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_import_that_is_interrupted_says_what_is_stored(bool served)
+    public async Task An_interrupted_import_reports_the_number_of_stored_lines(bool served)
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -67,7 +67,7 @@ public sealed class LongInputTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_told_of_a_command_that_is_refused_in_the_middle_is_what_was_done()
+    public async Task A_remove_that_is_refused_halfway_lists_exactly_the_removed_elements()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s", "--element", "a", "--element", "b", "--element", "c");

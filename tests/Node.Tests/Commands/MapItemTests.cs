@@ -22,7 +22,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task A_name_that_says_nothing_of_the_list_is_refused()
+    public async Task Removing_an_unknown_key_or_setting_a_row_without_a_column_is_refused()
     {
         using var data = new DataFolder();
         await ImportAsync(data);
@@ -52,7 +52,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task What_is_typed_is_as_the_others_of_its_column_are()
+    public async Task A_cell_value_is_converted_to_the_type_of_its_column_and_an_ambiguous_number_or_date_is_refused()
     {
         using var data = new DataFolder();
         await TypeCommandsTests.Do(data, "import", data.Write("people.csv", "key,Fee,Since,Paid,Code\nann,45.5,2021-03-01,true,007\nbob,30,2019-07-15,false,12\n"));
@@ -69,7 +69,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task A_cell_beyond_the_first_thousand_rows_gets_its_kind_and_keeps_its_row()
+    public async Task A_cell_beyond_the_first_thousand_rows_gets_the_type_of_its_column_and_keeps_the_other_cells_of_its_row()
     {
         using var data = new DataFolder();
         var rows = Enumerable.Range(0, 1_010).Select(i => $"p{i},{i}.5,{(i < 1_009 ? "" : "7")}");
@@ -81,7 +81,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task A_schema_gets_the_number_that_it_asks_for()
+    public async Task Set_converts_a_value_to_the_type_that_the_schema_of_the_record_requires()
     {
         using var data = new DataFolder();
         await TypeCommandsTests.Do(data, "create", "record", "page", "--field", "title=string", "--field", "n=number", "--value", "title=7", "--value", "n=4");
@@ -94,7 +94,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task An_import_of_removals_can_be_repeated()
+    public async Task A_removal_with_an_import_name_can_be_repeated()
     {
         using var data = new DataFolder();
         await ImportAsync(data);
@@ -103,7 +103,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task Fields_with_a_slash_in_a_record_that_is_no_map_stay_fields()
+    public async Task Field_names_with_a_slash_stay_ordinary_fields_in_a_record_that_is_not_a_map()
     {
         using var data = new DataFolder();
         await TypeCommandsTests.Do(data, "create", "record", "page");

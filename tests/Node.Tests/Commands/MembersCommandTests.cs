@@ -10,7 +10,7 @@ public sealed class MembersCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Bob_is_invited_over_a_relay_and_removed_by_name_and_his_late_text_comes_back_without_him()
+    public async Task Undoing_a_removal_with_the_texts_option_restores_the_writes_of_the_member_but_not_the_access()
     {
         using DataFolder ann = new(), bob = new(), relay = new();
         string patient = ann.Write("patient.conf", $"hhs.objects.fetch-timeout = {Patience}s");
@@ -43,7 +43,7 @@ public sealed class MembersCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_change_says_what_the_object_shows_afterwards_and_a_wrong_key_changes_nothing()
+    public async Task Member_commands_report_the_resulting_access_and_refuse_a_wrong_key()
     {
         using DataFolder ann = new(), bob = new();
         await Done(ann, "create", "set", "chat", "--private");
@@ -74,7 +74,7 @@ public sealed class MembersCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_peer_that_has_not_the_object_counts_neither_as_asked_nor_as_having_the_invitation()
+    public async Task Remove_and_share_warn_if_the_only_connected_peer_does_not_have_the_object()
     {
         using DataFolder ann = new(), bob = new(), other = new();
         foreach (var data in (DataFolder[])[ann, other]) await Done(data, "create", "set", "common", "--seed", "the same");

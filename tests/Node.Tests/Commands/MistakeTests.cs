@@ -37,7 +37,7 @@ public sealed class MistakeTests(MistakeTests.Store store) : IClassFixture<Mista
     [InlineData(2, "CHOICE must be a whole number such as 1 or 2", "resolve", "s", "first")]
     [InlineData(2, "--health must be a whole number such as 8080, from 0 to 65535", "serve", "--listen", "ws://127.0.0.1:0", "--health", "99999")]
     [InlineData(2, "--timeout must be a whole number such as 30, from 1 to 86400", "join", "x", "--timeout", "1s")]
-    public async Task A_mistake_is_explained(int code, string says, params string[] command)
+    public async Task An_invalid_command_gives_its_exit_code_and_an_explanation_without_exception_names(int code, string says, params string[] command)
     {
         var outcome = await store.Data.HhsAsync(command);
         Assert.True(code == outcome.Code, $"{outcome.Code}: {outcome.Errors}");

@@ -11,7 +11,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class NewTypeTests
 {
     [Fact]
-    public async Task A_new_type_is_created_written_shown_and_exported_by_its_description()
+    public async Task A_custom_data_type_can_be_created_written_shown_and_exported_by_the_standard_commands()
     {
         using var data = new DataFolder();
         await Do(data, "create", "scores", "chess");
@@ -28,7 +28,7 @@ public sealed class NewTypeTests
     }
 
     [Fact]
-    public async Task A_new_type_is_a_member_of_a_space_with_its_operations_and_conditions()
+    public async Task A_custom_data_type_can_be_used_in_a_space_with_its_operations_and_conditions()
     {
         using var data = new DataFolder();
         await Do(data, "create", "space", "club");

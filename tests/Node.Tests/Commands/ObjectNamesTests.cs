@@ -29,7 +29,7 @@ public sealed class ObjectNamesTests
     [InlineData("shopping list", " shopping\u00a0list ")]
     [InlineData("\u200fשלום\u200e", "שלום")]
     [InlineData("\U0001f469\u200d\U0001f33e", "\u2066\U0001f469\u200d\U0001f33e\u2069")]
-    public async Task What_nobody_sees_makes_no_other_name(string named, string asked)
+    public async Task Names_that_differ_only_in_invisible_characters_refer_to_the_same_object(string named, string asked)
     {
         using var data = new DataFolder();
         await data.CreateSetAsync(named);
@@ -43,7 +43,7 @@ public sealed class ObjectNamesTests
     }
 
     [Fact]
-    public async Task Ids_and_keys_may_come_with_what_nobody_sees()
+    public async Task Invisible_characters_around_ids_and_keys_are_ignored()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("list"), key = $"{new string('A', 43)}=";
@@ -55,7 +55,7 @@ public sealed class ObjectNamesTests
     }
 
     [Fact]
-    public async Task An_object_is_renamed_and_keeps_the_names_that_were_not_meant()
+    public async Task Rename_replaces_the_name_of_an_object_and_refuses_a_name_that_is_taken()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("shoping");

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class OfferTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_is_offered_to_those_named_and_a_running_node_heeds_it_at_once()
+    public async Task Only_peers_on_the_allow_list_can_join_and_a_running_node_applies_a_change_at_once()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s", "--element", "bread");
@@ -29,7 +29,7 @@ public sealed class OfferTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Holders_of_a_capability_can_be_the_audience()
+    public async Task An_allow_list_can_consist_of_the_holders_of_a_permission()
     {
         using var alice = new DataFolder();
         await alice.CreateSetAsync("s");
@@ -42,7 +42,7 @@ public sealed class OfferTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_node_shows_its_peers_and_cuts_off_whom_it_blocks()
+    public async Task A_running_node_lists_its_peers_and_disconnects_a_blocked_peer()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");

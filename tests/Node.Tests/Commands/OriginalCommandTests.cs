@@ -16,7 +16,7 @@ public sealed class OriginalCommandTests
     }
 
     [Fact]
-    public async Task A_set_or_capability_object_is_made_for_the_version_that_is_said()
+    public async Task Sets_and_permissions_objects_are_created_for_the_requested_TypeScript_version()
     {
         using var data = new DataFolder();
         foreach (string kind in (string[])["set", "caps"])
@@ -40,7 +40,7 @@ public sealed class OriginalCommandTests
     }
 
     [Fact]
-    public async Task What_is_as_deep_as_newer_originals_allow_is_written_and_shown()
+    public async Task An_element_at_the_nesting_limit_of_the_newest_TypeScript_version_is_written_and_shown_and_a_deeper_one_is_refused()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("deep", "--original", "newest");
@@ -56,7 +56,7 @@ public sealed class OriginalCommandTests
     }
 
     [Fact]
-    public async Task A_version_that_nobody_knows_is_refused_with_those_that_are_known()
+    public async Task An_unknown_TypeScript_version_is_refused_with_the_list_of_known_versions()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s", "--for-originals");
@@ -71,7 +71,7 @@ public sealed class OriginalCommandTests
     }
 
     [Fact]
-    public async Task The_version_can_be_said_as_long_as_the_log_does_not_tell()
+    public async Task The_TypeScript_version_of_an_object_can_be_changed_only_while_its_entries_do_not_determine_it()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("open", "--for-originals");
@@ -90,7 +90,7 @@ public sealed class OriginalCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_set_that_the_newest_original_spells_otherwise_is_joined_for_the_version_that_it_is_shared_with()
+    public async Task A_set_that_the_TypeScript_versions_encode_differently_syncs_when_joined_with_the_matching_version()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s", "--original", "d3c0937");

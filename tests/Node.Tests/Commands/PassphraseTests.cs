@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PassphraseTests
 {
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task Commands_take_the_passphrase_from_the_environment_or_an_open_file_and_say_so_without_one()
+    public async Task Commands_read_the_passphrase_from_the_environment_or_a_file_descriptor_and_explain_a_missing_one()
     {
         using var data = Locked();
         var missing = await RunAsync(data, passphrase: null, "", "create", "set", "s");
@@ -34,7 +34,7 @@ public sealed class PassphraseTests
 
     // Each command waits five seconds for the store before it takes a copy.
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_copy_of_what_an_app_holds_takes_the_passphrase_for_private_objects_alone()
+    public async Task Reading_a_store_that_an_app_has_open_needs_the_passphrase_only_for_private_objects()
     {
         using var data = Locked();
         await using var app = await Actors.Node.HhsNode.StartAsync(new() { DataDirectory = data.Path, IdentityPassphrase = () => Passphrase });
@@ -48,7 +48,7 @@ public sealed class PassphraseTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_a_running_node_carries_out_needs_no_passphrase()
+    public async Task Commands_that_a_running_node_executes_need_no_passphrase()
     {
         using var data = Locked();
         await using var serving = HhsProcess.StartWith(("HHS_PASSPHRASE", Passphrase), "serve", "--listen", "ws://127.0.0.1:0", "--data", data.Path);

@@ -10,7 +10,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PeerTroubleTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_meets_strangers_for_years_does_not_remember_them_all()
+    public async Task The_number_of_remembered_peer_errors_is_bounded()
     {
         await using var node = await HhsNode.StartAsync(new());
         var trouble = PeerErrors.Watch(node, json: false);
@@ -23,7 +23,7 @@ public sealed class PeerTroubleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_that_is_blocked_here_is_not_said_to_lack_the_object()
+    public async Task A_locally_blocked_peer_is_reported_as_blocked_and_not_as_lacking_the_object()
     {
         await using var node = await HhsNode.StartAsync(new());
         var trouble = PeerErrors.Watch(node, json: false);
@@ -36,7 +36,7 @@ public sealed class PeerTroubleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_command_that_a_running_node_has_carried_out_listens_no_more()
+    public async Task A_command_that_a_running_node_has_finished_stops_collecting_peer_errors()
     {
         await using var node = await HhsNode.StartAsync(new());
         PeerErrors? ended = null;

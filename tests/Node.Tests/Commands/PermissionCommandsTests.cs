@@ -7,7 +7,7 @@ public sealed class PermissionCommandsTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Only_whoever_was_granted_the_capability_writes_and_the_refusal_names_it()
+    public async Task Only_holders_of_a_permission_can_write_and_the_refusal_names_the_permission()
     {
         using DataFolder alice = new(), bob = new();
         string bobKey = await PublicKey(bob), bobId = await KeyId(bob);
@@ -44,7 +44,7 @@ public sealed class PermissionCommandsTests
     // Released peers judge so. Bob is offline, and writes on a version in which he has the permission.
     [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
     [Trait("Category", "Long")]
-    public async Task A_write_beside_a_revocation_counts_if_it_arrives_after_a_new_grant_and_that_grant_warns(bool arrivesFirst)
+    public async Task A_write_concurrent_with_a_revocation_counts_if_it_arrives_after_a_new_grant_and_that_grant_warns(bool arrivesFirst)
     {
         using DataFolder alice = new(), bob = new();
         string bobId = await KeyId(bob);
@@ -69,7 +69,7 @@ public sealed class PermissionCommandsTests
     }
 
     [Fact]
-    public async Task Every_type_of_ours_takes_an_authority()
+    public async Task Every_native_data_type_can_be_created_with_a_permissions_object()
     {
         using var data = new DataFolder();
         await Do(data, "create", "caps", "team", "--cap", "write");
@@ -81,7 +81,7 @@ public sealed class PermissionCommandsTests
     }
 
     [Fact]
-    public async Task Mistakes_in_permissions_say_what_to_do()
+    public async Task Invalid_permission_commands_are_explained()
     {
         using var data = new DataFolder();
         await Do(data, "create", "caps", "team", "--cap", "write");
@@ -100,7 +100,7 @@ public sealed class PermissionCommandsTests
     }
 
     [Fact]
-    public async Task The_type_of_an_original_that_forgets_revocations_comes_with_a_warning()
+    public async Task Creating_permissions_for_the_older_TypeScript_version_warns_that_revocations_do_not_last()
     {
         using var data = new DataFolder();
         var made = await data.HhsAsync("create", "caps", "shared", "--cap", "write", "--original", "d3c0937", "--json");

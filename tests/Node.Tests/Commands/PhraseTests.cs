@@ -8,7 +8,7 @@ public sealed partial class PhraseTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_running_node_warns_of_the_phrase_and_gets_what_any_command_reads()
+    public async Task A_running_node_warns_of_an_unsaved_recovery_phrase_and_accepts_typed_words_through_commands()
     {
         using var laptop = new DataFolder();
         await Done(laptop, "create", "text", "diary", "--private");
@@ -39,7 +39,7 @@ public sealed partial class PhraseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_backup_warns_that_it_has_no_phrase_and_its_restore_says_what_to_do()
+    public async Task Backup_and_restore_warn_that_the_backup_does_not_contain_the_recovery_phrase()
     {
         using DataFolder laptop = new(), disk = new();
         string copy = Path.Combine(laptop.Path, "copy.db");
@@ -58,7 +58,7 @@ public sealed partial class PhraseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_new_identity_the_card_is_the_new_keys_and_private_objects_can_be_made()
+    public async Task A_new_identity_has_a_new_card_and_can_create_private_objects()
     {
         using var copy = new DataFolder();
         string before = (await Done(copy, "id", "--card")).Output;

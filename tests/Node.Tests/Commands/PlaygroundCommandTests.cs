@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PlaygroundCommandTests
 {
     [Fact]
-    public void Only_files_of_the_folder_are_served_and_browsers_are_told_what_they_are()
+    public void Only_files_inside_the_playground_folder_are_served_with_their_content_types()
     {
         using var page = new Page();
         var files = new PlaygroundFiles(page.Folder);
@@ -29,7 +29,7 @@ public sealed class PlaygroundCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_browser_asks_once_for_a_file_and_then_whether_it_has_changed()
+    public async Task The_playground_answers_a_request_with_a_matching_ETag_with_Not_Modified()
     {
         using var page = new Page();
         await using var site = await PlaygroundSite.StartAsync(new(page.Folder), 0);
@@ -43,7 +43,7 @@ public sealed class PlaygroundCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_command_tells_the_page_its_node_and_ends_with_Ctrl_C()
+    public async Task The_playground_gives_the_page_the_address_of_its_node_and_stops_on_Ctrl_C()
     {
         Assert.SkipWhen(PlaygroundFiles.Find(AppContext.BaseDirectory) is null, $"the page is not built: {PlaygroundFiles.Build}");
         using var data = new DataFolder();
@@ -60,7 +60,7 @@ public sealed class PlaygroundCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task It_opens_the_page_in_the_browser_of_the_desktop()
+    public async Task The_open_option_starts_the_desktop_browser_with_the_playground_address()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere there is no command that a test could stand in for");
         Assert.SkipWhen(PlaygroundFiles.Find(AppContext.BaseDirectory) is null, $"the page is not built: {PlaygroundFiles.Build}");

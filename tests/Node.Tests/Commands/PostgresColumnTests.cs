@@ -18,7 +18,7 @@ public sealed class PostgresColumnTests
     [InlineData("tables", "add", "ADDRESS", "--to", "postgresql://127.0.0.1:1/shop")]
     [InlineData("tables", "check", "ADDRESS")]
     [InlineData("show", "ADDRESS", "--json")]
-    public async Task An_address_in_the_wrong_place_is_repeated_without_its_password(params string[] arguments)
+    public async Task Errors_about_a_misplaced_PostgreSQL_address_do_not_show_its_password(params string[] arguments)
     {
         using var folder = new DataFolder();
         await folder.HhsAsync("create", "counter", "visits");

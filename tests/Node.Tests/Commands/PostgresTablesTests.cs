@@ -9,7 +9,7 @@ public sealed class PostgresTablesTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_database_shows_objects_and_takes_what_is_written_there()
+    public async Task PostgreSQL_tables_show_objects_and_SQL_edits_are_written_back_to_the_objects()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();
@@ -62,7 +62,7 @@ public sealed class PostgresTablesTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Names_that_are_too_long_there_are_cut_and_stay_apart()
+    public async Task Names_too_long_for_PostgreSQL_are_shortened_and_stay_distinct()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();
@@ -81,7 +81,7 @@ public sealed class PostgresTablesTests
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]   // SpaceTablesTests has it on SQLite
-    public async Task A_transaction_there_is_one_of_a_space()
+    public async Task A_PostgreSQL_transaction_is_applied_or_refused_as_one_transaction_of_a_space()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();

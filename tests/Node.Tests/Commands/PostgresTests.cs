@@ -30,7 +30,7 @@ public sealed class PostgresTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_server_without_TLS_is_refused_where_PGSSLMODE_asks_for_it()
+    public async Task A_server_without_TLS_is_refused_if_PGSSLMODE_requires_TLS()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();
@@ -54,7 +54,7 @@ public sealed class PostgresTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Variables_of_libpq_count_for_Akka_Persistence_too()
+    public async Task Variables_of_libpq_also_apply_to_Akka_Persistence()
     {
         using var data = new DataFolder();
         string config = data.Write("hhs.conf", """
@@ -68,7 +68,7 @@ public sealed class PostgresTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_the_page_says_about_backup_and_restore_works_after_a_crash()
+    public async Task The_backup_and_restore_procedures_of_the_manual_work_after_a_crash()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();

@@ -8,7 +8,7 @@ public sealed class PrivateTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_diary_is_on_two_devices_and_the_relay_between_them_has_none_of_its_words()
+    public async Task A_private_text_syncs_between_two_devices_through_a_relay_that_stores_no_plain_text()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
         string address;
@@ -45,7 +45,7 @@ public sealed class PrivateTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task The_laptop_is_lost_and_a_new_machine_needs_the_relay_and_the_words()
+    public async Task A_new_device_recovers_a_private_text_with_only_the_relay_and_the_recovery_phrase()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
         await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");
@@ -67,7 +67,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_is_let_in_reads_and_nobody_takes_an_open_object_for_a_private_one()
+    public async Task Members_are_added_and_undone_on_a_private_object_and_an_unencrypted_object_is_shown_as_readable_by_anybody()
     {
         using DataFolder ann = new(), bob = new();
         string card = (await Done(bob, "id", "--card", "--json")).Json[0].GetProperty("card").GetString()!;
@@ -91,7 +91,7 @@ public sealed class PrivateTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task An_invitation_with_a_right_lets_in_one_person_while_its_maker_is_away()
+    public async Task An_access_invitation_admits_only_one_user_while_the_inviter_is_offline()
     {
         using DataFolder ann = new(), bob = new(), eve = new(), relay = new();
         await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");
@@ -121,7 +121,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Commands_find_in_a_private_object_what_they_wrote()
+    public async Task On_a_private_object_a_repeated_import_adds_nothing_and_log_shows_the_decrypted_write()
     {
         using var data = new DataFolder();
         await Done(data, "create", "log", "events", "--private");
@@ -136,7 +136,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_copy_has_what_an_open_text_shows_and_none_of_its_past()
+    public async Task A_private_copy_of_an_unencrypted_text_has_its_content_but_not_its_history()
     {
         using DataFolder laptop = new();
         await Done(laptop, "create", "text", "notes");

@@ -5,7 +5,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class QueryTests
 {
     [Fact]
-    public async Task Files_are_joined_and_come_out_as_a_table_json_or_csv()
+    public async Task A_query_joins_imported_files_and_prints_the_result_as_a_table_JSON_or_CSV()
     {
         using var folder = new DataFolder();
         await folder.HhsAsync("import", folder.Write("people.csv", "key,name\nann,Ann\nbob,=1+1\n"));
@@ -27,7 +27,7 @@ public sealed class QueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_object_of_somebody_else_is_left_out_of_the_values()
+    public async Task A_private_object_without_access_is_left_out_of_the_hhs_values_table()
     {
         using DataFolder ann = new(), bob = new();
         string archive = Path.Combine(ann.Path, "diary.hhs");
@@ -42,7 +42,7 @@ public sealed class QueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_a_query_without_end_are_written_as_they_come_until_it_is_interrupted()
+    public async Task An_endless_query_streams_its_rows_until_it_is_interrupted()
     {
         using var folder = new DataFolder();
         await folder.HhsAsync("create", "counter", "visits");
@@ -74,7 +74,7 @@ public sealed class QueryTests
     [InlineData("2019-12-31 10:00:00", "")]
     [InlineData("version 1.2", "")]
     [InlineData("1.10.0", "")]
-    public async Task A_date_that_is_compared_as_a_text_is_told(string date, string says)
+    public async Task A_query_warns_of_a_date_literal_that_is_not_in_the_stored_format(string date, string says)
     {
         using var folder = new DataFolder();
         await folder.HhsAsync("import", folder.Write("people.csv", "key,since\nann,2020-01-01\n"));

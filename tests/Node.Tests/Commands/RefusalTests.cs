@@ -29,7 +29,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task A_refusal_of_the_library_names_a_command_on_the_command_line()
+    public async Task Library_errors_on_the_command_line_suggest_an_hhs_command()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -38,7 +38,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task No_object_is_made_with_a_seed_or_capabilities_that_cannot_count()
+    public async Task Create_refuses_a_seed_for_a_private_object_and_a_caps_option_that_names_no_permissions_object()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class RelayCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_never_meet_exchange_a_set_through_a_relay_that_is_killed_in_between()
+    public async Task Two_peers_exchange_a_set_through_a_relay_that_is_killed_and_restarted_in_between()
     {
         using DataFolder relay = new(), alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -32,7 +32,7 @@ public sealed class RelayCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_relay_tells_the_device_a_joiner_and_its_operator()
+    public async Task A_full_relay_reports_its_limit_to_the_sending_device_a_joining_device_and_the_operator()
     {
         using DataFolder relay = new(), alice = new();
         await alice.CreateSetAsync("small");
@@ -61,7 +61,7 @@ public sealed class RelayCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task It_says_for_whom_it_hosts()
+    public async Task A_relay_prints_at_startup_whether_it_stores_for_everyone_or_only_for_allowed_keys()
     {
         using var data = new DataFolder();
         foreach (var (allow, said) in new[] { (Array.Empty<string>(), "everyone"), (["--allow", new string('A', 43) + "="], "1 key") })
@@ -76,7 +76,7 @@ public sealed class RelayCommandTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, 3)]
     [InlineData(true, 0)]
-    public async Task Whom_it_does_not_host_for_it_serves_only_when_told_to(bool serveAll, int code)
+    public async Task A_relay_serves_a_peer_outside_its_allow_list_only_with_the_serve_all_option(bool serveAll, int code)
     {
         using DataFolder relay = new(), alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -105,7 +105,7 @@ public sealed class RelayCommandTests
     [InlineData("--bytes-max must be a size such as", "--listen", "ws://127.0.0.1:0", "--bytes-max", "99999999TiB")]
     [InlineData("--objects-max must be a whole number", "--listen", "ws://127.0.0.1:0", "--objects-max", "0")]
     [InlineData("--retain must be a whole number", "--listen", "ws://127.0.0.1:0", "--retain", "1.5")]
-    public async Task What_makes_no_sense_is_refused_with_what_is_wanted(string said, params string[] arguments)
+    public async Task Invalid_relay_options_are_refused_with_the_expected_form(string said, params string[] arguments)
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync(["relay", .. arguments]);

@@ -8,7 +8,7 @@ public sealed class RemovalTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_a_lost_phone_had_written_stays_when_it_is_removed_by_who_had_not_heard_of_it()
+    public async Task Removing_a_lost_device_keeps_the_writes_that_it_had_sent_to_the_relay_and_ignores_later_ones()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
         string patient = laptop.Write("patient.conf", $"hhs.objects.fetch-timeout = {Hang.Wait.TotalSeconds}s"), lost = await KeyOfAsync(phone);
@@ -31,7 +31,7 @@ public sealed class RemovalTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_a_member_had_written_stays_when_he_is_removed_by_who_had_not_heard_of_it()
+    public async Task Removing_a_member_keeps_the_writes_that_the_member_had_sent_to_the_relay()
     {
         using DataFolder ann = new(), bob = new(), relay = new();
         string patient = ann.Write("patient.conf", $"hhs.objects.fetch-timeout = {Hang.Wait.TotalSeconds}s");
@@ -58,7 +58,7 @@ public sealed class RemovalTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Where_nobody_could_be_asked_before_a_device_was_removed_its_work_comes_back_by_the_words()
+    public async Task Undoing_the_offline_removal_of_a_device_needs_the_recovery_phrase_and_restores_its_writes()
     {
         using DataFolder laptop = new(), phone = new();
         string lost = await KeyOfAsync(phone);

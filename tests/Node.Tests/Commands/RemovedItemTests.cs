@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class RemovedItemTests
 {
     [Fact]
-    public async Task The_only_item_of_a_map_is_made_anew_without_its_old_properties()
+    public async Task Setting_a_removed_map_item_again_does_not_bring_back_its_old_properties()
     {
         using var ann = new DataFolder();
         await Do(ann, "import", ann.Write("shop.csv", "key,name,price\npen,Pen,10\n"));

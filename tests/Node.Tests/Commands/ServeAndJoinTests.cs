@@ -60,7 +60,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData("received: 2 entries"), InlineData("\"event\":\"unconfirmed\"", "--json")]
-    public async Task A_join_whose_changes_no_peer_takes_does_not_say_synced(string says, params string[] options)
+    public async Task Join_does_not_report_synced_if_no_peer_confirms_the_local_changes(string says, params string[] options)
     {
         using var data = new DataFolder();
         string team = (await data.HhsAsync("create", "caps", "team", "--cap", "write", "--json")).Json[0].GetProperty("id").GetString()!;
@@ -85,7 +85,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_serves_is_told_of_peers_and_entries_as_they_come_and_go()
+    public async Task Serve_prints_the_numbers_of_peers_and_entries_when_they_change()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -99,7 +99,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Until_synced_waits_for_a_peer_that_pauses_before_it_has_given_all()
+    public async Task Join_until_synced_waits_for_a_peer_that_pauses_during_the_transfer()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -116,7 +116,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Until_synced_is_not_reached_with_peers_that_do_not_have_the_object_or_are_not_there()
+    public async Task Join_until_synced_fails_if_the_peers_lack_the_object_or_are_unreachable()
     {
         using DataFolder alice = new(), bob = new();
         await alice.CreateSetAsync("another");
@@ -132,7 +132,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_that_cannot_be_reached_is_a_matter_of_the_network()
+    public async Task An_unreachable_peer_gives_the_network_exit_code()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
@@ -143,7 +143,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_here_is_brought_up_to_date_by_its_name_from_whom_it_came()
+    public async Task Joining_a_local_object_by_name_syncs_it_with_the_peer_that_it_came_from()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -165,7 +165,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact]
-    public void Who_waits_for_an_object_is_told_that_it_is_still_coming()
+    public void The_progress_line_distinguishes_a_peer_that_is_still_sending_from_a_stalled_one()
     {
         using var line = new SyncProgressLine(new(json: false));
         Assert.Contains("still sending", line.DescribeWait(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: true)), StringComparison.Ordinal);
@@ -184,7 +184,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Ctrl_C_ends_a_command_that_is_not_done_with_130()
+    public async Task Ctrl_C_ends_a_running_command_with_exit_code_130()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

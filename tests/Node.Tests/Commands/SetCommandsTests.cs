@@ -18,7 +18,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task What_is_added_and_not_removed_is_shown()
+    public async Task Show_lists_the_elements_that_were_added_and_not_removed()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("shopping", "--element", "salt");
@@ -37,7 +37,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task The_log_has_each_entry_with_what_it_builds_on()
+    public async Task Log_lists_each_entry_with_its_predecessors()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
@@ -65,7 +65,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task A_set_is_of_our_type_unless_it_is_for_originals()
+    public async Task A_new_set_has_the_native_type_unless_it_is_created_for_the_TypeScript_version()
     {
         using var data = new DataFolder();
         foreach (var (type, options) in ((string, string[])[])[("hhs-actors/set_v1", []), ("hhs/set_v1", ["--for-originals"])])
@@ -80,7 +80,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task One_name_makes_different_sets_and_one_seed_makes_one()
+    public async Task Sets_with_the_same_name_get_different_ids_and_sets_with_the_same_seed_get_the_same_id()
     {
         using DataFolder mine = new(), yours = new();
         Assert.NotEqual(await mine.CreateSetAsync("s"), await yours.CreateSetAsync("s"));
@@ -98,7 +98,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task A_sound_store_is_verified()
+    public async Task Verify_succeeds_on_an_undamaged_store()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class ShareTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_node_shares_itself_and_the_link_and_the_words_are_joined()
+    public async Task An_invitation_to_a_running_node_can_be_joined_as_a_link_and_as_words()
     {
         using DataFolder alice = new(), bob = new(), carol = new();
         string id = await alice.CreateSetAsync("s", "--element", "bread");
@@ -29,7 +29,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_pipe_gets_the_link_alone_and_a_person_a_QR_code_and_what_the_invitation_gives_away()
+    public async Task Share_prints_only_the_link_to_standard_output_and_the_QR_code_and_a_warning_to_standard_error()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
@@ -82,7 +82,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_no_whole_invitation_is_said_and_nothing_is_fetched()
+    public async Task Share_refuses_unusable_addresses_and_join_refuses_damaged_invitations_without_creating_a_store()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -116,7 +116,7 @@ public sealed class ShareTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_node_with_a_certificate_is_joined_by_those_who_trust_it()
+    public async Task A_node_with_a_TLS_certificate_can_be_joined_only_by_peers_that_trust_the_certificate()
     {
         using DataFolder alice = new(), bob = new();
         var (pem, keyPem) = alice.WriteCertificate();

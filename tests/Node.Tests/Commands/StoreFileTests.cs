@@ -23,7 +23,7 @@ public sealed class StoreFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_whose_making_was_cut_off_is_made_at_the_next_start()
+    public async Task A_store_whose_creation_was_interrupted_is_created_at_the_next_start()
     {
         using DataFolder data = new();
         string mark = data.Write("store.db.new", "");
@@ -33,7 +33,7 @@ public sealed class StoreFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Backups_archives_salvaged_stores_and_exports_of_private_objects_are_for_their_owner_alone()
+    public async Task Backups_archives_salvaged_stores_and_exports_of_private_objects_are_readable_only_by_their_owner()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("Windows has no modes");
         using DataFolder data = new(), shared = new();

@@ -11,7 +11,7 @@ public sealed class StoredObjectsTests
 {
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task An_identity_that_others_can_read_writes_nothing_and_leaves_the_store_free()
+    public async Task A_write_is_refused_while_others_can_read_the_identity_file_and_works_after_the_mode_is_fixed()
     {
         Platform.NeedsUnix("file modes");
         using var data = new DataFolder();
@@ -26,7 +26,7 @@ public sealed class StoredObjectsTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_full_or_read_only_is_named_and_what_it_has_is_shown()
+    public async Task A_full_or_read_only_disk_refuses_writes_with_an_explanation_and_still_allows_reads()
     {
         using var data = new DataFolder();
         bool isMounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", data.Path);
@@ -59,7 +59,7 @@ public sealed class StoredObjectsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_long_text_was_opened_with_is_kept_for_the_next_command()
+    public async Task Showing_a_long_text_stores_its_index_for_the_next_command()
     {
         using var data = new DataFolder();
         string id;

@@ -36,7 +36,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_fails_leaves_the_others_synced_and_gives_the_exit_code()
+    public async Task A_failed_object_sets_the_exit_code_and_does_not_stop_the_other_objects_from_syncing()
     {
         using DataFolder ann = new(), bob = new();
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -75,7 +75,7 @@ public sealed class SyncCommandTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
-    public async Task A_created_map_takes_cells_and_imports_and_is_the_map_of_an_app(bool isPrivate)
+    public async Task A_map_created_on_the_command_line_accepts_cells_and_imports_and_opens_in_an_app(bool isPrivate)
     {
         using var data = new DataFolder();
         await DoAsync(data, ["create", "map", "todos", .. isPrivate ? ["--private"] : (string[])[]]);

@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class TablesCrashTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task No_edit_is_lost_or_written_twice()
+    public async Task No_SQL_edit_is_lost_or_applied_twice_when_the_node_is_killed()
     {
         var random = new Random(7);
         using var folder = new DataFolder();
@@ -35,7 +35,7 @@ public sealed class TablesCrashTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task No_transaction_of_a_space_is_lost_written_twice_or_torn()
+    public async Task No_SQL_transaction_on_a_space_is_lost_duplicated_or_partly_applied_when_the_node_is_killed()
     {
         var random = new Random(8);
         using var folder = new DataFolder();

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class TablesTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_shows_objects_and_a_node_that_runs_keeps_it_current()
+    public async Task A_SQLite_file_shows_objects_as_tables_and_a_running_node_keeps_them_up_to_date()
     {
         using var folder = new DataFolder();
         string file = Path.Combine(folder.Path, "shop.db");
@@ -34,7 +34,7 @@ public sealed class TablesTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_node_starts_without_the_disk_of_a_file_and_goes_on_with_it_when_that_is_there()
+    public async Task A_node_starts_while_the_folder_of_its_tables_is_missing_and_updates_the_tables_when_the_folder_returns()
     {
         using var folder = new DataFolder();
         string disk = Path.Combine(folder.Path, "disk"), file = Path.Combine(disk, "shop.db");
@@ -62,7 +62,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_is_as_it_was_when_a_table_was_refused_or_the_last_one_is_dropped()
+    public async Task A_SQLite_file_returns_to_its_earlier_state_when_a_table_is_refused_or_the_last_table_is_dropped()
     {
         const string All = "select name from sqlite_master union all select * from pragma_journal_mode";
         using var folder = new DataFolder();
@@ -95,7 +95,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_written_in_one_file_is_in_the_others_after_one_look()
+    public async Task An_edit_in_one_SQLite_file_reaches_the_other_files_after_one_tables_command()
     {
         using var folder = new DataFolder();
         string[] files = [Path.Combine(folder.Path, "a.db"), Path.Combine(folder.Path, "b.db")];
@@ -108,7 +108,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_cannot_be_done_is_said_in_words_that_help()
+    public async Task Invalid_tables_and_query_commands_are_explained_without_showing_passwords()
     {
         using var folder = new DataFolder();
         string file = Path.Combine(folder.Path, "none", "shop.db"), free = Path.Combine(folder.Path, "shop.db");
@@ -149,7 +149,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_that_are_not_as_their_objects_are_found_and_put_right()
+    public async Task Tables_check_finds_rows_that_differ_from_their_objects_and_repair_corrects_them()
     {
         using var folder = new DataFolder();
         string file = Path.Combine(folder.Path, "shop.db");
@@ -178,7 +178,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Full_text_search_that_people_have_added_follows_the_objects()
+    public async Task A_full_text_index_that_the_user_added_to_a_table_follows_changes_of_the_object()
     {
         string[] sql = Procedure.Read("samples/search.sql").Split("\n\n");
         using var folder = new DataFolder();
@@ -196,7 +196,7 @@ public sealed class TablesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Commands_change_only_what_they_say_and_say_what_is()
+    public async Task Tables_commands_keep_pending_edits_and_user_tables_and_report_when_another_store_has_taken_over()
     {
         using var folder = new DataFolder();
         using var other = new DataFolder();

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class TrackerCommandTests
 {
     [Fact]
-    public async Task A_tracker_shows_its_address_and_metrics_and_stops_in_order()
+    public async Task A_tracker_shows_its_address_and_metrics_and_stops_cleanly()
     {
         using var data = new DataFolder();
         await using var tracker = data.Start("tracker", "--listen", "ws://127.0.0.1:0", "--health", "0", "--json");
@@ -28,7 +28,7 @@ public sealed class TrackerCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tracker_is_asked_over_TLS_and_over_TCP()
+    public async Task Peers_find_each_other_through_a_tracker_over_TLS_and_TCP()
     {
         using DataFolder tracking = new(), alice = new(), bob = new();
         var (certificate, key) = tracking.WriteCertificate();
@@ -49,7 +49,7 @@ public sealed class TrackerCommandTests
     [InlineData("give --listen", "tracker")]
     [InlineData("ws://HOST:PORT", "tracker", "--listen", "nonsense")]
     [InlineData("--max-peers must be above zero", "tracker", "--listen", "ws://127.0.0.1:0", "--max-peers", "0")]
-    public async Task What_makes_no_sense_is_said_with_what_to_do(string message, params string[] arguments)
+    public async Task Invalid_tracker_options_are_explained(string message, params string[] arguments)
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync(arguments);

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class TypeCommandsTests
 {
     [Fact]
-    public async Task A_counter_counts_exactly_however_large()
+    public async Task A_counter_stays_exact_beyond_the_range_of_Int64()
     {
         using var data = new DataFolder();
         await Do(data, "create", "counter", "votes", "--initial", "9223372036854775807");
@@ -18,7 +18,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task A_register_shows_its_value_now_and_then()
+    public async Task A_register_shows_its_current_value_and_its_value_at_an_earlier_version()
     {
         using var data = new DataFolder();
         await Do(data, "create", "register", "title", "--initial", "draft");
@@ -33,7 +33,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task Items_are_moved_registers_cleared_and_capabilities_made_and_taken_away()
+    public async Task Commands_move_list_items_clear_registers_and_define_and_abolish_permissions()
     {
         using var data = new DataFolder();
         await Do(data, "create", "list", "todo");
@@ -51,7 +51,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task A_record_keeps_to_its_schema()
+    public async Task A_record_refuses_writes_that_violate_its_schema()
     {
         using var data = new DataFolder();
         await Do(data, "create", "record", "person", "--field", "name=string", "--field", "age=integer", "--field", "visits=counter", "--required", "name", "--value", "name=Ada");
@@ -117,7 +117,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task Grow_only_sets_and_logs_are_added_to()
+    public async Task Add_skips_duplicates_in_a_grow_only_set_and_keeps_them_in_a_log()
     {
         using var data = new DataFolder();
         await Do(data, "create", "growset", "seen", "--element", "a");
@@ -130,7 +130,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task A_command_for_another_type_says_what_the_object_is()
+    public async Task A_command_for_another_data_type_fails_and_names_the_type_of_the_object()
     {
         using var data = new DataFolder();
         await Do(data, "create", "text", "notes");
@@ -140,7 +140,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task Concurrent_writes_are_listed_and_settled()
+    public async Task Conflicts_of_concurrent_writes_are_listed_and_resolved()
     {
         using DataFolder alice = new(), bob = new();
         string id = (await alice.HhsAsync("create", "record", "page", "--value", "title=draft", "--json")).Json[0].GetProperty("id").GetString()!;

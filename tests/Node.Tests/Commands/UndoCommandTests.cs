@@ -1,5 +1,5 @@
 using static Hhs.Node.Tests.Commands.PrivateTests;
-using static Hhs.Node.Tests.Commands.TrueResultsTests;
+using static Hhs.Node.Tests.Commands.WrongKeyResultTests;
 
 namespace Hhs.Node.Tests.Commands;
 
@@ -9,7 +9,7 @@ public sealed class UndoCommandTests
     [Theory(Timeout = Hang.Test)]
     [InlineData]
     [InlineData("--private")]
-    public async Task A_change_is_taken_back_once_and_the_entry_that_is_printed_leads_back(params string[] options)
+    public async Task Undo_reverts_a_change_once_and_prints_the_entry_that_restores_it(params string[] options)
     {
         using var data = new DataFolder();
         await Done(data, ["create", "text", "notes", .. options]);
@@ -29,7 +29,7 @@ public sealed class UndoCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task No_entry_two_entries_a_wrong_one_and_a_type_without_undo_are_refused()
+    public async Task Undo_refuses_a_missing_extra_or_unknown_entry_and_a_type_without_undo()
     {
         using var data = new DataFolder();
         await Done(data, "create", "log", "events");

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Control;
 public sealed class CommandTreeTests
 {
     [Fact]
-    public async Task Commands_leave_nothing_behind_in_the_options_that_they_share()
+    public async Task Repeated_commands_do_not_accumulate_as_parents_of_the_shared_options()
     {
         using var data = new DataFolder();
         for (int i = 0; i < 3; i++) await data.HhsAsync("list", "--json");

@@ -8,7 +8,7 @@ public sealed class ControlTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task What_is_asked_of_a_store_while_a_node_serves_it_that_node_does()
+    public async Task A_running_node_executes_commands_for_its_store_and_removes_its_socket_when_it_stops()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -41,7 +41,7 @@ public sealed class ControlTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Standard_input_and_every_line_of_output_pass_through()
+    public async Task A_command_executed_by_a_running_node_gets_all_input_and_returns_all_output()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -88,7 +88,7 @@ public sealed class ControlTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task The_socket_of_a_node_that_was_killed_is_in_nobodys_way()
+    public async Task The_leftover_socket_of_a_killed_node_blocks_neither_commands_nor_a_new_node()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -107,7 +107,7 @@ public sealed class ControlTests
     [InlineData(1)]
     [InlineData(100)]
     [Trait("Category", "Long")]
-    public async Task A_node_serves_where_no_socket_can_be_and_says_what_is_missing(int nameLength)
+    public async Task A_node_that_cannot_create_its_control_socket_still_starts_and_warns(int nameLength)
     {
         using var data = new DataFolder();
         string folder = Path.Combine(data.Path, new string('x', nameLength));
@@ -120,7 +120,7 @@ public sealed class ControlTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rubbish_on_the_socket_ends_that_connection_and_nothing_else()
+    public async Task Invalid_data_on_the_control_socket_closes_only_that_connection()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -9,7 +9,7 @@ public sealed class ServedInputTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("members", "s", "undo", "--words")]
     [InlineData("id", "--new-words", "--typed")]   // has none of the arguments by which older releases sent input
-    public async Task A_command_that_reads_gets_the_input_by_asking_for_it(params string[] command)
+    public async Task A_command_executed_by_a_running_node_reads_the_standard_input_of_its_caller(params string[] command)
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -24,7 +24,7 @@ public sealed class ServedInputTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_caller_that_types_nothing_keeps_no_other_command_from_reading()
+    public async Task A_command_that_waits_for_input_does_not_block_the_input_of_other_commands()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -8,7 +8,7 @@ public sealed class BoxOfficeTests
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public async Task Offices_that_sold_the_same_seats_apart_agree_on_who_has_them_whoever_is_killed_or_cheats()
+    public async Task The_box_office_demo_accounts_for_every_lost_sale_when_offline_offices_sell_the_same_seats()
     {
         int seed = Random.Shared.Next(1_000_000);
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "box-office", "--seats", "12", "--seed", $"{seed}", "--json");
@@ -29,7 +29,7 @@ public sealed class BoxOfficeTests
     }
 
     [Fact]
-    public void The_ledger_of_a_good_account_finds_nothing()
+    public void The_ledger_reports_no_problem_for_consistent_sales()
     {
         var ledger = Ledger("0", [("1", "ann"), ("2", "bob")],
             Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: false), Sale("cyd", "2", withProgramme: false, fate: "void"));
@@ -44,12 +44,12 @@ public sealed class BoxOfficeTests
             Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: false), Sale("bob", "1", withProgramme: false)).Problems);
 
     [Fact]
-    public void The_ledger_finds_programmes_that_there_are_not() =>
+    public void The_ledger_reports_a_negative_stock_of_programmes() =>
         Assert.Contains(Ledger("-1", [("1", "ann"), ("2", "bob")], Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: true)).Problems,
             p => p.Contains("-1 programmes", StringComparison.Ordinal));
 
     [Fact]
-    public void The_ledger_finds_members_that_hold_something_else_than_was_sold()
+    public void The_ledger_reports_stock_and_seats_that_do_not_match_the_sales()
     {
         Assert.Contains("the stock is 1, and by the sales 0", Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: true)).Problems);
         Assert.Contains("seat 1 is held by bob, and was sold to ann", Ledger("1", [("1", "bob")], Sale("ann", "1", withProgramme: false)).Problems);

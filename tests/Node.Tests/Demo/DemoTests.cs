@@ -4,7 +4,7 @@ namespace Hhs.Node.Tests.Demo;
 public sealed class DemoTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Three_processes_agree_though_one_is_killed_and_no_acknowledged_write_is_lost()
+    public async Task Three_demo_nodes_converge_and_lose_no_acknowledged_write_although_one_is_killed()
     {
         var demo = await HhsProcess.RunAsync("demo", "--entries", "200", "--keep", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -34,7 +34,7 @@ public sealed class DemoTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_story_takes_twenty_lines_without_commands_or_hashes()
+    public async Task The_demo_prints_at_most_twenty_lines_without_commands_or_hashes()
     {
         var demo = await HhsProcess.RunAsync("demo", "--entries", "30");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -45,7 +45,7 @@ public sealed class DemoTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task What_an_editor_wrote_while_it_was_being_revoked_is_void_on_every_node()
+    public async Task In_the_permissions_demo_writes_concurrent_with_a_revocation_are_ignored_on_every_node()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "permissions", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -61,7 +61,7 @@ public sealed class DemoTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_swarm_that_was_parted_carries_every_later_change_to_all()
+    public async Task In_the_swarm_demo_no_change_is_missing_after_a_partition_and_a_killed_node()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "swarm", "--nodes", "6", "--objects", "6", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -73,7 +73,7 @@ public sealed class DemoTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task A_part_of_an_archive_that_was_edited_offline_meets_the_whole_again()
+    public async Task In_the_archive_demo_a_partial_copy_that_was_edited_offline_converges_with_the_full_copies()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "archive", "--entries", "3000", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);

@@ -7,7 +7,7 @@ public sealed class DiaryTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_lost_phone_reads_nothing_that_is_written_where_the_loss_is_known_and_the_relay_no_word()
+    public async Task In_the_diary_demo_a_lost_phone_reads_no_page_written_after_its_removal_and_the_relay_reads_no_private_page()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "diary", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -26,7 +26,7 @@ public sealed class DiaryTests
     [InlineData(false, false, "phone")]                // a member does not
     [InlineData(true, true, "laptop")]
     [InlineData(true, false, "laptop,phone")]          // the lost one still does
-    public void The_verdict_is_that_of_the_table(bool isAfterLoss, bool isGood, string readers)
+    public void The_diary_verdict_is_good_only_if_exactly_the_expected_devices_can_read_each_page(bool isAfterLoss, bool isGood, string readers)
     {
         var page = new DiaryPage("a page", IsOpen: false, isAfterLoss, readers.Split(','));
         var verdict = new DiaryVerdict(["laptop", "phone", "relay"], [page], Lost: "phone", Relay: "relay", Refusal: "refused");

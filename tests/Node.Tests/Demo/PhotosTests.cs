@@ -13,7 +13,7 @@ public sealed class PhotosTests
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public async Task The_laptop_gets_every_file_from_a_relay_that_has_no_16_bytes_of_any()
+    public async Task In_the_photos_demo_the_laptop_gets_every_file_through_a_relay_that_stores_no_plain_bytes()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "photos", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);
@@ -21,7 +21,7 @@ public sealed class PhotosTests
     }
 
     [Fact]
-    public void The_search_finds_16_bytes_wherever_they_begin_and_not_15()
+    public void The_byte_search_finds_any_16_consecutive_bytes_of_a_file_but_not_15()
     {
         byte[] file = RandomNumberGenerator.GetBytes(43);
         foreach (int length in (int[])[15, 16])
@@ -38,7 +38,7 @@ public sealed class PhotosTests
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public async Task A_file_of_200_MiB_comes_whole_through_20_kills_of_both_sides_and_a_Ctrl_C()
+    public async Task A_download_of_200_MiB_completes_after_20_kills_of_either_side_and_a_Ctrl_C()
     {
         const int Size = 200 << 20, Kills = 20;
         using DataFolder ann = new(), bob = new();

@@ -25,7 +25,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_counts_is_the_same_on_every_node_whoever_is_killed_and_whenever()
+    public async Task All_nodes_agree_on_the_outcome_of_transactions_when_a_random_node_is_killed_between_steps()
     {
         TestContext.Current.TestOutputHelper?.WriteLine($"seed {_seed}");
         string hhs = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "hhs.exe" : "hhs");

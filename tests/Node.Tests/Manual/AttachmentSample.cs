@@ -28,7 +28,7 @@ public sealed class AttachmentSample
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_photo_of_a_removed_item_is_freed_and_one_that_is_about_to_be_stored_is_not()
+    public async Task FreeAsync_deletes_the_photo_of_a_removed_item_but_keeps_a_newly_added_photo()
     {
         await using var node = await HhsNode.StartAsync(new());
         var plants = await node.MapAsync<Plant>("plants");

@@ -8,11 +8,11 @@ public sealed class ShellBlockTests
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [MemberData(nameof(Pages))]
-    public Task A_page_does_what_it_says(string page) => TypeAsync(Procedure.Read(page));
+    public Task The_shell_examples_of_each_manual_page_run_as_documented(string page) => TypeAsync(Procedure.Read(page));
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public Task The_script_of_all_types_does_what_it_says()
+    public Task The_sample_script_of_all_data_types_runs_as_documented()
     {
         string script = Procedure.Read("samples/types.sh");
         return TypeAsync($"```sh\n{script[script.IndexOf("# A map", StringComparison.Ordinal)..]}```\n");
@@ -26,7 +26,7 @@ public sealed class ShellBlockTests
     [InlineData("echo bread; false   # fails: milk")]
     [InlineData("echo $NEVER_SET")]
     [InlineData("true   # runs until Ctrl-C")]
-    public async Task A_line_that_does_something_else_fails_its_page(string line) =>
+    public async Task A_shell_example_that_behaves_differently_than_documented_fails_the_check(string line) =>
         await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => TypeAsync($"```sh\n{line}\n```\n"));
 
     [Fact(Timeout = Hang.Test)]

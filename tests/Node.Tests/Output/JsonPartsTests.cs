@@ -7,7 +7,7 @@ public sealed class JsonPartsTests
 {
     // A map of a million items took gigabytes to show.
     [Fact]
-    public void The_items_of_an_array_are_written_as_they_are_made()
+    public void The_items_of_a_JSON_array_are_written_one_by_one_as_they_are_produced()
     {
         using var to = new StringWriter();
         var items = Enumerable.Range(1, 3).Select(i =>

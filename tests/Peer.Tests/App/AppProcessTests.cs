@@ -10,10 +10,10 @@ public sealed class AppProcessTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public Task An_app_that_is_killed_while_it_writes_has_every_write_that_has_returned() => KillAsync(3);
+    public Task An_app_that_is_killed_while_writing_keeps_every_completed_write() => KillAsync(3);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task Fifty_kills_lose_no_write_that_has_returned() => KillAsync(Edition.Of(50, inCi: 15));
+    public Task Many_kills_of_an_app_lose_no_completed_write() => KillAsync(Edition.Of(50, inCi: 15));
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_suspended_app_keeps_its_folder_and_syncs_both_ways_when_it_wakes()
@@ -40,7 +40,7 @@ public sealed class AppProcessTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_app_needs_no_other_library_than_these_and_works_without_libsodium_and_dynamic_code()
+    public async Task An_app_depends_only_on_the_expected_libraries_and_works_without_libsodium_and_dynamic_code()
     {
         using var needs = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Join(AppContext.BaseDirectory, "Hhs.DeviceProgram.deps.json"), Cancel));
         string[] libraries = [.. needs.RootElement.GetProperty("libraries").EnumerateObject().Select(library => library.Name.Split('/')[0])];

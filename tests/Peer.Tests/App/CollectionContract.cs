@@ -23,7 +23,7 @@ public abstract class CollectionContract : Apps
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Writes_are_read_and_found_after_a_restart_and_go_on_from_a_saved_version(bool isPrivate)
+    public async Task Maps_lists_and_logs_keep_their_writes_after_a_restart_and_ChangesSinceAsync_resumes_from_a_saved_version(bool isPrivate)
     {
         var (map, list, log, device) = await OpenAsync("ann", isPrivate);
         await map.PutAsync([new("pen", new("Pen")), new("ink", new("Ink")), new("cap", new("Cap")), new("pad", new("Pad", Shelf.Back))]);
@@ -70,7 +70,7 @@ public abstract class CollectionContract : Apps
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_guest_hears_all_items_and_additions_of_both_devices_count(bool isPrivate)
+    public async Task A_guest_receives_all_existing_items_and_concurrent_counter_updates_of_both_devices_add_up(bool isPrivate)
     {
         var relay = await RelayAsync();
         var (ann, bob) = (await OpenAsync("ann", isPrivate, relay), await OpenAsync("bob", isPrivate, relay));

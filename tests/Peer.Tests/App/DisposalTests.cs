@@ -8,7 +8,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class DisposalTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Pending_and_later_calls_throw_ObjectDisposedException()
+    public async Task Calls_that_are_pending_at_disposal_or_made_afterwards_throw_ObjectDisposedException()
     {
         var app = Start("ann");
         var todos = app.Map("todos", TodoJson.Default.Todo);
@@ -26,7 +26,7 @@ public sealed class DisposalTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sync_without_a_timeout_returns_false_at_the_disposal()
+    public async Task SyncAsync_without_a_timeout_returns_false_when_the_peer_is_disposed()
     {
         var app = Ended(new HhsPeer
         {
@@ -42,7 +42,7 @@ public sealed class DisposalTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_late_request_for_the_phrase_writes_no_key_file_into_a_closed_folder()
+    public async Task Requesting_the_recovery_phrase_after_disposal_throws_and_writes_no_key_file()
     {
         var app = Start("ann");
         var person = new DeviceUser(app.Opened.Journal, app.Opened.Identity);

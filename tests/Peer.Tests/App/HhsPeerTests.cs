@@ -9,7 +9,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class HhsPeerTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_that_nobody_awaits_keep_their_order_while_the_store_opens()
+    public async Task Unawaited_writes_keep_their_order_while_the_store_opens()
     {
         var app = Start("ann");
         var (log, list, numbers) = (app.Log("log", TodoJson.Default.Int32), app.List("list", TodoJson.Default.Int32), Enumerable.Range(0, 40).ToArray());
@@ -24,7 +24,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_sync_the_relay_has_a_private_map_with_its_photo_and_the_phrase_brings_both_back()
+    public async Task The_recovery_phrase_restores_a_private_map_and_its_photo_from_a_relay_on_a_new_device()
     {
         var relay = await RelayAsync();
         var phone = Start("phone", relay);
@@ -42,7 +42,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sync_does_not_believe_a_connection_that_has_died_in_its_sleep()
+    public async Task SyncAsync_gets_new_changes_although_the_old_connection_has_died_silently()
     {
         var relay = await RelayAsync();
         var (ann, lines) = (Start("ann", relay), new List<Line>());
@@ -66,7 +66,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sync_that_reaches_nobody_says_so()
+    public async Task SyncAsync_returns_false_and_Connections_shows_the_reason_if_no_peer_is_reachable()
     {
         Assert.False(await Start("alone").SyncAsync(Hang.Wait, Cancel));
         var app = Ended(new HhsPeer
@@ -78,7 +78,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_folder_that_cannot_be_used_is_refused_with_the_cause_and_opens_when_that_is_over()
+    public async Task An_unusable_folder_is_refused_with_the_cause_and_a_locked_folder_opens_once_it_is_free()
     {
         var (first, second) = (Start("one"), Start("one"));
         await first.Map("todos", TodoJson.Default.Todo).PutAsync("bread", new("bread"));

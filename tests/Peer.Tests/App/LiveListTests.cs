@@ -11,7 +11,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class LiveListTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public Task A_change_is_one_event_and_a_row_stays_the_same_object() => UiThread.RunAsync(async () =>
+    public Task Moving_or_removing_an_item_raises_one_event_and_an_updated_row_keeps_its_instance() => UiThread.RunAsync(async () =>
     {
         var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
         using var view = new View(todos.Live(todo => todo.Text));
@@ -35,7 +35,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task More_than_100_items_come_by_one_reset_also_from_a_node_and_in_a_query_without_take() => UiThread.RunAsync(async () =>
+    public Task Loading_more_than_100_items_raises_a_single_Reset_event_also_on_a_node_and_for_a_query() => UiThread.RunAsync(async () =>
     {
         var todos = await Ended(await HhsNode.StartAsync(new())).MapAsync<Todo>("todos");
         string[] texts = [.. Enumerable.Range(1000, 1200).Select(number => $"{number}")];
@@ -53,7 +53,7 @@ public sealed class LiveListTests : Apps
     [InlineData(2)]
     [InlineData(3)]
     [Trait("Category", "Long")]
-    public Task Views_of_a_list_and_a_log_end_as_these_are_whatever_two_devices_did_apart(int seed) => UiThread.RunAsync(async () =>
+    public Task Live_lists_match_their_list_and_log_after_random_offline_edits_on_two_devices(int seed) => UiThread.RunAsync(async () =>
     {
         var (random, relay) = (new Random(seed), await RelayAsync());
         HhsPeer[] apps = [Start("ann", relay), Start("bob", relay)];
@@ -111,7 +111,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task An_unreadable_item_is_left_out_and_a_store_that_cannot_open_is_told() => UiThread.RunAsync(async () =>
+    public Task A_live_list_skips_an_unreadable_item_and_reports_a_store_that_cannot_be_opened() => UiThread.RunAsync(async () =>
     {
         var app = Start("ann");
         var steps = app.List("steps", TodoJson.Default.Todo);
@@ -126,7 +126,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_list_reports_that_its_peer_was_closed() => UiThread.RunAsync(async () =>
+    public Task A_live_list_reports_an_error_after_its_peer_is_disposed() => UiThread.RunAsync(async () =>
     {
         var app = Start("ann");
         var todos = app.Map("todos", TodoJson.Default.Todo);
@@ -190,7 +190,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task WhenCurrentAsync_raises_no_event_without_a_write_and_throws_after_the_end() => UiThread.RunAsync(async () =>
+    public Task WhenCurrentAsync_raises_no_event_without_a_write_and_throws_after_disposal() => UiThread.RunAsync(async () =>
     {
         var app = Start("ann");
         var todos = app.Map("todos", TodoJson.Default.Todo);
@@ -211,7 +211,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task WhenCurrentAsync_follows_a_join() => UiThread.RunAsync(async () =>
+    public Task After_a_join_WhenCurrentAsync_waits_for_the_items_of_the_joined_map() => UiThread.RunAsync(async () =>
     {
         var relay = await RelayAsync();
         var (hers, bob) = (Start("ann", relay).Map("todos", TodoJson.Default.Todo), Start("bob", relay));

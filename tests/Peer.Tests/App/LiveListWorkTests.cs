@@ -73,7 +73,7 @@ public sealed class LiveListWorkTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_write_and_the_wait_for_it_sort_only_the_written_item() => UiThread.RunAsync(async () =>
+    public Task A_write_followed_by_WhenCurrentAsync_sorts_only_the_written_item() => UiThread.RunAsync(async () =>
     {
         var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
         await todos.PutAsync(Enumerable.Range(0, Rows).Select(number => KeyValuePair.Create($"{number}", new Todo($"{number}"))));

@@ -12,7 +12,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class NewPhoneTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_empty_list_gives_its_name_to_the_list_of_the_old_phone()
+    public async Task Recovery_replaces_an_empty_private_list_with_the_list_of_the_same_name_from_the_old_phone()
     {
         var (relay, words) = await OldPhoneAsync();
         var phone = Start("new", relay);
@@ -30,7 +30,7 @@ public sealed class NewPhoneTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_finds_the_list_of_the_old_phone_by_the_name()
+    public async Task After_recovery_a_page_opens_the_list_of_the_old_phone_by_its_name()
     {
         var (relay, words) = await OldPhoneAsync();
         var page = Start("page", relay).Opened;
@@ -44,7 +44,7 @@ public sealed class NewPhoneTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_phrase_that_was_typed_offline_owns_the_empty_list_and_restores_the_old_one_later()
+    public async Task A_recovery_phrase_typed_offline_recreates_the_empty_list_and_restores_the_old_list_once_online()
     {
         var (relay, words) = await OldPhoneAsync();
         var phone = Start("new");
@@ -65,7 +65,7 @@ public sealed class NewPhoneTests : Apps
     [InlineData("removed item")]
     [InlineData("initial value")]
     [InlineData("member")]
-    public async Task An_object_that_was_used_still_blocks_the_phrase(string use)
+    public async Task Recovery_is_refused_if_the_device_already_has_a_private_object_with_data_or_members(string use)
     {
         var (phone, other) = (Start("new"), Start("other"));
         var todos = Todos(phone);

@@ -10,7 +10,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class OpeningTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task No_member_blocks_the_UI_thread_during_a_migration()
+    public async Task No_member_of_HhsPeer_blocks_the_UI_thread_during_a_migration()
     {
         var key = await WriteOldStoreAsync();
         using var migration = new PausedMigration();
@@ -57,7 +57,7 @@ public sealed class OpeningTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Connections_name_a_folder_in_use_and_connect_once_it_is_free()
+    public async Task Connections_reports_a_locked_folder_and_the_peer_connects_once_the_folder_is_free()
     {
         var (first, second) = (Start("ann"), Start("ann", await RelayAsync()));
         await first.OpenAsync(Cancel);
@@ -69,7 +69,7 @@ public sealed class OpeningTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Exactly_one_of_many_peers_gets_a_new_folder()
+    public async Task Exactly_one_of_many_concurrent_peers_opens_a_new_folder()
     {
         HhsPeer[] apps = [.. Enumerable.Range(0, 8).Select(_ => Start("ann"))];
 

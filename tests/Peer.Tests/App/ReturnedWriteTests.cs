@@ -92,7 +92,7 @@ public sealed class ReturnedWriteTests : Apps
     [InlineData("device.db")]
     [InlineData("device.db-wal")]
     [InlineData("store.hhs")]
-    public async Task No_returned_write_is_lost_when_a_cloud_drive_replaces_a_file_with_its_copy(string name)
+    public async Task No_completed_write_is_lost_when_a_cloud_drive_replaces_a_store_file_with_its_copy(string name)
     {
         Platform.NeedsLinux("other systems lock the file, or are not checked");
         var app = Start("ann");

@@ -15,7 +15,7 @@ public sealed class StoreDamageTests : Apps
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Damage_is_reported_and_the_lost_items_come_again_from_a_relay(bool isPrivate)
+    public async Task Damage_is_reported_and_the_lost_items_are_downloaded_again_from_a_relay(bool isPrivate)
     {
         var relay = await FillAsync(isPrivate);
         DamageLongestPayload();
@@ -61,7 +61,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_whose_first_entry_is_damaged_comes_again()
+    public async Task An_object_whose_first_entry_is_damaged_is_downloaded_again_from_a_relay()
     {
         var relay = await FillAsync();
         Sql("UPDATE payload SET checksum = checksum + 1 WHERE place = (SELECT MIN(place) FROM payload)");
@@ -72,7 +72,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_damaged_attachment_comes_again_without_a_restart()
+    public async Task A_damaged_attachment_is_downloaded_again_without_a_restart()
     {
         var (relay, bytes) = (await RelayAsync(), RandomNumberGenerator.GetBytes(1_000_000));
         var app = Start("ann", relay);
@@ -107,7 +107,7 @@ public sealed class StoreDamageTests : Apps
     [InlineData("entry")]
     [InlineData("entry_name")]
     [InlineData("quarantine")]
-    public async Task A_corrupt_page_is_repaired_by_the_next_start_and_the_key_stays(string table)
+    public async Task A_corrupt_database_page_is_repaired_at_the_next_start_and_the_device_keeps_its_key(string table)
     {
         var relay = await FillAsync();
         var app = Start("ann");
@@ -133,7 +133,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_repair_saves_the_settings_behind_a_corrupt_page()
+    public async Task A_repair_keeps_the_settings_before_and_after_a_corrupt_database_page()
     {
         await using (var app = Start("ann"))
         {
@@ -151,7 +151,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stream_that_has_shown_lost_changes_ends_with_the_cause()
+    public async Task A_change_stream_ends_with_an_error_when_entries_that_it_has_shown_turn_out_to_be_damaged()
     {
         await FillAsync();
         var app = Start("ann");
@@ -193,7 +193,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_warning_ends_although_the_damage_has_hit_the_hash_of_an_entry()
+    public async Task The_damage_warning_stops_after_a_sync_even_if_the_hash_of_an_entry_was_damaged()
     {
         var relay = await FillAsync();
         Sql("UPDATE entry SET hash = randomblob(32) WHERE place = (SELECT MAX(place) - 1 FROM entry)");

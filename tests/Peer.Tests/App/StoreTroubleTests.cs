@@ -10,7 +10,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class StoreTroubleTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_and_a_read_only_disk_are_named_and_lose_no_write_that_has_returned()
+    public async Task A_full_or_read_only_disk_is_reported_and_no_completed_write_is_lost()
     {
         string disk = Directory.CreateDirectory(FolderOf("disk")).FullName;
         Assert.SkipUnless(OperatingSystem.IsLinux() && await MountAsync("-t", "tmpfs", "-o", "size=4m", "tmpfs", disk), "no right to mount a disk");

@@ -8,7 +8,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class SyncStateJsonTests
 {
     [Fact]
-    public void Rejected_writes_are_written_with_their_versions_and_read_back()
+    public void Rejected_writes_and_their_versions_survive_a_JSON_round_trip()
     {
         var write = (Position.Of(ContentHash.Of([1])), Position.Of(ContentHash.Of([2])));
         string json = JsonSerializer.Serialize(new SyncState(default, SyncStatus.Expired, Trouble: null, Unsaved: 0, [write]), JsonSerializerOptions.Web);

@@ -12,7 +12,8 @@ public sealed class AllItemsTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(1, false, null), InlineData(2, true, null), InlineData(3, false, "_rev")]
-    public async Task All_items_are_what_each_is_alone_now_and_in_the_past(int seed, bool isPrivate, string? versionIn)
+    public async Task Reading_all_items_of_a_map_gives_the_same_values_as_reading_each_key_at_current_and_past_versions(
+        int seed, bool isPrivate, string? versionIn)
     {
         var random = new Random(seed);
         await using var ann = await PageMap.MakeAsync(isPrivate, versionIn);
@@ -38,7 +39,7 @@ public sealed class AllItemsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Telling_items_makes_nothing_of_their_properties()
+    public async Task Serializing_items_for_a_page_allocates_at_most_seven_times_their_JSON_size()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         byte[] text = JsonText.Write(Literal.Map.FromPairs([.. Enumerable.Range(0, 20).Select(i => KeyValuePair.Create($"p{i}", (Literal)i))]));

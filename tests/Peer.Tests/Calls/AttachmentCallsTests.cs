@@ -18,7 +18,7 @@ public sealed class AttachmentCallsTests
     private static readonly byte[] Photo = new Random(1).GetItems<byte>([1, 2, 3, 250], 200_000);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_without_room_is_refused_leaves_nothing_and_disturbs_no_other_object()
+    public async Task An_attachment_that_does_not_fit_in_the_store_is_refused_leaves_no_data_and_affects_no_other_object()
     {
         await using var tab = NewTab();
         bool isOtherRefused = false;
@@ -31,7 +31,7 @@ public sealed class AttachmentCallsTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Attachments_that_nobody_reads_are_closed_and_open_again()
+    public async Task Unused_attachments_are_unloaded_and_can_be_read_again()
     {
         await using var tab = NewTab();
         var added = new List<Literal>();
@@ -41,7 +41,7 @@ public sealed class AttachmentCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reader_gets_a_damaged_piece_from_a_peer()
+    public async Task Reading_an_attachment_downloads_a_damaged_piece_again_from_a_peer()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var photo = (await node.Attachments.AddAsync(new MemoryStream(Photo), "fern.jpg")).ToLiteral();
@@ -57,7 +57,7 @@ public sealed class AttachmentCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Freeing_empties_the_pieces_of_a_replaced_file_and_spares_one_that_was_added_before_another_tab_took_over()
+    public async Task Freeing_deletes_a_replaced_attachment_and_keeps_one_that_the_previous_tab_had_just_added()
     {
         Literal held;
         await using (var first = NewTab())

@@ -13,7 +13,7 @@ public sealed class CallOrderTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Calls_that_nobody_waits_for_answer_what_they_answer_one_after_the_other(int seed)
+    public async Task Unawaited_calls_give_the_same_results_as_sequential_calls(int seed)
     {
         var calls = RandomCalls.Of(seed, 400);
         await using var slow = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -25,7 +25,7 @@ public sealed class CallOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Calls_that_wait_for_peers_keep_their_order_and_hold_no_other_object_up()
+    public async Task Calls_that_wait_for_a_peer_keep_their_order_and_do_not_block_other_objects()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var record = await node.Objects.CreateAsync<RecordHandle>();

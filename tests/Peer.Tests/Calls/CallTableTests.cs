@@ -18,7 +18,7 @@ public sealed partial class CallTableTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Calls_that_can_be_repeated_write_nothing()
+    public async Task Calls_marked_as_idempotent_write_no_entry()
     {
         var idempotent = CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name).ToHashSet(StringComparer.Ordinal);
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));

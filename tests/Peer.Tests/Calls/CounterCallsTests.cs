@@ -12,7 +12,7 @@ public sealed class CounterCallsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public async Task Pages_that_are_parted_and_restarted_show_the_last_count_and_each_addition_after_or_beside_it(int seed, bool isPrivate)
+    public async Task Across_partitions_and_restarts_a_counter_shows_the_last_assigned_value_plus_later_and_concurrent_increments(int seed, bool isPrivate)
     {
         await using var ann = await PageMap.MakeAsync(isPrivate);
         await ann.DoAsync("map.put", "{'key':'pen','item':{'stock':10}}");
@@ -66,7 +66,7 @@ public sealed class CounterCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_increment_answers_the_item_and_sums_that_a_page_can_calculate_with()
+    public async Task An_increment_returns_the_item_with_exact_decimal_sums_and_an_empty_increment_writes_nothing()
     {
         await using var page = await PageMap.MakeAsync();
         Assert.Equal("null", await page.DoAsync("map.increment", "{'key':'pen','amounts':{'stock':1}}"));
@@ -81,7 +81,7 @@ public sealed class CounterCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_increment_that_makes_no_sense_is_refused_whole()
+    public async Task An_invalid_increment_is_refused_and_changes_no_property()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         await page.DoAsync("map.put", "{'key':'pen','item':{'name':'Pen','stock':10}}");
@@ -116,7 +116,7 @@ public sealed class CounterCallsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_undo_adds_the_opposite_and_leaves_what_others_have_added(bool isPrivate)
+    public async Task Undoing_an_increment_adds_the_opposite_amount_and_keeps_the_increments_of_others(bool isPrivate)
     {
         await using var ann = await PageMap.MakeAsync(isPrivate);
         await ann.DoAsync("map.put", "{'key':'pen','item':{'stock':10}}");
@@ -134,7 +134,7 @@ public sealed class CounterCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_and_an_app_in_CSharp_sell_from_one_stock_while_they_are_apart()
+    public async Task Offline_decrements_by_a_page_and_a_CSharp_app_both_count()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var products = await node.MapAsync<Product>("products");

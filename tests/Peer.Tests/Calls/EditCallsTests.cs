@@ -33,7 +33,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Kinds))]
-    public async Task Editors_write_what_they_show_and_are_led_to_all_that_is_known(bool isPrivate, bool isNested)
+    public async Task Random_edits_of_three_editors_are_stored_as_typed_and_the_returned_splices_lead_to_the_merged_text(bool isPrivate, bool isNested)
     {
         for (int seed = 0; seed < 3; seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 40);
     }
@@ -47,7 +47,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Kinds))]
-    public async Task A_call_that_is_sent_again_to_a_peer_that_has_started_anew_writes_nothing(bool isPrivate, bool isNested)
+    public async Task An_edit_that_is_repeated_after_a_restart_of_the_peer_is_not_written_twice(bool isPrivate, bool isNested)
     {
         var shown = await MakeAsync("one two three", isPrivate, isNested);
         TextSplice[] typed = [new(0, 3, "1"), new(8, 5, "3")];
@@ -63,7 +63,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Entries_that_copy_a_stamp_are_news_and_not_taken_for_what_was_typed()
+    public async Task A_later_entry_with_the_same_stamp_is_returned_as_a_remote_change_and_not_as_the_repeated_edit()
     {
         var shown = await MakeAsync("");
         var first = await EditAsync(shown, [new(0, 0, "mine")], "AAAAAAAB");
@@ -76,7 +76,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_paste_larger_than_an_operation_is_whole_and_written_once(bool isPrivate)
+    public async Task A_paste_larger_than_one_operation_is_written_completely_and_only_once(bool isPrivate)
     {
         var shown = await MakeAsync("[old] [older]", isPrivate);
         await EditAsync(shown, [new(0, 0, "> ")]);
@@ -91,7 +91,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_others_type_before_and_behind_a_replaced_word_stays_on_its_side()
+    public async Task Concurrent_inserts_before_and_after_a_replaced_word_stay_on_their_sides()
     {
         for (int round = 0; round < 8; round++)   // inserts at one place are ordered by their hashes
         {
@@ -110,7 +110,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     [InlineData(3, int.MaxValue, "", "outside the text")]
     [InlineData(3, -1, "", "outside the text")]
     [InlineData(0, 0, "x", "before the end of the one before")]
-    public async Task One_splice_that_does_not_fit_refuses_the_whole_call(int index, int removed, string inserted, string why)
+    public async Task One_invalid_splice_refuses_the_whole_edit(int index, int removed, string inserted, string why)
     {
         var shown = await MakeAsync("a😀b");
         var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 1, "fine"), new(index, removed, inserted)]));
@@ -131,7 +131,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_editor_whose_text_is_not_that_of_its_version_writes_nothing_and_gets_the_whole_text()
+    public async Task An_editor_whose_text_length_does_not_match_its_version_cannot_write_and_receives_the_whole_text()
     {
         var shown = await MakeAsync("one two");
         var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 3, "")], length: 3));
@@ -140,7 +140,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_editor_that_was_opened_before_a_grant_writes_after_it()
+    public async Task An_editor_opened_before_a_permission_was_granted_can_write_after_the_grant()
     {
         await using var owner = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var team = await owner.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
@@ -169,7 +169,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Letters_typed_before_a_member_was_removed_are_written_after_it()
+    public async Task An_edit_based_on_a_version_from_before_the_removal_of_a_member_is_still_written()
     {
         await using var other = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         await MakeAsync("secret", isPrivate: true);
@@ -189,7 +189,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Kinds))]
-    public async Task A_cursor_stays_with_its_character_and_is_nowhere_before_that_has_come(bool isPrivate, bool isNested)
+    public async Task A_cursor_follows_its_character_and_has_no_index_in_versions_before_that_character(bool isPrivate, bool isNested)
     {
         var before = await MakeAsync("one", isPrivate, isNested);
         var shown = (await EditAsync(before, [new(3, 0, " two")])).Version;
@@ -207,7 +207,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_malformed_cursor_is_nowhere_and_none_is_inside_a_character()
+    public async Task A_malformed_cursor_has_no_index_and_a_cursor_never_splits_a_surrogate_pair()
     {
         var entry = CallResults.Of((await MakeAsync("😀"))[0]);
         Literal[] wrong =

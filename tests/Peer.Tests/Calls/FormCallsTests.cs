@@ -27,7 +27,7 @@ public sealed class FormCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_way_to_read_an_item_tells_its_version_and_no_way_to_write_stores_it()
+    public async Task Every_read_returns_the_version_property_of_an_item_and_no_write_stores_it()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         string before = PageMap.Text(((Literal.Map)await page.AskAsync("object.status"))["frontier"]!);
@@ -51,7 +51,7 @@ public sealed class FormCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_removes_what_it_lacks_and_its_undo_leaves_the_changes_of_others()
+    public async Task Saving_a_form_removes_omitted_properties_and_its_undo_keeps_the_changes_of_others()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         var opened = await SaveAsync(page, Literal.Map.Of(("name", "Pen"), ("note", "old")));

@@ -17,7 +17,7 @@ public sealed class GuestCallsTests
     [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_key_that_was_asked_for_before_the_page_was_closed_is_given_whether_the_page_opens_the_object_or_not(bool opens)
+    public async Task A_pending_key_request_is_answered_after_a_reload_whether_or_not_the_page_opens_the_object(bool opens)
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), carol = await OfflineDevice.StartAsync();
         var id = await ann.OweKeyAsync(carol);
@@ -34,7 +34,7 @@ public sealed class GuestCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_lists_a_late_guest_and_brings_back_the_text_and_names_and_adds_and_removes_the_guest_by_the_device()
+    public async Task A_page_lists_a_late_guest_restores_the_text_of_that_guest_and_adds_and_removes_the_guest_by_device_key()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), bob = await OfflineDevice.StartAsync();
         var diary = (await ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
@@ -68,7 +68,7 @@ public sealed class GuestCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_guest_of_a_page_has_the_name_that_the_invitation_was_for()
+    public async Task A_guest_gets_the_name_for_which_the_page_created_the_invitation()
     {
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using var bob = await HhsNode.StartAsync(new HhsSettings());

@@ -31,7 +31,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, "todos")]
     [InlineData(true, "todos-2")]
-    public async Task The_list_of_a_link_comes_whole_beside_the_own_one_and_opens_again_without_a_network(bool hasList, string name)
+    public async Task An_invitation_opens_the_invited_map_without_replacing_existing_items_and_reopens_it_offline(bool hasList, string name)
     {
         var todos = await _ann.MapAsync<string>("todos", cancel: Cancel);
         for (int i = 0; i < 20; i++) await todos.AddAsync($"item {i}", Cancel);
@@ -47,7 +47,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_own_items_come_along_once_and_a_second_link_gets_none_of_the_first_inviters()
+    public async Task Joining_with_items_copies_local_items_once_and_never_into_the_map_of_a_second_invitation()
     {
         var (todos, other) = (await _ann.MapAsync<string>("todos", cancel: Cancel), await _ann.MapAsync<string>("other", cancel: Cancel));
         await todos.AddAsync("bread", Cancel);
@@ -62,7 +62,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_items_of_a_pages_list_come_behind_those_of_the_inviter()
+    public async Task Joining_a_list_with_items_puts_the_local_items_after_those_of_the_inviter()
     {
         var list = await _ann.Objects.CreateAsync<SequenceHandle>();
         await list.Object.ApplyAsync(new Actors.Objects.ObjectMessages.Do("insert", 0, "bread"));
@@ -72,7 +72,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_link_to_something_else_is_refused_and_takes_no_name()
+    public async Task An_invitation_to_an_object_of_the_wrong_type_or_privacy_is_refused_and_assigns_no_name()
     {
         string link = await (await _ann.MapAsync<string>("todos", cancel: Cancel)).InviteAsync(Cancel);
         Assert.Contains("of the type record, not text", await RefusalAsync(NamedAsync("text", link)), StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_can_read_when_the_object_is_here()
+    public async Task A_guest_can_read_a_private_text_as_soon_as_whenHere_returns()
     {
         var joined = await JoinAsync(await (await DiaryAsync()).InviteAsync(MemberRight.Write, cancel: Cancel));
         Assert.Equal("text", ((Literal.Map)await DoAsync("object.whenHere", joined)).Text("type"));
@@ -89,7 +89,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_object_is_here_for_a_stranger_who_has_no_link()
+    public async Task For_a_non_member_whenHere_returns_a_private_object_without_its_type()
     {
         _tab.AddPeer(_ann.Address());
         var followed = Literal.Map.Of(("id", (await DiaryAsync()).Id.ToString()));
@@ -97,7 +97,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_invitation_that_is_used_up_says_so_to_each_call_also_after_a_reload_until_a_new_one_lets_in()
+    public async Task A_used_up_invitation_fails_each_call_even_after_a_reload_until_a_new_invitation_gives_access()
     {
         var diary = await DiaryAsync();
         string link = await diary.InviteAsync(MemberRight.Write, cancel: Cancel);

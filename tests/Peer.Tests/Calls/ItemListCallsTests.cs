@@ -11,7 +11,7 @@ public sealed class ItemListCallsTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_and_an_app_share_one_order()
+    public async Task A_page_and_an_app_see_the_same_list_order_after_inserts_removals_and_moves()
     {
         await using var app = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var steps = await app.ListAsync<string>("steps", cancel: Cancel);
@@ -29,7 +29,7 @@ public sealed class ItemListCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Indices_count_in_what_the_page_shows()
+    public async Task Splice_indices_refer_to_the_list_that_the_page_shows()
     {
         await using var page = await PageMap.MakeAsync();
         await Task.WhenAll(SpliceAsync(page, "'index':0,'count':0", "'new','a'"), SpliceAsync(page, "'index':2,'count':0", "'b','c'"));
@@ -65,7 +65,7 @@ public sealed class ItemListCallsTests
     [InlineData("'index':1,'count':0", "'x'")]
     [InlineData("'index':0,'count':2", "")]
     [InlineData("'index':0,'count':1,'before':3", "")]
-    public async Task An_undo_brings_the_order_back(string arguments, string items)
+    public async Task Undo_restores_the_order_of_the_list(string arguments, string items)
     {
         await using var page = await PageMap.MakeAsync();
         await SpliceAsync(page, "'index':0,'count':0", "'c','b','a'");

@@ -15,7 +15,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class MemberCallsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_lets_a_node_read_its_map_and_reads_what_that_writes()
+    public async Task A_page_adds_a_node_to_a_private_map_reads_its_writes_and_removes_it_again()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -42,7 +42,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_hears_of_its_access_and_of_who_has_ended_it()
+    public async Task A_page_is_notified_when_its_access_changes_and_of_the_member_who_ended_it()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -65,7 +65,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_device_is_removed_just_after_the_first_private_object_was_made()
+    public async Task A_lost_device_can_be_removed_right_after_the_first_private_object_was_created()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
@@ -77,7 +77,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_somebody_has_changed_about_the_members_is_shown_and_undone()
+    public async Task Membership_changes_are_listed_and_can_be_previewed_and_undone()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
@@ -98,7 +98,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Words_on_paper_bring_a_page_what_another_one_has_written()
+    public async Task The_recovery_phrase_gives_a_second_page_the_private_text_of_the_first()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), phone = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -121,7 +121,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_link_brings_another_page_into_a_map_and_the_next_one_not()
+    public async Task An_invitation_accepted_offline_lets_a_page_read_and_write_a_private_map_but_not_revoke_the_invitation()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -159,7 +159,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_open_object_is_not_taken_for_a_private_one()
+    public async Task Calls_for_private_objects_refuse_an_unencrypted_object()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var open = await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "set"));

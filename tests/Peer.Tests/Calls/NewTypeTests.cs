@@ -10,7 +10,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class NewTypeTests
 {
     [Fact]
-    public async Task A_page_uses_a_new_type_by_its_description_alone()
+    public async Task A_page_uses_a_custom_data_type_through_its_description_alone()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), types: TypeRegistry.BuiltIn.With(new ScoresType()));
         var made = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.named", Literal.Map.Of(("type", "scores"), ("name", "chess")));
@@ -30,7 +30,7 @@ public sealed class NewTypeTests
     [Theory]
     [InlineData("caps")]
     [InlineData("capabilities")]
-    public async Task Both_names_of_a_type_are_understood(string name)
+    public async Task The_permissions_type_can_be_created_as_caps_or_as_capabilities(string name)
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         Assert.Equal("capabilities", ((Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", name)))).Text("type"));

@@ -46,7 +46,7 @@ public sealed class PatchCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_version_that_is_missing_or_no_version_is_refused()
+    public async Task Restore_and_revert_refuse_a_missing_or_malformed_version()
     {
         await MakeAsync("text", isPrivate: false);
         Assert.Equal("'version' is missing", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.restore"))).Message);

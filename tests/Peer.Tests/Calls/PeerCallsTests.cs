@@ -13,7 +13,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class PeerCallsTests
 {
     [Fact]
-    public async Task A_peer_of_an_invitation_is_not_dialled_again_after_the_page_has_disconnected_it()
+    public async Task Disconnecting_a_peer_removes_its_stored_address()
     {
         const string Address = "7YJEDSCs48XmK2Y981wnEAZoW6VK+STKuxE74fnhNDM=@ws://127.0.0.1:1";
         Assert.True(PeerAddress.TryParse(Address, out var address, out _));
@@ -43,7 +43,7 @@ public sealed class PeerCallsTests
     }
 
     [Fact]
-    public async Task A_name_is_not_taken_from_an_object_that_was_written()
+    public async Task A_name_cannot_be_reassigned_while_its_object_has_data()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         Task<Literal> CreateAsync(string type, string call = "peer.create") => CallTable.InvokeAsync(tab, call, Literal.Map.Of(("type", type), ("name", "notes")));
@@ -88,7 +88,7 @@ public sealed class PeerCallsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_invitation_names_a_relay_and_no_node_that_has_not_got_the_object(bool isRelay)
+    public async Task Creating_an_invitation_works_with_a_relay_and_fails_if_no_connected_peer_has_the_object(bool isRelay)
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = isRelay } });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -103,7 +103,7 @@ public sealed class PeerCallsTests
     }
 
     [Fact]
-    public async Task A_page_chooses_and_sees_which_version_of_the_original_a_set_is_shared_with()
+    public async Task A_page_chooses_and_reads_the_TypeScript_version_that_a_set_is_compatible_with()
     {
         var journal = new MemoryJournal();
         var ids = new Dictionary<string, Literal>();

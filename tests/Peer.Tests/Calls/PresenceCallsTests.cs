@@ -11,7 +11,7 @@ public sealed class PresenceCallsTests
     private const string Session = "000102030405060708090a0b0c0d0e0f";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_is_told_what_changes_and_is_shown_as_long_as_it_listens()
+    public async Task A_page_receives_presence_changes_and_is_visible_to_others_only_while_it_subscribes()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Name = "Ann" });

@@ -10,7 +10,7 @@ public sealed class QueryCallsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public async Task Random_queries_find_and_count_what_a_search_of_all_items_finds(int seed, bool isPrivate)
+    public async Task Random_queries_return_the_same_items_and_counts_as_filtering_all_items(int seed, bool isPrivate)
     {
         await using var page = await PageMap.MakeAsync(isPrivate);
         var random = new Random(seed);
@@ -31,7 +31,7 @@ public sealed class QueryCallsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_watched_query_is_told_exactly_when_asking_anew_answers_something_else(bool isPrivate)
+    public async Task A_watched_query_emits_exactly_when_its_result_changes(bool isPrivate)
     {
         await using var page = await PageMap.MakeAsync(isPrivate);
         const string Query = "{'as':'query','query':{'where':{'a':{'$ne':null}},'orderBy':{'b':'desc'},'skip':1,'take':3}}";
@@ -48,7 +48,7 @@ public sealed class QueryCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Pages_that_continue_after_an_item_show_each_item_once_although_that_one_is_gone()
+    public async Task Paging_with_after_returns_each_item_once_even_if_the_last_item_was_removed()
     {
         await using var page = await PageMap.MakeAsync();
         var random = new Random(4);

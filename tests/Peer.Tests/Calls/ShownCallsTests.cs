@@ -25,7 +25,7 @@ public sealed class ShownCallsTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Items_are_read_and_told_in_the_order_of_their_arrival_also_after_a_reload(bool isPrivate)
+    public async Task Items_are_read_and_streamed_in_order_of_arrival_also_after_a_reload(bool isPrivate)
     {
         string[] keys = ["m", "z", "a", "y", "b"];
         await MakeAsync("record", isPrivate);
@@ -43,7 +43,7 @@ public sealed class ShownCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_waits_for_all_items_hears_that_there_are_none()
+    public async Task Subscribing_to_all_items_of_an_empty_map_emits_an_empty_list()
     {
         await MakeAsync("record");
         Assert.Empty(KeysOf(await FirstChangeAsync("all", true)));
@@ -54,7 +54,7 @@ public sealed class ShownCallsTests : IAsyncLifetime
     [InlineData("record", "map.update")]
     [InlineData("record", "record.set")]
     [InlineData("register", "register.set")]
-    public async Task A_write_on_what_was_shown_does_not_overwrite_what_came_since(string type, string call)
+    public async Task A_write_based_on_an_older_version_conflicts_with_a_later_write_instead_of_overwriting_it(string type, string call)
     {
         await MakeAsync(type);
         await WriteAsync(call == "map.update" ? "map.put" : call, "shown");

@@ -21,7 +21,7 @@ public sealed class StepCallsTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _tab.DisposeAsync();
 
     [Fact]
-    public void The_page_makes_a_step_of_each_write_in_a_type_that_has_an_undo()
+    public void The_undo_script_lists_every_write_call_of_the_types_that_support_undo()
     {
         string script = File.ReadAllText(Checkout.At("src/Tab/wwwroot/undo.js"));
         var writes = CallTable.All.Where(call => !call.IsIdempotent && call.Name.Split('.')[0] is "counter" or "list" or "map" or "record" or "register" or "set" or "text");
@@ -31,7 +31,7 @@ public sealed class StepCallsTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_repeated_undo_is_written_once_whether_or_not_the_first_attempt_was(bool isPrivate)
+    public async Task A_retried_undo_is_applied_once_whether_or_not_the_first_attempt_was_written(bool isPrivate)
     {
         await MakeAsync("counter", isPrivate);
         var (first, second) = (await WroteAsync("counter.add", ("amount", 1)), await WroteAsync("counter.add", ("amount", 10)));
@@ -45,7 +45,7 @@ public sealed class StepCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_repeated_edit_answers_the_entries_of_the_first_attempt()
+    public async Task A_repeated_edit_returns_the_entries_of_the_first_attempt()
     {
         await MakeAsync("text", isPrivate: false);
         (string, Literal)[] edit =
@@ -57,7 +57,7 @@ public sealed class StepCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Steps_that_nobody_awaits_see_each_other_and_answer_their_own_entries()
+    public async Task Unawaited_writes_see_earlier_writes_and_each_returns_only_its_own_entries()
     {
         await MakeAsync("record", isPrivate: false);
         Task<Literal.Array> PutAsync(int item) => WroteAsync("map.put", ("key", "a"), ("item", item));

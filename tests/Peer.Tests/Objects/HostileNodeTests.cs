@@ -19,7 +19,7 @@ public sealed class HostileNodeTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("name")]
     [InlineData("payload hash")]
-    public async Task Nothing_is_admitted_of_a_node_that_lies_and_who_forges_bytes_is_disconnected(string lie)
+    public async Task A_peer_that_sends_entries_with_forged_hashes_is_disconnected_and_none_of_them_is_admitted(string lie)
     {
         var log = await SignedLogAsync();
         var (prev, payload) = (log[1].Header.PrevEntryHashes, (Literal.Map)log[1].Payload);
@@ -39,7 +39,7 @@ public sealed class HostileNodeTests
 
     // A relay that does not know the type would pass it on as well.
     [Fact(Timeout = Hang.Test)]
-    public async Task What_nobody_has_signed_is_not_admitted_and_who_passes_it_on_is_still_heard()
+    public async Task Entries_with_invalid_signatures_are_refused_but_a_later_valid_entry_from_the_same_peer_is_admitted()
     {
         var log = await SignedLogAsync();
         var (prev, payload) = (log[1].Header.PrevEntryHashes, (Literal.Map)log[1].Payload);
@@ -57,7 +57,7 @@ public sealed class HostileNodeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_has_another_key_than_the_address_says_is_refused_and_the_peer_says_why()
+    public async Task A_peer_whose_key_differs_from_its_address_is_refused_with_the_reason()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);

@@ -36,7 +36,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_tab_can_write_from_the_grant_on_that_a_node_has_made_until_it_is_revoked()
+    public async Task A_tab_can_write_only_between_the_grant_and_the_revocation_of_its_permission()
     {
         _tab.AddPeer(_node.Address());
         // The set alone is asked for: its capability object comes along, since nothing in the set can be judged without it.
@@ -58,7 +58,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_comes_with_the_object_that_says_who_may_write_it()
+    public async Task A_partial_copy_is_downloaded_together_with_its_permissions_object()
     {
         _tab.AddPeer(_node.Address());
         var part = new SetHandle(await _tab.FollowPartialCopyAsync(_set.Id, new([PartSelection.All], [_node.KeyId])));
@@ -67,7 +67,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Entries_wait_for_the_object_that_says_who_may_write_them()
+    public async Task Entries_stay_pending_until_their_permissions_object_arrives()
     {
         _node.Peers.SetMode(_caps.Id, TopicMode.Dormant);
         _tab.AddPeer(_node.Address());

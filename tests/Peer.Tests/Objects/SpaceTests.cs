@@ -10,7 +10,7 @@ namespace Hhs.Peer.Tests.Objects;
 public sealed class SpaceTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_two_transactions_for_the_last_piece_one_is_done_on_node_and_tab_alike()
+    public async Task Of_two_concurrent_sales_of_the_last_item_only_one_counts_on_both_the_node_and_the_tab()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);

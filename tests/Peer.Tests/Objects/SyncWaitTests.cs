@@ -28,7 +28,7 @@ public sealed class SyncWaitTests
     }
 
     [Fact]
-    public void The_event_that_meets_the_goal_ends_the_wait_before_its_next_look()
+    public void The_wait_ends_as_soon_as_its_goal_is_met_without_waiting_for_the_next_poll()
     {
         var waiting = new SyncWait(SyncGoal.PeerHasOurs).WaitAsync(_anns);
         Pass(30);
@@ -41,7 +41,7 @@ public sealed class SyncWaitTests
     }
 
     [Fact]
-    public void A_sync_counts_once_it_has_lasted_for_the_settling_time()
+    public void The_wait_ends_only_after_the_object_has_stayed_synced_for_ConfirmDelay()
     {
         var waiting = new SyncWait(SyncGoal.WeHaveTheirs) { ConfirmDelay = TimeSpan.FromSeconds(2) }.WaitAsync(_anns);
         Connect();
@@ -54,7 +54,7 @@ public sealed class SyncWaitTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 20)]
-    public void Patience_runs_on_the_hosts_clock_and_is_shorter_without_peers(bool hasPeer, int seconds)
+    public void The_timeout_uses_the_clock_of_the_host_and_is_shorter_without_peers(bool hasPeer, int seconds)
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
         var shown = new SyncProgress(Peers: hasPeer ? 1 : 0, Unheard: 0, Behind: 0, Waiting: 1, IsUnderWay: false);
@@ -92,7 +92,7 @@ public sealed class SyncWaitTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Both_drivers_reach_each_goal_and_count_only_the_peers_that_are_named(bool isPage)
+    public async Task Nodes_and_pages_reach_each_sync_goal_and_count_only_the_specified_peers(bool isPage)
     {
         await using var hub = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var theirs = await hub.Objects.CreateAsync<SetHandle>();

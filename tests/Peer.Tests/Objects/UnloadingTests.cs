@@ -14,7 +14,7 @@ public sealed class UnloadingTests : Apps
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task An_unchanged_object_is_confirmed_and_maintained_without_reading_its_log(bool isPrivate)
+    public async Task An_unchanged_object_is_confirmed_as_synced_after_a_restart_without_loading_its_log(bool isPrivate)
     {
         var (relay, store) = (await RelayAsync(), ReadCounter.Over(new MemoryJournal()));
         ContentHash id;

@@ -30,7 +30,7 @@ public sealed class OriginalTests : IAsyncDisposable
     private static ContentHash Set => ContentHash.TryParse(RecordedOriginal.Topic, out var id) ? id : throw new FormatException(RecordedOriginal.Topic);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_original_has_the_entries_that_a_tab_wrote_offline()
+    public async Task A_TypeScript_peer_receives_the_entries_that_a_tab_wrote_offline()
     {
         _tab.AddPeer(Address);
         var set = new SetHandle(await _tab.FollowAsync(Set));
@@ -45,7 +45,7 @@ public sealed class OriginalTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_original_that_has_one_of_many_objects_is_asked_until_it_is_asked_for_that()
+    public async Task A_tab_with_many_objects_redials_a_TypeScript_peer_until_it_syncs_the_one_object_that_the_peer_has()
     {
         for (int i = 0; i < 5; i++) await _tab.CreateAsync(LogPayloads.Create($"{i}"));
         _tab.AddPeer(Address);

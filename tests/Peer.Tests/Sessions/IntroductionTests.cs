@@ -25,7 +25,7 @@ public sealed class IntroductionTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Friends_of_a_friend_go_on_when_she_has_closed_her_page_and_find_each_other_again_without_her()
+    public async Task Two_guests_keep_syncing_and_find_each_other_again_after_the_inviter_has_closed_the_page()
     {
         using var cidsFile = new MemoryJournal();
         await using var bob = NewTab(new MemoryJournal());

@@ -58,7 +58,7 @@ public sealed class DeviceSqliteTests : JournalContract
     }
 
     [Fact]
-    public void The_stamp_recognizes_the_log_after_every_kill_but_not_beside_an_older_database()
+    public void WalStamp_matches_the_write_ahead_log_after_a_kill_but_not_beside_an_older_database()
     {
         byte[]? older = null;
         for (int i = 0; i < 12; i++)
@@ -138,7 +138,7 @@ public sealed class DeviceSqliteTests : JournalContract
     }
 
     [Fact]
-    public void An_imported_loss_ends_when_its_entry_arrives()
+    public void An_imported_quarantine_record_is_cleared_when_its_entry_arrives()
     {
         var (lost, unknown) = (Entry("lost"), new QuarantinedRecord(ObjectId: default, Entry: null, "damaged"));
         ((SqliteJournal)Journal).Import([new("key", new byte[1])], [new(ObjectId(1), lost.Entry, "damaged"), unknown]);

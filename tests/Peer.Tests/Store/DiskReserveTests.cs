@@ -23,7 +23,7 @@ public sealed class DiskReserveTests : IAsyncLifetime
 
     [Theory]
     [InlineData(60_000, false), InlineData(700_000, false), InlineData(700_000, true)]
-    public void A_full_store_opens_takes_small_writes_and_frees_more_than_its_reserve(int entryBytes, bool isReserveOpen)
+    public void On_a_full_disk_the_store_opens_accepts_small_writes_and_regains_space_after_a_drop(int entryBytes, bool isReserveOpen)
     {
         Assert.SkipUnless(_isMounted, "no right to mount a disk");
         int large;

@@ -15,7 +15,7 @@ public sealed class FileFlushTests
     }
 
     [Fact]
-    public void A_file_that_has_no_disk_needs_no_flush()
+    public void Flushing_a_device_file_such_as_dev_null_does_not_throw()
     {
         Platform.NeedsLinux("it uses /dev/null");
         using var device = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);

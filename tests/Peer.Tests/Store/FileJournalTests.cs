@@ -19,7 +19,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void A_crash_at_any_byte_of_a_write_leaves_all_of_the_commits_before()
+    public void A_crash_at_any_byte_of_a_write_keeps_all_earlier_commits()
     {
         var chain = Chain(6);
         var lengths = new List<long>();
@@ -41,7 +41,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void What_is_damaged_is_passed_over_with_what_builds_on_it_and_can_be_stored_again()
+    public void A_damaged_entry_and_its_descendants_are_skipped_and_can_be_stored_again()
     {
         var chain = Chain(3);
         Journal.Append(ObjectId(1), chain[0]);
@@ -68,7 +68,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void An_entry_without_predecessors_is_passed_over_when_the_create_entry_is_damaged()
+    public void An_entry_without_predecessors_is_quarantined_when_the_create_entry_is_damaged()
     {
         JournalEntry create = Entry("create"), loose = Entry("loose");
         Journal.Append(create.Entry, create);
@@ -91,7 +91,7 @@ public sealed class FileJournalTests : JournalContract
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Dropping_a_damaged_object_empties_its_quarantine_for_good(int damagedEntry)
+    public void Dropping_a_damaged_object_permanently_empties_its_quarantine(int damagedEntry)
     {
         var (file, chain, ends) = (new MemoryFile(), Chain(3), new List<long>());
         using (var whole = new FileJournal(file))
@@ -115,7 +115,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void A_file_of_something_else_is_refused_and_left_as_it_is()
+    public void A_file_that_is_not_a_store_is_refused_and_left_unchanged()
     {
         var random = new Random(7);
         for (int i = 0; i < 300; i++)
@@ -129,7 +129,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void Rubbish_behind_a_store_is_passed_over()
+    public void Random_bytes_after_the_end_of_a_store_are_ignored()
     {
         var random = new Random(8);
         Journal.Append(ObjectId(1), [.. Chain(3)]);
@@ -146,7 +146,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void A_write_that_the_browser_has_no_room_for_stores_nothing()
+    public void A_write_beyond_the_browser_quota_fails_as_full_and_succeeds_once_there_is_room()
     {
         using var file = new DiskFile(_path);
         using var journal = new FileJournal(file);
@@ -160,7 +160,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void A_file_without_room_to_shrink_keeps_what_was_written_last()
+    public void A_compaction_that_runs_out_of_space_keeps_the_latest_writes()
     {
         using (var file = new DiskFile(_path))
         {
@@ -180,7 +180,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void What_was_forgotten_gives_its_room_back()
+    public void Dropping_objects_shrinks_the_file()
     {
         Journal.PutSetting("name", "value"u8.ToArray());
         Journal.Append(ObjectId(1), [.. Chain(3)]);
@@ -195,7 +195,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void A_crash_at_any_byte_of_shrinking_loses_nothing()
+    public void A_crash_during_compaction_loses_nothing()
     {
         List<JournalEntry> chain = Chain(6), other = Chain(6, "other");
         foreach (var part in chain.Chunk(2)) Journal.Append(chain[0].Entry, part);

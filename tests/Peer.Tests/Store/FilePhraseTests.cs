@@ -29,7 +29,7 @@ public sealed class FilePhraseTests : PhraseContract
     }
 
     [Fact]
-    public void A_crash_within_the_cleaning_loses_nothing_and_the_next_opening_ends_it()
+    public void A_crash_while_erasing_the_recovery_phrase_loses_no_data_and_the_next_start_finishes_the_erasure()
     {
         var traces = new PhraseTraces(SecretKey.Generate(SystemRandom.Instance), Identity);
         using (var released = Open())

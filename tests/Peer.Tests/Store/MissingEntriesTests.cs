@@ -20,7 +20,7 @@ public sealed class MissingEntriesTests
     private ContentHash Bob => _bob[0].Entry;
 
     [Fact]
-    public void Each_object_has_its_own_count_with_several_damaged_places()
+    public void Each_object_has_its_own_count_of_missing_entries_when_several_records_are_damaged()
     {
         Fill();
         foreach (var entry in (JournalEntry[])[_ann[1], _ann[3], _bob[4]]) Flip(_places[entry.Entry].End - 3);
@@ -35,7 +35,7 @@ public sealed class MissingEntriesTests
     }
 
     [Fact]
-    public void The_count_is_right_and_ends_whichever_byte_of_a_record_is_damaged()
+    public void Missing_entries_are_counted_correctly_whichever_byte_of_a_record_is_damaged()
     {
         Fill();
         long length = _file.Length;
@@ -63,7 +63,7 @@ public sealed class MissingEntriesTests
     }
 
     [Fact]
-    public void The_count_survives_a_rewrite_of_the_file_and_ends_with_a_drop()
+    public void The_count_of_missing_entries_survives_compaction_and_is_cleared_by_a_drop()
     {
         Fill();
         Flip(_places[_ann[2].Entry].End - 3);
@@ -80,7 +80,7 @@ public sealed class MissingEntriesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_reads_the_count_in_the_status_of_an_object()
+    public async Task The_status_of_an_object_in_a_page_reports_its_missing_entries()
     {
         Literal.Map about;
         long endOfFirst;

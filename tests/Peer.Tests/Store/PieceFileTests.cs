@@ -14,7 +14,7 @@ public sealed class PieceFileTests
     private readonly MemoryFile _records = new(), _pieces = new();
 
     [Fact]
-    public void Pieces_come_back_as_they_were_stored_and_lie_in_the_second_file_alone()
+    public void Attachment_pieces_are_read_back_unchanged_and_stored_only_in_the_piece_file()
     {
         JournalEntry[] photo = Photo(1, PieceCodec.EncryptedBytes, PieceCodec.EncryptedBytes, 48, 49, 50), other = Photo(2, 100);
         var journal = Open();
@@ -44,7 +44,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void Pieces_leave_room_to_other_objects()
+    public void A_piece_is_refused_if_it_would_use_the_space_reserved_for_other_data()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = new FileJournal(_records, _pieces, reservedBytes: 10_000);
@@ -56,7 +56,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void Slots_are_used_again_and_the_free_end_of_the_file_is_given_back()
+    public void Freed_slots_are_reused_and_free_space_at_the_end_of_the_file_is_released()
     {
         JournalEntry[] first = Photo(1, 100, 100), second = Photo(2, 100), third = Photo(3, 100, 100, 100);
         var journal = Open();
@@ -107,7 +107,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_damaged_piece_is_never_handed_out_and_can_be_stored_again()
+    public void A_damaged_piece_is_never_returned_and_can_be_stored_again()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = Open();
@@ -125,7 +125,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void An_attachment_whose_deletion_is_damaged_frees_no_slot_of_another()
+    public void A_damaged_deletion_record_does_not_free_the_slot_of_another_attachment()
     {
         JournalEntry[] gone = Photo(1, 100), kept = Photo(2, 100);
         var journal = Open();
@@ -139,7 +139,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_reader_that_knows_no_pieces_sees_the_other_objects_of_a_commit_and_no_attachment()
+    public void A_store_opened_without_the_piece_file_shows_the_other_objects_of_a_commit_but_no_attachment()
     {
         var (photo, list) = (Photo(1, 100), SampleLog.Chain(2));
         Open().Append([new(Id(photo), photo), new(list[0].Entry, list)]);
@@ -148,7 +148,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void Whole_attachments_outlast_a_compaction_by_a_release_that_knows_no_pieces()
+    public void Complete_attachments_survive_a_compaction_by_a_release_without_attachment_support()
     {
         JournalEntry[] whole = Photo(1, 100, 100), begun = Photo(2, 100, 100), dropped = Photo(3, 100), damaged = Photo(4, 100, 100);
         var journal = Open();

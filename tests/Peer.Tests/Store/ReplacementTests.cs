@@ -16,7 +16,7 @@ public sealed class ReplacementTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void Descendants_are_removed_too_and_a_failed_call_changes_nothing(bool isFile)
+    public void Replace_also_removes_descendants_and_a_failed_replace_changes_nothing(bool isFile)
     {
         using var journal = Fill(isFile ? new FileJournal(_file) : new MemoryJournal());
         Assert.Throws<JournalException>(() => journal.Replace(Replacement with { Added = [EntryOf("orphan", Later)] }));
@@ -27,7 +27,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void A_file_that_ends_at_any_byte_has_the_old_or_the_new_contents()
+    public void A_file_truncated_at_any_byte_of_a_replacement_has_either_the_old_or_the_new_contents()
     {
         using var journal = Fill(new FileJournal(_file));
         int before = _file.Bytes.Length;
@@ -59,7 +59,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void The_header_fails_both_tests_of_earlier_releases_and_survives_any_damaged_byte()
+    public void After_a_replacement_the_file_header_differs_from_the_old_format_and_tolerates_any_one_damaged_byte()
     {
         using var journal = Fill(new FileJournal(_file));
         journal.Replace(Replacement);

@@ -42,7 +42,7 @@ public sealed class SqliteReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_log_that_ends_at_any_page_has_the_old_or_the_new_contents()
+    public void A_write_ahead_log_truncated_at_any_page_gives_either_the_old_or_the_new_contents()
     {
         var chain = Chain(8);
         using IReplacingJournal journal = _store.Open(blockEntries: 4);

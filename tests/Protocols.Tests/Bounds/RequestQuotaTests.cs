@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tests.Bounds;
 public sealed class RequestQuotaTests
 {
     [Fact]
-    public void Requests_are_counted_by_source_and_window()
+    public void Requests_are_limited_per_source_and_time_window()
     {
         var quota = new RequestQuota<string>(3, TimeSpan.FromSeconds(60));
         Assert.Equal([true, true, true, false, false], Enumerable.Range(0, 5).Select(i => quota.TryTake("a", TimeSpan.FromSeconds(i))));
@@ -15,7 +15,7 @@ public sealed class RequestQuotaTests
     }
 
     [Fact]
-    public void More_sources_than_can_be_counted_pass_uncounted()
+    public void New_sources_are_not_limited_once_the_table_of_sources_is_full()
     {
         var quota = new RequestQuota<int>(1, TimeSpan.FromSeconds(60));
         for (int i = 0; i < RequestQuota<int>.SourcesMax; i++) Assert.True(quota.TryTake(i, TimeSpan.Zero));

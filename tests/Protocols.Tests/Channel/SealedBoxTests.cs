@@ -11,7 +11,7 @@ public class SealedBoxTests
     private static SealedBox[] Both(byte[] key) => [new SealedBox.SystemCipher(key), new SealedBox.BouncyCastleCipher(key)];
 
     [Fact]
-    public void Both_seal_and_open_the_vectors()
+    public void The_system_and_BouncyCastle_ciphers_match_the_test_vectors()
     {
         var aead = ProtocolVectors.Crypto.GetProperty("aead");
         foreach (var cipher in Both(aead.Hex("keyHex")))
@@ -30,7 +30,8 @@ public class SealedBoxTests
     }
 
     [Fact]
-    public void Both_make_the_same_bytes_open_each_others_and_refuse_the_same() => Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), seed =>
+    public void The_system_and_BouncyCastle_ciphers_give_the_same_ciphertext_and_refuse_tampering() =>
+        Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), seed =>
     {
         var random = new Random(seed);
         byte[] key = new byte[32], nonce = new byte[12], message = new byte[random.Next(random.Next(5000))];

@@ -12,7 +12,7 @@ public class SecureChannelTests
     private static (SecureChannel Here, SecureChannel There) Pair() => (new(new ChannelKeys(KeyA, KeyB)), new(new ChannelKeys(KeyB, KeyA)));
 
     [Fact]
-    public void Frames_at_every_count_of_the_vectors_are_sealed_and_opened()
+    public void Frame_encryption_and_decryption_match_the_test_vectors_for_each_counter()
     {
         var aead = ProtocolVectors.Crypto.GetProperty("aead");
         var keys = new ChannelKeys(aead.Hex("keyHex"), aead.Hex("keyHex"));
@@ -31,7 +31,7 @@ public class SecureChannelTests
     }
 
     [Fact]
-    public void Each_direction_counts_for_itself_and_messages_may_be_empty()
+    public void Each_direction_has_its_own_frame_counter_and_messages_may_be_empty()
     {
         var (here, there) = Pair();
         using (here) using (there)
@@ -48,7 +48,7 @@ public class SecureChannelTests
     }
 
     [Fact]
-    public void A_message_is_sealed_in_the_memory_it_lies_in()
+    public void A_message_can_be_encrypted_in_place()
     {
         var (here, there) = Pair();
         using (here) using (there)
@@ -70,7 +70,7 @@ public class SecureChannelTests
     [InlineData("repeated")]
     [InlineData("skipped")]
     [InlineData("reflected")]
-    public void A_frame_that_is_not_the_next_one_breaks_the_channel_for_good(string how)
+    public void An_altered_replayed_or_out_of_order_frame_breaks_the_channel_permanently(string how)
     {
         var (here, there) = Pair();
         using (here) using (there)
@@ -96,7 +96,7 @@ public class SecureChannelTests
     }
 
     [Fact]
-    public void Noise_and_changed_frames_never_open_and_never_throw()
+    public void Random_and_altered_frames_fail_to_decrypt_without_throwing()
     {
         var random = new Random(104);
         var (here, _) = Pair();
@@ -111,7 +111,7 @@ public class SecureChannelTests
     }
 
     [Fact]
-    public void Buffers_of_the_wrong_length_are_the_callers_mistake()
+    public void A_buffer_of_the_wrong_length_throws_without_advancing_the_frame_counter()
     {
         var (here, there) = Pair();
         using (here) using (there)

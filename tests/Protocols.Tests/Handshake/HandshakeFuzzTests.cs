@@ -8,7 +8,7 @@ public class HandshakeFuzzTests
     private static readonly HandshakeSettings Bob = HandshakeSettings.For(HandshakePair.Bob);
 
     [Fact]
-    public void No_changed_message_2_or_3_is_ever_taken_between_our_own()
+    public void Native_peers_close_the_handshake_on_any_altered_message_2_or_3()
     {
         var random = new Random(103);
         var (initiator, awaiting2, responder, _, awaiting3, messages, fresh) = Setup();

@@ -14,7 +14,7 @@ public class HandshakeTests
     private static readonly HandshakeSettings OriginalBob = new(HandshakePair.Bob, [KeyAgreement.Original]);
 
     [Fact]
-    public void Two_of_ours_choose_our_own_agreement_and_need_no_pause()
+    public void Two_native_peers_choose_the_native_key_agreement_and_send_without_delay()
     {
         var pair = HandshakePair.Of(Alice, Bob, expected: HandshakePair.Bob.KeyId);
         Assert.Equal(PeerKind.Native, pair.AtInitiator.Remote.Kind);
@@ -28,7 +28,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Towards_an_original_the_first_frame_is_held_back_by_the_initiator_alone()
+    public void Only_the_initiator_delays_its_first_frame_to_a_TypeScript_peer()
     {
         var dialling = HandshakePair.Of(Alice, OriginalBob);
         Assert.Equal(PeerKind.Original, dialling.AtInitiator.Remote.Kind);
@@ -40,7 +40,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Our_identity_box_does_not_share_a_key_stream_with_the_first_frame_and_the_original_s_does()
+    public void Only_the_TypeScript_key_agreement_reuses_a_key_stream_for_the_identity_and_the_first_frame()
     {
         Assert.True(RecoversIdentity(HandshakePair.Of(OriginalAlice, OriginalBob)));
         Assert.False(RecoversIdentity(HandshakePair.Of(Alice, Bob)));
@@ -58,7 +58,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Nobody_proves_himself_by_a_key_under_which_one_signature_fits_any_message()
+    public void The_handshake_refuses_a_weak_key_for_which_one_signature_fits_any_message()
     {
         byte[] identity = [1, .. new byte[31]], signature = [.. identity, .. new byte[32]];
         var key = new PublicKey("ed25519", identity);
@@ -68,7 +68,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Stripping_our_agreement_from_message_1_makes_both_sides_fail()
+    public void Removing_the_native_key_agreement_from_message_1_makes_both_sides_fail()
     {
         byte[] stripped = [];
         var pair = HandshakePair.Of(Alice, Bob, (number, bytes) =>
@@ -91,7 +91,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_node_that_refuses_the_original_s_agreement_talks_to_its_own_kind_only()
+    public void A_node_that_refuses_the_TypeScript_key_agreement_connects_only_to_native_peers()
     {
         HandshakeSettings strictAlice = HandshakeSettings.For(HandshakePair.Alice, refuseOriginal: true), strictBob = HandshakeSettings.For(HandshakePair.Bob, refuseOriginal: true);
         Assert.Equal(PeerKind.Native, HandshakePair.Of(strictAlice, strictBob).AtResponder.Remote.Kind);
@@ -100,7 +100,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Closes_without_sending_message_3_when_the_responder_is_not_the_pinned_key()
+    public void The_initiator_closes_before_message_3_if_the_responder_is_not_the_pinned_key()
     {
         var pair = HandshakePair.Of(Alice, Bob, expected: HandshakePair.Alice.KeyId);
         Assert.Equal(RejectCode.UnexpectedRemote, HandshakePair.Closing(pair.Initiated).Code);
@@ -108,7 +108,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_chosen_agreement_that_was_not_offered_is_refused()
+    public void The_initiator_refuses_a_key_agreement_that_it_did_not_offer()
     {
         // A responder that holds its key and signs properly, but picks what it was not offered.
         var initiator = new InitiatorHandshake(OriginalAlice, new TestRandom(3), null);
@@ -133,7 +133,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_peer_with_a_suite_unknown_here_is_refused_as_unsupported()
+    public void A_peer_with_an_unknown_signature_suite_is_refused_as_unsupported()
     {
         var initiator = new InitiatorHandshake(Alice, new TestRandom(3), null);
         var start = initiator.Start();
@@ -147,7 +147,7 @@ public class HandshakeTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void An_extra_field_or_byte_passes_as_with_the_original_and_closes_between_our_own(int number)
+    public void Extra_data_in_a_handshake_message_is_tolerated_only_with_the_TypeScript_key_agreement(int number)
     {
         foreach (var spoil in new Func<byte[], byte[]>[] { b => [.. b, 7], AddField })
         {
@@ -171,7 +171,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_nonce_of_another_length_passes_only_with_the_original_s_agreement()
+    public void A_nonce_of_the_wrong_length_is_accepted_only_with_the_TypeScript_key_agreement()
     {
         byte[] names = Encoding.UTF8.GetBytes("[\"x25519-hkdf\"]"), ours = Encoding.UTF8.GetBytes("[\"hhs-actors/x25519-hkdf-v1\",\"x25519-hkdf\"]");
         Assert.IsType<HandshakeState.AwaitingMsg3>(Respond(Bob, FieldArray.Write(new byte[5], names)).Next);
@@ -191,14 +191,14 @@ public class HandshakeTests
         Assert.Equal(code, HandshakePair.Closing(Respond(Bob, FieldArray.Write(new byte[32], Encoding.UTF8.GetBytes(json)))).Code);
 
     [Fact]
-    public void What_is_no_name_among_the_agreements_is_skipped_for_an_original()
+    public void Invalid_items_in_the_key_agreement_list_of_a_TypeScript_peer_are_skipped()
     {
         var step = Respond(Bob, FieldArray.Write(new byte[32], Encoding.UTF8.GetBytes("[5,{},\"x\",\"x25519-hkdf\"]")));
         Assert.IsType<HandshakeState.AwaitingMsg3>(step.Next);
     }
 
     [Fact]
-    public void Messages_over_a_limit_are_refused_and_those_at_it_are_not()
+    public void Handshake_messages_are_accepted_at_each_limit_and_refused_beyond_it()
     {
         byte[] names = Encoding.UTF8.GetBytes("[\"x25519-hkdf\"]");
         int room = HandshakeLimits.MessageBytesMax - 4 - 4 - 4 - names.Length;
@@ -217,7 +217,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Each_wait_is_armed_once_and_ends_when_the_deadline_passes()
+    public void A_handshake_has_one_deadline_and_closes_when_that_deadline_passes()
     {
         var initiator = new InitiatorHandshake(Alice, new TestRandom(1), null);
         var responder = new ResponderHandshake(Bob, new TestRandom(2));
@@ -236,7 +236,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_late_timer_after_the_keys_are_there_changes_nothing()
+    public void A_deadline_that_fires_after_the_handshake_is_complete_has_no_effect()
     {
         var pair = HandshakePair.Of(Alice, Bob);
         Assert.Empty(pair.Initiator.Advance(pair.Initiated.Next, new HandshakeInput.DeadlinePassed()).Effects);
@@ -245,7 +245,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Settings_without_any_agreement_are_the_callers_mistake() =>
+    public void Handshake_settings_without_a_key_agreement_throw() =>
         Assert.Throws<ArgumentException>(() => new HandshakeSettings(HandshakePair.Alice, []));
 
     private static byte[] Msg1(HandshakeSettings initiator) =>

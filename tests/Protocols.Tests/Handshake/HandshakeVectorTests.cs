@@ -21,7 +21,7 @@ public class HandshakeVectorTests
     [Theory]
     [InlineData("x25519-hkdf")]
     [InlineData("initiator lists unknown first")]
-    public void The_original_s_randomness_gives_the_original_s_messages_keys_and_frames(string name)
+    public void A_handshake_with_recorded_randomness_reproduces_the_TypeScript_messages_keys_and_frames(string name)
     {
         var run = Run(name);
         var agreements = run.GetProperty("initiatorPrefs").EnumerateArray().Select(p => p.GetString()!).Select(p =>
@@ -54,7 +54,7 @@ public class HandshakeVectorTests
 
     // ML-KEM is not among our mechanisms: its ciphertext is taken from the record, and everything around it is checked.
     [Fact]
-    public void A_hybrid_run_of_the_original_is_followed_up_to_the_shared_secret()
+    public void The_transcript_and_signature_of_a_recorded_hybrid_TypeScript_handshake_verify()
     {
         var run = Run("hybrid preferred by initiator");
         Assert.True(FieldArray.TryRead(run.Hex("msg2Hex"), 4, out var msg2, out bool exact, out _) && exact);
@@ -75,7 +75,7 @@ public class HandshakeVectorTests
     }
 
     [Fact]
-    public void A_responder_without_the_hybrid_mechanism_takes_the_classical_one_from_the_same_message()
+    public void A_responder_without_the_hybrid_KEM_falls_back_to_X25519()
     {
         var responder = new ResponderHandshake(HandshakeSettings.For(HandshakePair.Bob), new TestRandom(1));
         var step = responder.Advance(

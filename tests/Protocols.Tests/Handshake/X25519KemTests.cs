@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Handshake;
 public class X25519KemTests
 {
     [Fact]
-    public void Both_ends_reach_the_secret_of_the_vectors()
+    public void Encapsulation_and_decapsulation_give_the_shared_secret_of_the_test_vector()
     {
         var v = ProtocolVectors.Crypto.GetProperty("kem")[0];
         var kem = new X25519Kem();
@@ -26,7 +26,7 @@ public class X25519KemTests
     [InlineData(9, 31)]
     [InlineData(9, 33)]
     [InlineData(9, 0)]
-    public void Keys_of_low_order_or_another_length_are_refused(byte first, int length)
+    public void Keys_of_low_order_or_of_the_wrong_length_are_refused(byte first, int length)
     {
         var kem = new X25519Kem();
         var key = new byte[length];

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Tests.Invitation;
 public sealed class InvitationTests
 {
     [Fact]
-    public void An_invitation_reads_back_from_its_link_and_from_its_words() => Prop.ForAll(Invitations, invitation =>
+    public void An_invitation_round_trips_as_a_URI_and_as_words() => Prop.ForAll(Invitations, invitation =>
     {
         byte[] bytes = Bytes(invitation);
         Assert.True(InvitationUri.TryRead(InvitationUri.Write(bytes), out byte[] fromUri, out _));
@@ -22,7 +22,8 @@ public sealed class InvitationTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void A_change_anywhere_is_found_and_never_read_as_another_invitation() => Prop.ForAll(Invitations, Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), Gen.Choose(1, 255).ToArbitrary(), (invitation, where, what) =>
+    public void Changing_any_byte_of_an_invitation_fails_its_checksum() =>
+        Prop.ForAll(Invitations, Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), Gen.Choose(1, 255).ToArbitrary(), (invitation, where, what) =>
     {
         byte[] bytes = Bytes(invitation);
         bytes[where % bytes.Length] ^= (byte)what;
@@ -31,7 +32,8 @@ public sealed class InvitationTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Any_bytes_with_a_checksum_that_fits_are_read_as_they_would_be_written_or_refused() => Prop.ForAll(Invitations, Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), Gen.Choose(1, 255).ToArbitrary(), (invitation, where, what) =>
+    public void Altered_invitation_bytes_with_a_valid_checksum_are_either_canonical_or_refused() =>
+        Prop.ForAll(Invitations, Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), Gen.Choose(1, 255).ToArbitrary(), (invitation, where, what) =>
     {
         byte[] bytes = Bytes(invitation);
         bytes[where % (bytes.Length - 4)] ^= (byte)what;
@@ -41,7 +43,8 @@ public sealed class InvitationTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Whatever_is_typed_is_read_or_refused_and_raises_nothing() => Prop.ForAll(ArbMap.Default.ArbFor<string>(), ArbMap.Default.ArbFor<byte[]>(), (text, bytes) =>
+    public void Parsing_arbitrary_text_or_bytes_as_an_invitation_never_throws() =>
+        Prop.ForAll(ArbMap.Default.ArbFor<string>(), ArbMap.Default.ArbFor<byte[]>(), (text, bytes) =>
     {
         string given = text ?? "";
         foreach (string typed in new[] { given, "hhs:" + given, $"{given} bada bado" })
@@ -55,7 +58,7 @@ public sealed class InvitationTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Each_word_says_twelve_bits_and_none_says_those_of_another()
+    public void Each_12_bit_value_has_its_own_four_letter_invitation_word()
     {
         byte[] all = new byte[4096 / 2 * 3];
         for (int i = 0; i < 4096; i += 2)
@@ -75,7 +78,7 @@ public sealed class InvitationTests
     [InlineData("> {0}", "\r\n> ")]
     [InlineData("{0}", "=\n")]
     [InlineData("\ufeff{0}\r\n", "\r\n")]
-    public void An_invitation_is_read_as_a_mail_program_leaves_it(string around, string wrap = "")
+    public void An_invitation_is_parsed_despite_quoting_and_line_wrapping_by_a_mail_program(string around, string wrap = "")
     {
         byte[] bytes = Bytes(Simple);
         string mailed = around.Replace("{0}", string.Join(wrap, InvitationUri.Write(bytes).Chunk(72).Select(line => new string(line))), StringComparison.Ordinal);
@@ -89,7 +92,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void An_invitation_of_another_version_is_said_to_be_one()
+    public void An_invitation_of_an_unknown_version_is_refused_with_its_version_number()
     {
         byte[] bytes = Bytes(Simple);
         bytes[0] = 3;
@@ -100,7 +103,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void The_bytes_of_an_invitation_stay_as_they_are()
+    public void The_encoding_of_an_invitation_matches_a_fixed_example()
     {
         byte[] bytes = Bytes(Simple);
         Assert.Equal("hhs:ARERERERERERERERERERERERERERERERERERERERERERBHR5cGUBIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIiIBAADAAAIHD6AAAACG1gKZ", InvitationUri.Write(bytes));   // written by hand, from the description
@@ -109,7 +112,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void One_that_lets_in_has_the_secret_of_a_link_behind_the_id()
+    public void An_access_invitation_carries_its_secret_after_the_object_id_and_does_not_print_the_secret()
     {
         byte[] secret = [.. Enumerable.Repeat((byte)0x33, 32)], plain = Bytes(Simple);
         byte[] bytes = Bytes(Simple with { Link = SecretKey.FromSeed(secret) });
@@ -135,7 +138,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void A_mistyped_word_is_named_by_its_place()
+    public void A_mistyped_invitation_word_is_reported_with_its_position()
     {
         string[] words = [.. InvitationWords.Write(Bytes(Simple))];
         words[6] = "word";
@@ -159,7 +162,7 @@ public sealed class InvitationTests
     [InlineData("wss://A.example", "wss://a.example:443")]
     [InlineData("wss://a.example/hhs?x=1", "wss://a.example:443/hhs?x=1")]
     [InlineData("tcp://[2001:DB8:0:0::1]:9", "tcp://[2001:db8::1]:9")]
-    public void An_address_has_one_spelling(string text, string canonical)
+    public void Invitation_addresses_are_normalized_to_one_canonical_form(string text, string canonical)
     {
         Assert.True(InvitedEndpoint.TryParse(text, out var endpoint, out _));
         Assert.Equal(canonical, endpoint.ToString());
@@ -168,7 +171,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void What_an_invitation_cannot_hold_is_not_written()
+    public void Writing_an_invitation_beyond_its_limits_is_refused()
     {
         Assert.True(InvitedEndpoint.TryParse($"ws://{new string('a', 63)}.{new string('b', 63)}.{new string('c', 63)}:1/{new string('p', 100)}", out var longest, out _));
         var peer = new InvitedPeer(Hash(1), [longest, longest, longest, longest]);

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Mux;
 public class MuxCodecTests
 {
     [Fact]
-    public void Frames_of_the_vectors_are_written_and_read()
+    public void Multiplexer_frames_are_written_and_read_as_in_the_test_vectors()
     {
         var mux = ProtocolVectors.Crypto.GetProperty("mux");
         string topic = mux.Text("topic");
@@ -41,7 +41,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void Odd_frames_are_read_as_the_original_reads_them()
+    public void Unusual_frames_are_parsed_as_in_TypeScript()
     {
         int cases = 0;
         foreach (var v in ProtocolVectors.Crypto.GetProperty("mux").GetProperty("decode").EnumerateArray())
@@ -61,7 +61,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void Frames_of_our_own_are_read_back_and_what_may_be_added_to_them_is_ignored()
+    public void Native_control_frames_round_trip_and_trailing_bytes_are_ignored()
     {
         foreach (var frame in new MuxFrame[] { new MuxFrame.Hello(new(1, ulong.MaxValue)) { TakesEntries = true }, new MuxFrame.Hello(new(3, 4)) { TakesParts = true }, new MuxFrame.Hello(new(5, 6)) { TakesWide = true }, new MuxFrame.Hello(new(7, 8)) { TakesRfc8785 = true }, new MuxFrame.Hello(new(9, 10)) { TakesIntroductions = true }, new MuxFrame.Ping(7), new MuxFrame.Pong(ulong.MaxValue) })
         {
@@ -73,7 +73,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void The_hello_of_an_older_node_says_no_abilities()
+    public void The_hello_frame_of_an_older_node_is_read_without_feature_flags()
     {
         byte[] bytes = MuxCodec.Write(new MuxFrame.Hello(new(1, 2)) { TakesEntries = true });
         Assert.Equal(2 + NodeInstance.Length + 1, bytes.Length);
@@ -81,7 +81,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void Data_is_written_into_a_buffer_with_room_to_spare()
+    public void WriteData_fills_a_larger_buffer_and_throws_for_one_that_is_too_small()
     {
         var buffer = new byte[64];
         int length = MuxCodec.WriteData("é", "xyz"u8, buffer);
@@ -91,7 +91,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void A_topic_too_long_for_its_length_field_is_the_callers_mistake()
+    public void Writing_a_frame_with_a_topic_over_65535_bytes_throws()
     {
         string longest = new('a', 65535), longer = new('a', 65536), wide = new('é', 32768);
         foreach (var frame in new MuxFrame[] { new MuxFrame.TopicData(longest, default), new MuxFrame.Interest(longest), new MuxFrame.Accept(longest) })
@@ -105,7 +105,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void A_control_frame_with_a_topic_that_no_answer_could_name_is_dropped()
+    public void A_control_frame_with_a_topic_over_65535_bytes_is_dropped()
     {
         Assert.IsType<MuxFrame.Interest>(MuxCodec.Read(new byte[] { 2, 1 }.Concat(new byte[65535]).ToArray()));
         Assert.IsType<MuxFrame.Dropped>(MuxCodec.Read(new byte[] { 2, 1 }.Concat(new byte[65536]).ToArray()));

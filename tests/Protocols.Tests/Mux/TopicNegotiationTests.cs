@@ -16,7 +16,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void Interest_and_accept_open_both_sides()
+    public void An_interest_frame_and_an_accept_frame_open_the_topic_on_both_sides()
     {
         var initiator = new InitiatorNegotiation("T", PeerKind.Native);
         var responder = new ResponderNegotiation();
@@ -35,7 +35,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void A_rejected_topic_is_answered_and_then_closes_both_sides()
+    public void Rejecting_the_first_topic_sends_a_reject_frame_and_closes_both_sides()
     {
         var responder = new ResponderNegotiation();
         var asked = responder.Advance(responder.Start().Next, Frame(new MuxFrame.Interest("T")));
@@ -52,7 +52,7 @@ public class TopicNegotiationTests
     [Theory]
     [InlineData(PeerKind.Native, 10_000, false)]
     [InlineData(PeerKind.Original, 2_500, true)]
-    public void An_unanswered_interest_closes_and_towards_an_original_calls_for_another_dial(PeerKind peer, int milliseconds, bool redial)
+    public void An_unanswered_topic_request_closes_the_connection_and_redials_only_a_TypeScript_peer(PeerKind peer, int milliseconds, bool redial)
     {
         var initiator = new InitiatorNegotiation("T", peer);
         var start = initiator.Start();
@@ -67,7 +67,7 @@ public class TopicNegotiationTests
 
     [Theory]
     [MemberData(nameof(NotAnInterest))]
-    public void A_responder_closes_when_the_first_frame_is_no_interest(MuxFrame frame)
+    public void A_responder_closes_if_the_first_frame_is_not_a_topic_request(MuxFrame frame)
     {
         var responder = new ResponderNegotiation();
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(responder.Advance(responder.Start().Next, Frame(frame))).Why.Code);
@@ -78,14 +78,14 @@ public class TopicNegotiationTests
 
     [Theory]
     [MemberData(nameof(NotTheAnswer))]
-    public void An_initiator_closes_when_the_next_frame_is_not_the_answer(MuxFrame frame)
+    public void An_initiator_closes_if_the_next_frame_does_not_answer_its_topic_request(MuxFrame frame)
     {
         var initiator = new InitiatorNegotiation("T", PeerKind.Native);
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(initiator.Advance(initiator.Start().Next, Frame(frame))).Why.Code);
     }
 
     [Fact]
-    public void A_responder_waits_ten_seconds_for_the_interest_and_for_its_own_side()
+    public void A_responder_times_out_after_ten_seconds_without_a_topic_request_or_a_local_decision()
     {
         var responder = new ResponderNegotiation();
         var start = responder.Start();
@@ -97,7 +97,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void After_closing_nothing_matters_and_a_verdict_unasked_for_is_the_callers_mistake()
+    public void A_closed_negotiation_ignores_input_and_an_unrequested_decision_throws()
     {
         var responder = new ResponderNegotiation();
         var start = responder.Start();
@@ -108,7 +108,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void Noise_never_throws_in_any_state_of_either_side()
+    public void Random_frames_never_make_topic_negotiation_throw()
     {
         var random = new Random(106);
         var initiator = new InitiatorNegotiation("T", PeerKind.Original);

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Tests.Pool;
 public class ConnectionPoolTests
 {
     [Fact]
-    public void Dials_that_cross_leave_one_connection_the_same_on_both_sides()
+    public void Nodes_that_dial_each_other_simultaneously_keep_the_same_single_connection()
     {
         // Two nodes, under one key or two, dial each other at nearly the same time and hear of the two connections in any order.
         var cases = from oneKey in Gen.Choose(0, 2) from otherKey in Gen.Choose(0, 2)
@@ -38,7 +38,7 @@ public class ConnectionPoolTests
     [Theory]
     [InlineData(0)]
     [InlineData(60)]
-    public void A_direct_connection_replaces_one_through_a_door_and_never_the_reverse(int later)
+    public void A_direct_connection_replaces_a_relayed_one_and_never_the_reverse(int later)
     {
         foreach (var (doorDialled, directDialled) in new[] { ("wss://door", null), (null, "ws://there"), ("wss://door", "ws://there") })
         {
@@ -51,7 +51,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void A_connection_that_comes_long_after_the_other_replaces_it()
+    public void A_much_newer_connection_to_a_node_replaces_the_old_connection()
     {
         var pool = Pool();
         pool.Admit(new(new("old"), Key(1), Node(1), "ws://there", At(0)));
@@ -60,7 +60,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void What_we_dialled_twice_is_closed_by_us_and_what_came_in_twice_by_them()
+    public void A_duplicate_outbound_connection_is_closed_and_a_duplicate_inbound_one_is_left_to_the_dialler()
     {
         var pool = Pool();
         pool.Admit(new(new("a"), Key(1), Node(1), "ws://one", At(0)));
@@ -71,7 +71,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void Neighbours_that_dial_each_other_at_two_addresses_keep_one_connection()
+    public void Peers_that_dial_each_other_at_two_addresses_keep_at_most_one_outbound_connection()
     {
         foreach (var (own, remote) in new[] { (Key(0), Key(1)), (Key(1), Key(0)) })
         {
@@ -84,7 +84,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void Two_devices_under_one_key_both_stay_up_to_the_bound()
+    public void Several_devices_with_one_key_stay_connected_up_to_the_limit()
     {
         var pool = new ConnectionPool(Key(0), Node(0), 3);
         for (int i = 0; i < 3; i++) Assert.Equal(new PoolVerdict.Kept(null), pool.Admit(new(new($"p{i}"), Key(1), Node((ulong)i + 1), Dialled: null, At(0))));
@@ -94,7 +94,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void Originals_are_told_apart_by_the_address_dialled()
+    public void Connections_to_TypeScript_peers_are_distinguished_by_the_dialled_address()
     {
         var pool = Pool();
         pool.Admit(new(new("in"), Key(1), Instance: null, Dialled: null, At(0)));
@@ -104,7 +104,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void The_node_itself_and_the_blocked_are_refused_and_another_device_of_ours_is_not()
+    public void The_pool_refuses_the_node_itself_and_blocked_keys_but_not_another_device_with_its_key()
     {
         var pool = Pool();
         Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("self"), Key(0), Node(0), Dialled: null, At(0))));

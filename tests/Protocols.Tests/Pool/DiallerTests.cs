@@ -10,7 +10,7 @@ public class DiallerTests
     private static readonly SessionEnd Lasted = new(null, TimeSpan.FromSeconds(10), WasOfUse: true);
 
     [Fact]
-    public void Pauses_double_from_the_least_to_the_most_and_a_quarter_of_each_is_random()
+    public void Redial_delays_double_up_to_the_maximum_with_25_percent_jitter()
     {
         var bench = new DiallerBench().Keeping(Ann);
         var pauses = new HashSet<double>();
@@ -29,7 +29,7 @@ public class DiallerTests
     [InlineData(9, true, false, 4)]   // it was brief, and carried a topic
     [InlineData(9, false, false, 8)]
     [InlineData(60, true, true, 10)]   // the peer has misbehaved
-    public void The_pause_after_three_failures_and_a_session_depends_on_how_that_went(int seconds, bool wasOfUse, bool isFault, int whole)
+    public void The_redial_delay_after_a_session_depends_on_its_duration_use_and_faults(int seconds, bool wasOfUse, bool isFault, int whole)
     {
         var bench = new DiallerBench().Keeping(Ann);
         FailThrice(bench);
@@ -38,7 +38,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void After_a_sleep_sessions_are_probed_and_pauses_begin_anew()
+    public void After_a_wake_up_sessions_are_probed_and_the_backoff_is_reset()
     {
         var bench = new DiallerBench().Keeping(Ann);
         var bob = bench.Accept(2);
@@ -55,7 +55,7 @@ public class DiallerTests
     [InlineData("dial")]
     [InlineData("handshake")]
     [InlineData("closing")]
-    public void An_attempt_from_before_a_wake_up_is_repeated_at_once_and_only_once(string phase)
+    public void A_connection_attempt_from_before_a_wake_up_is_retried_at_once_but_only_once(string phase)
     {
         var bench = new DiallerBench().Keeping(Ann);
         var session = phase == "closing" ? bench.Connect(Ann, 1) : bench.NextSession();
@@ -72,7 +72,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_dial_that_succeeds_after_a_wake_up_does_not_shorten_a_later_pause()
+    public void A_successful_dial_after_a_wake_up_does_not_shorten_a_later_redial_delay()
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Woken(bench.Now);
@@ -81,7 +81,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_peer_that_was_lost_by_a_move_is_tried_after_each_move_until_it_is_back()
+    public void A_peer_lost_in_a_network_change_is_retried_after_each_change_until_it_is_back()
     {
         var bench = new DiallerBench();
         var (bob, cid) = (bench.Accept(2), bench.Accept(3));
@@ -97,7 +97,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void An_original_is_asked_for_each_topic_in_turn_and_for_a_new_one_at_once()
+    public void A_TypeScript_peer_is_redialled_for_each_topic_in_turn_and_at_once_for_a_new_topic()
     {
         var bench = new DiallerBench().Keeping(Ann);
         foreach (string topic in (string[])["one", "two"])
@@ -116,7 +116,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void An_original_that_has_declined_and_is_then_away_is_not_dialled_for_each_new_topic()
+    public void An_unreachable_TypeScript_peer_that_declined_earlier_is_not_dialled_for_each_new_topic()
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
@@ -128,7 +128,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void Only_the_first_topics_end_the_pause_of_a_peer_that_is_away()
+    public void Only_opening_the_first_topics_cuts_short_the_redial_delay_of_an_offline_peer()
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
@@ -140,7 +140,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void An_address_that_has_led_to_the_node_itself_rests_for_a_minute_whatever_happens()
+    public void An_address_that_leads_to_the_node_itself_is_not_redialled_for_a_minute()
     {
         var bench = new DiallerBench().Keeping(At(0));
         var session = bench.Connect(At(0), 0);
@@ -153,7 +153,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void The_session_that_stays_serves_the_address_of_the_one_that_is_closed()
+    public void The_remaining_session_serves_the_address_of_a_closed_duplicate_session()
     {
         var bench = new DiallerBench().Keeping(Ann);
         var first = bench.Connect(Ann, 1);
@@ -174,7 +174,7 @@ public class DiallerTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void A_node_dials_a_failed_address_while_the_key_is_connected_and_a_page_does_not(bool isPage, int dials)
+    public void A_node_redials_a_failed_address_of_a_connected_peer_but_a_page_does_not(bool isPage, int dials)
     {
         var bench = new DiallerBench(isPage ? Usual.ForPage() : Usual).Keeping(Ann);
         bench.Accept(1);
@@ -186,7 +186,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void Topics_that_are_wanted_share_one_dial_and_each_hears_of_its_failure()
+    public void Topic_requests_to_one_address_share_a_dial_and_each_is_told_of_its_failure()
     {
         var bench = new DiallerBench();
         foreach (string topic in (string[])["one", "two"]) bench.Dialler.RequestTopic(Ann, topic, isFresh: false, isQuiet: true, bench.Now);
@@ -197,7 +197,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_topic_is_asked_for_over_a_connection_that_is_there_unless_a_fresh_one_is_wanted()
+    public void A_topic_request_reuses_an_existing_connection_unless_a_fresh_one_is_required()
     {
         var bench = new DiallerBench();
         var session = bench.Accept(1);
@@ -209,7 +209,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_page_calls_sixteen_members_at_a_time_and_its_own_peers_besides()
+    public void A_page_dials_at_most_sixteen_peers_for_topics_in_addition_to_its_configured_peers()
     {
         var bench = new DiallerBench(Usual.ForPage());
         for (int key = 2; key < 20; key++) bench.Dialler.RequestTopic(At(key), "one", isFresh: false, isQuiet: true, bench.Now);
@@ -219,7 +219,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_full_store_closes_all_sessions_and_has_peers_dialled_about_ten_seconds_later()
+    public void A_full_disk_closes_the_sessions_and_delays_redialling_by_about_ten_seconds()
     {
         var bench = new DiallerBench().Keeping(Ann);
         var session = bench.Connect(Ann, 1);

@@ -10,7 +10,7 @@ public class RandomDialTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void No_address_is_dialled_twice_at_once_no_kept_one_is_forgotten_and_nothing_is_left_over(bool isPage)
+    public void Under_random_inputs_the_dialler_never_dials_an_address_twice_at_once_forgets_a_peer_or_leaks_state(bool isPage)
     {
         var settings = (isPage ? Usual.ForPage() : Usual) with { DialsMax = 3, DialsPerSecondMax = 4, SessionsPerKeyMax = 2 };
         for (int seed = 0; seed < 200; seed++)

@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tests.Session;
 public sealed class InterestQueueTests
 {
     [Fact]
-    public void Questions_go_out_as_answers_come_in_and_those_that_stay_unanswered_are_asked_again()
+    public void At_most_256_topic_requests_are_pending_and_unanswered_ones_are_sent_again()
     {
         var (sent, moot) = (new List<string>(), new HashSet<string> { "300" });
         var questions = new InterestQueue(sent.Add, moot.Contains);

@@ -11,7 +11,7 @@ public sealed class PeerSessionTests
     private static readonly string A = SessionPair.Topic(1), B = SessionPair.Topic(2), C = SessionPair.Topic(3);
 
     [Fact]
-    public void Two_nodes_take_part_in_what_both_have_and_hear_each_other()
+    public void Two_nodes_join_only_their_common_topics_and_exchange_messages_on_them()
     {
         var pair = new SessionPair([A, B], [B, C]);
         Assert.Equal((SessionPhase.Open, SessionPhase.Open), (pair.Dialler.Session.Phase, pair.Listener.Session.Phase));
@@ -28,7 +28,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Of_what_a_node_can_do_only_what_both_can_is_used()
+    public void A_session_uses_only_the_features_that_both_nodes_support()
     {
         var pair = new SessionPair([A], [A]);
         Assert.Equal((false, true), (pair.Dialler.Session.Abilities.TakesEntries, pair.Dialler.Session.Abilities.TakesParts));
@@ -36,7 +36,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Who_joins_and_leaves_a_topic_again_and_again_is_cut_off_and_who_does_so_now_and_then_is_not()
+    public void A_peer_that_joins_and_leaves_a_topic_rapidly_is_disconnected_but_a_slow_one_is_not()
     {
         var pair = new SessionPair([A], [A]);
         for (int i = 0; i < 40; i++)
@@ -57,7 +57,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void What_comes_before_a_connection_is_admitted_waits_for_that()
+    public void A_topic_request_received_before_admission_is_handled_after_admission()
     {
         var pair = new SessionPair([A], [A], listenerAdmits: false);
         pair.Pass(9);
@@ -70,7 +70,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void An_original_gets_no_frame_in_one_go_with_message_3_or_with_an_accept()
+    public void The_first_frame_to_a_TypeScript_peer_is_delayed_after_handshake_message_3()
     {
         var pair = new SessionPair([A, B], [A, B], PeerKind.Original);
         pair.Pass(1);
@@ -82,7 +82,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void An_original_that_declines_the_first_topic_ends_the_session_and_one_that_is_to_be_asked_for_nothing_too()
+    public void A_session_with_a_TypeScript_peer_ends_if_the_first_topic_is_declined_or_there_is_no_topic()
     {
         var pair = new SessionPair([A], [B], PeerKind.Original);
         pair.Pass(1);
@@ -94,7 +94,7 @@ public sealed class PeerSessionTests
     [Theory]
     [InlineData(PeerKind.Native)]
     [InlineData(PeerKind.Original)]
-    public void A_topic_that_a_relay_can_fetch_is_answered_when_it_is_here_or_will_not_be(PeerKind kind)
+    public void A_relay_answers_a_request_for_a_missing_topic_after_its_fetch_succeeds_or_fails(PeerKind kind)
     {
         foreach (bool comes in new[] { true, false })
         {
@@ -114,7 +114,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void What_is_closed_is_left_and_what_comes_back_is_asked_for_at_once()
+    public void A_closed_topic_is_left_by_both_peers_and_is_rejoined_at_once_when_it_reopens()
     {
         var pair = new SessionPair([A, B], [A, B]);
         pair.Listener.Topics.Remove(A);
@@ -134,7 +134,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void What_is_declined_is_asked_for_again_less_and_less_often_until_that_topic_changes()
+    public void A_declined_topic_is_requested_again_with_a_backoff_that_resets_when_the_topic_changes()
     {
         var pair = new SessionPair([A], [B]);
         pair.Listener.Session.Topics.WantAll();   // or it would find the session idle
@@ -148,7 +148,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Topics_that_change_all_the_time_have_no_other_topic_asked_for_sooner()
+    public void Frequent_changes_of_other_topics_do_not_reset_the_backoff_of_a_declined_topic()
     {
         var pair = new SessionPair([A, B, C], [B]);
         for (int i = 0; i < 100; i++)
@@ -161,7 +161,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_new_topic_that_the_peer_gets_a_moment_later_is_joined_soon_however_old_the_session_is()
+    public void A_new_topic_that_the_peer_opens_slightly_later_is_joined_soon_even_in_an_old_session()
     {
         var pair = new SessionPair([B], [B]);
         pair.Pass(1000);
@@ -176,7 +176,7 @@ public sealed class PeerSessionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Only_a_peer_that_takes_introductions_is_sent_any(bool isNew)
+    public void Introductions_are_sent_only_to_a_peer_that_supports_them(bool isNew)
     {
         var pair = new SessionPair([A], [A], listenerIsNew: isNew);
         int sent = pair.Dialler.All<SessionEffect.Send>().Count();
@@ -187,7 +187,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_session_that_shares_nothing_is_closed_in_a_minute_by_the_end_that_wants_nothing()
+    public void A_session_without_shared_topics_is_closed_after_a_minute_by_the_side_that_wants_none()
     {
         var pair = new SessionPair([A], [B]);
         pair.Pass(59);
@@ -198,7 +198,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_connection_on_which_nothing_comes_any_more_is_closed_and_sooner_when_it_is_probed()
+    public void A_dead_connection_times_out_and_does_so_sooner_when_probed()
     {
         var pair = new SessionPair([A], [A]);
         Assert.Single(pair.Dialler.All<SessionEffect.Measured>(), m => m.RoundTrip == TimeSpan.Zero);
@@ -215,7 +215,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Who_says_nothing_is_waited_for_ten_seconds_in_each_phase()
+    public void A_handshake_with_a_silent_peer_times_out_after_ten_seconds()
     {
         var pair = new SessionPair([A], [A], listenerAdmits: false) { IsConnected = false };
         Assert.Equal(SessionPhase.Admitting, pair.Listener.Session.Phase);   // no deadline: that is up to us
@@ -228,7 +228,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Charges_end_a_session_when_they_are_enough_and_nothing_comes_of_it_then()
+    public void A_session_closes_at_the_penalty_limit_and_then_ignores_all_input()
     {
         var pair = new SessionPair([A], [A]);
         var why = new Reject(RejectCode.Malformed, "no");
@@ -248,7 +248,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void What_goes_unanswered_is_charged_to_who_answers_pings_and_not_to_a_connection_that_lets_nothing_through()
+    public void Request_timeouts_are_penalized_only_if_the_peer_still_answers_pings()
     {
         var late = new Reject(RejectCode.TimedOut, "a request went unanswered");
         var pair = new SessionPair([A], [A]);
@@ -268,7 +268,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Noise_ends_a_session_in_any_phase_and_never_throws()
+    public void Random_bytes_close_an_open_session_and_never_throw_during_the_handshake()
     {
         var random = new Random(7);
         for (int round = 0; round < 300; round++)

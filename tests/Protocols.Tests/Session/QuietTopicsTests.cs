@@ -12,11 +12,11 @@ public sealed class QuietTopicsTests
     private static readonly string List = SessionPair.Topic(0), Photo = SessionPair.Topic(1), Film = SessionPair.Topic(2);
 
     [Fact]
-    public void The_hello_says_it_by_the_bit_0x40() =>
+    public void The_hello_frame_announces_attachment_support_with_bit_0x40() =>
         Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
 
     [Fact]
-    public void A_rank_follows_the_bit_0x80()
+    public void The_hello_frame_carries_the_copy_rank_after_flag_bit_0x80()
     {
         var hello = new MuxFrame.Hello(default(NodeInstance)) { Rank = CopyRank.Relay };
         byte[] bytes = MuxCodec.Write(hello);
@@ -26,7 +26,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void Quiet_topics_cost_a_connection_no_byte()
+    public void Idle_attachment_topics_add_no_traffic_to_a_connection()
     {
         SessionPair with = Pair(), without = new([List], [List], listenerIsNew: true);
         with.Pass(3600);
@@ -36,7 +36,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_released_peer_is_never_asked_and_is_not_given_one_that_it_asks_for()
+    public void Attachment_topics_are_neither_requested_from_nor_served_to_an_older_peer()
     {
         var pair = Pair(listenerIsNew: false);
         pair.Listener.Quiet.Clear();
@@ -51,7 +51,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_message_that_crosses_the_end_of_a_visit_brings_nobody_back()
+    public void A_message_that_arrives_after_an_attachment_transfer_ends_does_not_rejoin_the_topic()
     {
         var pair = Pair();
         Visit(pair, Photo);
@@ -62,7 +62,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_visit_that_ends_before_its_answer_or_is_forgotten_is_left_by_both()
+    public void Both_peers_leave_an_attachment_topic_whose_transfer_is_cancelled_or_abandoned()
     {
         var pair = Pair();
         pair.Dialler.Session.Topics.Visit(Photo, VisitKind.Transfer);
@@ -74,7 +74,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void No_room_for_an_attachment_is_told_to_its_visit_alone()
+    public void A_relay_without_room_for_an_attachment_is_reported_only_to_that_transfer()
     {
         var pair = Pair();
         pair.Listener.Topics.Remove(Photo);
@@ -86,7 +86,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_change_waits_for_one_piece_on_an_idle_line_and_topics_take_turns()
+    public void A_normal_message_waits_for_at_most_one_attachment_piece_and_attachments_take_turns()
     {
         var pair = Pair();
         Visit(pair, Photo);
@@ -101,7 +101,7 @@ public sealed class QuietTopicsTests
     [Theory]
     [InlineData(500, 2, 3)]
     [InlineData(1, 50, 85)]
-    public void The_window_fills_the_line_and_little_more(int millisecondsEach, int piecesMin, int piecesMax)
+    public void The_attachment_send_window_adapts_to_the_bandwidth_delay_product(int millisecondsEach, int piecesMin, int piecesMax)
     {
         var pair = Pair();
         var sender = new AttachmentSender(pair.Dialler.Session);
@@ -124,7 +124,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_peer_that_lets_64_MiB_wait_is_disconnected()
+    public void A_peer_with_over_64_MiB_of_queued_attachment_data_is_disconnected()
     {
         var pair = Pair();
         byte[] frame = new byte[1 << 20];

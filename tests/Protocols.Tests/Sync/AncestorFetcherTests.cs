@@ -20,7 +20,7 @@ public sealed class AncestorFetcherTests
     }
 
     [Fact]
-    public void The_headers_arrive_newest_first_and_take_no_space_in_the_buffer()
+    public void Requested_ancestor_headers_arrive_newest_first_and_are_not_buffered_as_pending_entries()
     {
         _host.Answer(_device, _copy);
         Assert.Equal(_copy.Headers().Select(named => named.Hash), Assert.Single(_host.Fetched).Headers!.Select(header => header.Hash));
@@ -36,7 +36,7 @@ public sealed class AncestorFetcherTests
     }
 
     [Fact]
-    public void The_request_fails_if_a_header_is_no_ancestor()
+    public void A_request_for_ancestors_fails_if_a_returned_header_is_not_an_ancestor()
     {
         _copy.Write("above the receipt");
         _host.ServeHeaders(_device, _copy, _host.Sent<SyncMessage.HeaderRequest>(_device).RequestId, auto: false);
@@ -45,7 +45,7 @@ public sealed class AncestorFetcherTests
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void The_request_fails_if_the_peer_leaves_or_is_silent(bool leaves)
+    public void A_request_for_ancestors_fails_if_the_peer_leaves_or_times_out(bool leaves)
     {
         if (leaves) _host.Leave(_device);
         else _host.Pass(SyncSettings.Default.RequestTimeout);

@@ -15,7 +15,7 @@ public sealed class DeclinedEntriesTests
     public DeclinedEntriesTests() => (_host, _device, _copy) = PeerCopy.Told(entries: 3);
 
     [Fact]
-    public void Refused_entries_leave_the_buffer_cost_no_penalty_and_keep_their_successors_out()
+    public void Entries_refused_by_the_server_are_dropped_without_a_penalty_and_block_their_successors()
     {
         Decline(isRefused: true);
         _host.Hear(_device, _copy.Frontier());
@@ -30,7 +30,7 @@ public sealed class DeclinedEntriesTests
 
     [Theory]
     [InlineData(true, 30), InlineData(false, 0.5)]
-    public void They_are_fetched_again_after_a_delay_that_doubles(bool isRefused, double seconds)
+    public void Declined_entries_are_fetched_again_after_a_delay_that_doubles(bool isRefused, double seconds)
     {
         Decline(isRefused);
         _host.Pass(TimeSpan.FromSeconds(seconds));
@@ -61,7 +61,7 @@ public sealed class DeclinedEntriesTests
     }
 
     [Fact]
-    public void Another_peer_is_asked_for_them_at_once()
+    public void Entries_declined_from_one_peer_are_fetched_at_once_from_another_peer()
     {
         Decline(isRefused: true);
         Announce(_host.Join("teammate"), _copy);

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class FetcherBoundsTests
 {
     [Fact]
-    public void Forgets_the_oldest_refused_entries()
+    public void A_bounded_set_evicts_its_oldest_items()
     {
         var set = new BoundedSet<int>(3);
         for (int i = 0; i < 5; i++) set.Add(i);
@@ -18,7 +18,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void An_endless_chain_of_headers_is_dropped_and_charged()
+    public void An_endless_chain_of_headers_is_dropped_and_its_sender_is_penalized()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingEntriesPerPeerMax = 500, HeadersPerResponseMax = 100 });
         var peer = host.Join("a");
@@ -36,7 +36,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Headers_that_lead_nowhere_do_not_keep_an_honest_peer_from_being_asked()
+    public void Incomplete_header_chains_that_fill_the_buffer_do_not_block_an_honest_peer()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingEntriesMax = 300, PendingEntriesPerPeerMax = 250 });
         var strangers = new[] { "a", "b" }.Select(name => (Peer: host.Join(name), Copy: MemoryReplica.Fresh())).ToArray();
@@ -64,7 +64,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_header_counts_by_the_names_in_it()
+    public void The_buffer_cost_of_a_pending_header_grows_with_its_number_of_predecessors()
     {
         var (host, peer, _) = PeerCopy.Told(3);
         host.Sent(peer);
@@ -78,14 +78,14 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Asks_for_no_more_headers_than_it_has_room_for()
+    public void A_header_request_asks_for_no_more_headers_than_fit_the_buffer()
     {
         var (host, peer, _) = PeerCopy.Told(50, SyncSettings.Default with { PendingEntriesMax = 40 });
         Assert.Equal(40, host.Sent<SyncMessage.HeaderRequest>(peer).MaxHeaders);
     }
 
     [Fact]
-    public void Holds_no_more_payload_bytes_than_it_may_and_goes_on_when_the_object_has_caught_up()
+    public void Fetching_pauses_at_the_payload_buffer_limit_and_resumes_as_entries_are_admitted()
     {
         var (host, peer, copy) = PeerCopy.Told(200, SyncSettings.Default with { PendingPayloadBytesMax = 10_000 });
         var waiting = new Queue<Entry>();
@@ -107,7 +107,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_payload_larger_than_the_room_is_taken_alone()
+    public void A_payload_larger_than_the_buffer_is_still_fetched()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingPayloadBytesMax = 10_000 });
         var peer = host.Join("a");
@@ -119,7 +119,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Payloads_far_ahead_of_their_predecessors_are_bounded()
+    public void Too_many_payloads_ahead_of_their_predecessors_are_dropped_and_penalized()
     {
         var (host, peer, copy) = PeerCopy.Told(200, SyncSettings.Default with { PendingPayloadBytesMax = 10_000 });
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -131,7 +131,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Payloads_far_ahead_of_their_predecessors_are_bounded_in_all_objects_together()
+    public void Payloads_ahead_of_their_predecessors_share_one_memory_limit_across_objects()
     {
         var copy = MemoryReplica.Fresh();
         for (int i = 0; i < 200; i++) copy.Write($"{i} {new string('x', 1_000)}");
@@ -160,7 +160,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_few_answers_soon_after_joining_may_be_to_a_predecessor_and_each_further_one_is_a_fault()
+    public void A_few_unrequested_responses_just_after_joining_are_tolerated_and_further_ones_are_penalized()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         for (int i = 0; i < 8; i++) Answer($"asked before {i}");
@@ -180,7 +180,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void An_answer_to_nothing_is_a_fault_when_nobody_can_have_asked_before_us()
+    public void An_unrequested_response_long_after_joining_is_penalized()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -193,7 +193,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_peer_charged_too_much_is_neither_asked_nor_answered()
+    public void A_peer_at_the_penalty_limit_is_neither_asked_nor_answered()
     {
         var (host, peer, copy) = PeerCopy.Told(3, SyncSettings.Default with { ChargeMax = 10 });
         host.Sent(peer);
@@ -209,7 +209,7 @@ public class FetcherBoundsTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(0, false)]
-    public void Charges_are_forgiven_with_time(int forgiven, bool answered)
+    public void Sync_penalty_points_decay_over_time(int forgiven, bool answered)
     {
         var host = new Host(settings: SyncSettings.Default with { ChargeMax = 20 });
         var peer = host.Join("a");
@@ -225,7 +225,7 @@ public class FetcherBoundsTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Survives_rubbish_at_any_moment(int seed)
+    public void Fetching_stays_bounded_and_recovers_after_corrupted_and_lost_messages(int seed)
     {
         var random = new Random(seed);
         var host = new Host(settings: SyncSettings.Default with { ChargeMax = int.MaxValue });

@@ -11,7 +11,7 @@ public class FetcherTests
     [Theory]
     [InlineData(PeerKind.Native, 256)]         // most often that is all; if not, it goes on from there
     [InlineData(PeerKind.Original, 200_000)]   // its pauses are per response, so one walk is to bring all
-    public void Asks_for_unknown_tips_up_to_its_own_frontier(PeerKind kind, int maxHeaders)
+    public void The_fetcher_requests_headers_from_unknown_heads_down_to_its_own_heads(PeerKind kind, int maxHeaders)
     {
         var (host, peer, copy) = PeerCopy.Told(3, kind: kind);
         var request = host.Sent<SyncMessage.HeaderRequest>(peer);
@@ -23,7 +23,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Offers_each_entry_after_its_predecessors_whatever_the_order_of_payloads()
+    public void Entries_are_admitted_after_their_predecessors_regardless_of_payload_order()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -36,7 +36,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Asks_for_promised_payloads_after_a_second_and_tolerates_them_when_they_come_late()
+    public void Promised_payloads_are_requested_after_a_second_and_late_duplicates_are_not_penalized()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -55,7 +55,7 @@ public class FetcherTests
     [Theory]
     [InlineData(PeerKind.Native, 64, 1)]   // how fast it is is not known yet
     [InlineData(PeerKind.Original, 64, 2)]
-    public void Asks_for_payloads_in_pieces_when_none_are_promised(PeerKind kind, int hashes, int requests)
+    public void Payloads_that_do_not_follow_their_headers_are_requested_in_batches(PeerKind kind, int hashes, int requests)
     {
         var (host, peer, copy) = PeerCopy.Told(200, kind: kind);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -69,7 +69,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Goes_on_from_where_an_incomplete_walk_ended()
+    public void The_fetcher_continues_an_incomplete_header_response_from_where_it_ended()
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -79,7 +79,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Skips_shared_history_that_a_server_sends_again()
+    public void The_fetcher_skips_known_entries_that_a_peer_sends_again()
     {
         var copy = PeerCopy.Linear(5);
         var host = new Host(PeerCopy.Linear(3));
@@ -104,7 +104,7 @@ public class FetcherTests
 
     [Theory]
     [MemberData(nameof(Lies))]
-    public void Charges_a_lie_and_gets_the_history_from_another_peer(string lie, int charge)
+    public void A_protocol_violation_is_penalized_and_the_history_is_fetched_from_another_peer(string lie, int charge)
     {
         var (host, liar, copy) = PeerCopy.Told(6);
         var id = host.Sent<SyncMessage.HeaderRequest>(liar).RequestId;
@@ -166,7 +166,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Waits_longer_each_time_before_it_asks_a_failing_peer_again()
+    public void A_failing_peer_is_asked_again_with_exponential_backoff()
     {
         var (host, peer, copy) = PeerCopy.Told(3, SyncSettings.Default with { ChargeMax = int.MaxValue });
         var request = host.Sent<SyncMessage.HeaderRequest>(peer);
@@ -182,7 +182,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Gives_up_a_silent_request_after_30_s_or_5_s_when_another_peer_may_know()
+    public void A_request_times_out_after_30_seconds_or_after_5_if_another_peer_has_the_entries()
     {
         var (host, peer, copy) = PeerCopy.Told(3);
         host.Sent(peer);
@@ -204,7 +204,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Remembers_a_refused_entry_and_what_depends_on_it()
+    public void A_refused_entry_and_its_descendants_are_not_fetched_again()
     {
         var (host, peer, copy) = PeerCopy.Told(6);
         var bad = copy.HeaderAt(3).Hash;
@@ -225,7 +225,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Keeps_a_deferred_entry_and_what_depends_on_it_until_another_object_has_grown()
+    public void A_deferred_entry_stays_pending_and_is_admitted_on_retry_even_after_its_sender_left()
     {
         var (host, peer, copy) = PeerCopy.Told(6);
         bool ready = false;

@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class GossipTests
 {
     [Fact]
-    public void Tells_a_peer_its_frontier_when_it_joins()
+    public void A_joining_peer_is_sent_the_current_heads()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -17,7 +17,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_peer_too_many_is_taken_in_when_another_leaves()
+    public void A_peer_beyond_the_peer_limit_gets_a_sync_slot_when_another_peer_leaves()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 2 });
         PeerId first = host.Join("1"), second = host.Join("2"), third = host.Join("3"), fourth = host.Join("4"), fifth = host.Join("5");
@@ -32,7 +32,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_peer_that_speaks_gets_the_place_of_one_that_has_brought_nothing_for_long()
+    public void An_active_waiting_peer_takes_the_sync_slot_of_a_peer_that_sent_nothing_new_for_long()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 1 });
         PeerId useful = host.Join("useful"), late = host.Join("late");
@@ -52,7 +52,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Peers_that_bring_nothing_give_way_in_seconds()
+    public void Peers_that_deliver_no_entries_yield_their_sync_slots_within_seconds()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 4 });
         PeerId[] crowd = [.. Enumerable.Range(0, 20).Select(i => host.Join($"{i}"))];
@@ -66,7 +66,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_crowd_that_announces_and_never_answers_does_not_keep_an_honest_peer_out_for_ever()
+    public void Many_peers_that_announce_but_never_answer_cannot_starve_an_honest_peer()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 32 });
         PeerId[] crowd = [.. Enumerable.Range(0, 40).Select(i => host.Join($"{i}"))];
@@ -84,7 +84,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Ever_new_strangers_do_not_keep_out_a_peer_that_has_failed_once()
+    public void A_stream_of_new_unresponsive_peers_cannot_starve_a_peer_that_failed_once()
     {
         var host = new Host();
         var honest = host.Join("honest");
@@ -109,7 +109,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Peers_that_have_fallen_silent_do_not_keep_news_from_the_others()
+    public void Silent_peers_do_not_delay_announcements_to_the_other_peers()
     {
         var host = new Host();
         PeerId[] peers = [.. Enumerable.Range(0, SyncSettings.Default.PeersMax).Select(i => host.Join($"{i}"))];
@@ -127,7 +127,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Every_peer_of_many_is_told_in_its_turn()
+    public void Every_peer_beyond_the_peer_limit_is_eventually_sent_the_heads()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 4 });
         PeerId[] peers = [.. Enumerable.Range(0, 20).Select(i => host.Join($"{i}"))];
@@ -136,7 +136,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_frontier_wider_than_a_message_is_told_part_by_part()
+    public void Heads_that_do_not_fit_one_message_are_announced_over_several_messages()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i < 10_000; i++) replica.Write($"{i}", Position.Of(replica.Id));
@@ -150,7 +150,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_peer_that_is_catching_up_is_told_of_news_at_once()
+    public void A_peer_that_is_catching_up_is_told_of_a_new_write_at_once()
     {
         var history = PeerCopy.Linear(20);
         var host = new Host(history);
@@ -164,7 +164,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Never_answers_an_equal_frontier()
+    public void An_announcement_of_equal_heads_gets_no_reply()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -176,7 +176,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Pushes_back_a_differing_frontier_at_most_once_in_15_s_without_a_change_of_its_own()
+    public void A_peer_with_older_heads_gets_at_most_one_reply_in_15_seconds_unless_there_is_a_new_write()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("a");
@@ -195,7 +195,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Announces_a_burst_of_writes_at_once_and_then_together()
+    public void The_first_write_of_a_burst_is_announced_at_once_and_the_rest_together()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -207,7 +207,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Tells_a_peer_that_differs_again_after_a_while_and_one_that_agrees_not()
+    public void Heads_are_announced_again_periodically_only_to_peers_that_have_not_confirmed_them()
     {
         var host = new Host(PeerCopy.Linear(2));
         PeerId silent = host.Join("silent"), agreeing = host.Join("agreeing");
@@ -223,7 +223,7 @@ public class GossipTests
     [Theory]
     [InlineData(60, 120, 241)]
     [InlineData(640, 12, 30)]
-    public void A_wide_frontier_that_a_peer_does_not_take_is_repeated_ever_less_often(int tips, int least, int most)
+    public void Many_heads_that_a_peer_never_fetches_are_announced_less_and_less_often(int tips, int least, int most)
     {
         var replica = MemoryReplica.Fresh();
         var behind = replica.Frontier();
@@ -244,7 +244,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Tells_an_original_of_one_stage_at_a_time()
+    public void A_long_history_is_announced_to_a_TypeScript_peer_in_stages()
     {
         var host = new Host(PeerCopy.Linear(1_200), SyncSettings.Default with { OriginalStageEntries = 500 });
         var peer = host.Join("original", PeerKind.Original);
@@ -258,7 +258,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Tells_an_original_that_is_stuck_of_everything_in_the_end()
+    public void A_TypeScript_peer_that_makes_no_progress_is_eventually_sent_the_latest_heads()
     {
         var host = new Host(PeerCopy.Linear(1_200));
         var peer = host.Join("original", PeerKind.Original);
@@ -267,7 +267,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Announces_a_wide_frontier_in_part()
+    public void One_announcement_carries_at_most_the_maximum_number_of_heads()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i < WireLimits.HashesMax + 50; i++) replica.Write($"{i}", [replica.Id]);
@@ -276,7 +276,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Sends_no_frontiers_to_a_peer_that_reads_nothing_and_the_latest_when_it_does()
+    public void Announcements_pause_for_a_peer_that_does_not_read_and_resume_with_the_latest_heads()
     {
         var host = new Host(settings: SyncSettings.Default with { InFlightBytesPerPeerMax = 1_000 }) { Drains = false };
         var peer = host.Join("a");
@@ -288,7 +288,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Ignores_what_is_said_of_another_object()
+    public void An_announcement_for_another_object_is_ignored_without_a_penalty()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -299,7 +299,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Takes_no_more_peers_than_it_may()
+    public void A_peer_beyond_the_peer_limit_is_sent_nothing()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 2 });
         host.Join("a");

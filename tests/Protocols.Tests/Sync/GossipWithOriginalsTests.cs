@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class GossipWithOriginalsTests
 {
     [Fact]
-    public void Answers_the_first_frontier_of_an_original_though_it_was_told_on_joining()
+    public void The_first_announcement_of_a_TypeScript_peer_is_answered_even_if_heads_were_sent_on_joining()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -20,7 +20,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Answers_an_original_once_while_it_comes_up_entry_by_entry()
+    public void A_TypeScript_peer_that_catches_up_entry_by_entry_is_answered_only_once()
     {
         var host = new Host(PeerCopy.Linear(50));
         var peer = host.Join("original", PeerKind.Original);
@@ -30,7 +30,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Answers_an_original_that_says_the_same_again_but_not_more_than_once_a_second()
+    public void A_TypeScript_peer_that_repeats_its_heads_is_answered_at_most_once_a_second()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -45,7 +45,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Answers_an_original_that_has_fallen_back()
+    public void A_TypeScript_peer_that_announces_older_heads_than_before_is_answered()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -57,7 +57,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Two_that_each_lack_something_do_not_go_on_telling_one_another()
+    public void Repeated_diverged_heads_from_a_TypeScript_peer_cause_no_announcement_loop()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -71,7 +71,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Sends_an_original_one_frontier_a_stage_however_often_it_tells_of_its_growth()
+    public void A_TypeScript_peer_gets_one_announcement_per_stage_however_often_it_reports_progress()
     {
         var host = new Host(PeerCopy.Linear(100), SyncSettings.Default with { OriginalStageEntries = 40 });
         var peer = host.Join("original", PeerKind.Original);
@@ -83,7 +83,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void An_original_that_makes_nothing_of_a_frontier_is_told_less_and_then_what_it_lacks_after_tips_of_nothing()
+    public void A_TypeScript_peer_that_ignores_an_announcement_is_prompted_with_older_and_then_invented_heads()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("original", PeerKind.Original);
@@ -107,7 +107,7 @@ public class GossipWithOriginalsTests
 
     /// <summary>It would ask its other peers for it for ever.</summary>
     [Fact]
-    public void No_original_is_left_with_a_tip_that_nobody_has()
+    public void An_invented_head_announced_to_a_TypeScript_peer_is_always_withdrawn()
     {
         var (host, peer, has) = Called();
         host.Pass(TimeSpan.FromSeconds(0.6));
@@ -136,7 +136,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void An_original_that_makes_nothing_of_the_payloads_of_a_walk_is_sent_them_once_more()
+    public void Payloads_that_a_TypeScript_peer_does_not_confirm_are_sent_once_more()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("original", PeerKind.Original);
@@ -153,7 +153,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void An_original_that_wants_nothing_of_ours_is_soon_let_be()
+    public void A_TypeScript_peer_that_never_fetches_gets_a_bounded_number_of_prompts_and_no_penalty()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("original", PeerKind.Original);
@@ -167,7 +167,7 @@ public class GossipWithOriginalsTests
 
     /// <summary>A newer one would not ask for it again before it hears a frontier.</summary>
     [Fact]
-    public void An_original_that_asked_for_what_was_not_here_yet_hears_the_same_frontier_again_when_it_is()
+    public void A_TypeScript_peer_that_requested_a_missing_entry_is_sent_the_heads_again_when_the_entry_arrives()
     {
         var host = new Host(PeerCopy.Linear(2_000));   // told in stages, so that growth at the end changes nothing for it
         var peer = host.Join("original", PeerKind.Original);
@@ -187,7 +187,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void An_original_that_falls_silent_is_not_charged()
+    public void A_request_timeout_of_a_TypeScript_peer_is_not_penalized()
     {
         var (host, peer, _) = PeerCopy.Told(3, kind: PeerKind.Original);
         host.Sent<SyncMessage.HeaderRequest>(peer);
@@ -197,7 +197,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Asks_an_original_for_no_walk_while_payloads_of_the_last_are_due()
+    public void A_TypeScript_peer_gets_no_new_header_request_while_payloads_are_outstanding()
     {
         // It begins them 100 ms after the headers, and then drops the rest of a walk that was asked for in between.
         var copy = PeerCopy.Linear(3);
@@ -220,7 +220,7 @@ public class GossipWithOriginalsTests
     [Theory]
     [InlineData(PeerKind.Native)]
     [InlineData(PeerKind.Original)]
-    public void A_walk_stops_at_what_the_peer_told_us_before_where_it_has_written_since(PeerKind kind)
+    public void A_header_response_stops_at_the_earlier_heads_of_a_peer_whose_current_heads_are_unknown(PeerKind kind)
     {
         var host = new Host(PeerCopy.Linear(100));
         var peer = host.Join("other", kind);
@@ -234,7 +234,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void What_a_peer_asks_for_by_name_it_gets_though_it_told_us_that_it_has_it()
+    public void A_peer_gets_the_headers_that_it_requests_even_if_it_announced_them_itself()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("other", PeerKind.Original);
@@ -245,7 +245,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_walk_is_limited_by_what_the_peer_told_us_where_we_have_written_since()
+    public void A_header_request_lists_the_last_shared_heads_as_limits_after_a_local_write()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("other", PeerKind.Original);

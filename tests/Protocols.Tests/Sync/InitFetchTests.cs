@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class InitFetchTests
 {
     [Fact]
-    public void Asks_each_peer_and_takes_the_right_answer()
+    public void The_create_entry_is_requested_from_a_peer_and_a_matching_response_is_accepted()
     {
         var fetch = Fetch();
         var effects = fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -20,7 +20,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Charges_a_wrong_answer_and_listens_on()
+    public void A_wrong_create_entry_is_penalized_and_the_search_continues_with_other_peers()
     {
         var fetch = Fetch();
         fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -33,7 +33,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Asks_again_and_gives_up_in_the_end()
+    public void The_create_entry_is_requested_again_with_backoff_until_the_timeout()
     {
         var fetch = Fetch();
         var effects = fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -51,7 +51,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Asks_every_peer_in_turn_however_many_are_silent()
+    public void The_create_entry_is_requested_from_every_peer_in_turn_even_if_many_are_silent()
     {
         var fetch = new InitFetch(MemoryReplica.CreateHeader.Hash, TimeSpan.FromMilliseconds(500), TimeSpan.FromMinutes(1));
         var asked = new HashSet<PeerId>();
@@ -76,7 +76,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Asks_soon_when_somebody_shows_to_have_it()
+    public void The_create_entry_is_requested_again_soon_after_a_peer_announces_the_object()
     {
         var fetch = Fetch();
         var now = TimeSpan.Zero;
@@ -100,7 +100,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Sets_no_timer_for_the_past_when_it_hears_of_the_object_after_its_time()
+    public void An_announcement_after_the_search_deadline_sets_no_timer()
     {
         var fetch = Fetch();
         fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -111,7 +111,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void Gives_up_on_an_object_that_names_no_type()
+    public void The_search_for_an_object_fails_if_its_create_payload_has_no_type()
     {
         var payload = Literal.Map.Of(("action", "create"));
         var fetch = new InitFetch(new Header(CanonicalJson.Hash(payload), Position.Empty).Hash, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class ManySourcesTests
 {
     [Fact]
-    public void What_a_peer_that_left_had_begun_comes_from_another_that_has_it_without_a_second_walk()
+    public void Payloads_are_fetched_from_another_peer_without_refetching_headers_when_the_first_peer_leaves()
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         host.ServeHeaders(peer, copy, host.Sent<SyncMessage.HeaderRequest>(peer).RequestId, auto: true);
@@ -27,7 +27,7 @@ public class ManySourcesTests
     [Theory]
     [InlineData(10, true)]
     [InlineData(90, false)]
-    public void Headers_of_a_broken_connection_wait_a_while_for_the_peer_to_come_back(int seconds, bool kept)
+    public void Headers_from_a_broken_connection_are_kept_for_a_while_so_that_the_fetch_can_resume(int seconds, bool kept)
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         host.Join("keeps the clock going");
@@ -51,7 +51,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void What_a_liar_had_begun_and_nobody_else_has_goes_with_it()
+    public void Pending_headers_that_only_a_cheating_peer_had_are_dropped()
     {
         var (host, liar, copy) = PeerCopy.Told(10);
         string walk = host.Sent<SyncMessage.HeaderRequest>(liar).RequestId;
@@ -67,7 +67,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void Payloads_are_asked_of_all_that_have_them_and_of_nobody_who_only_lacks_them()
+    public void Payload_requests_are_spread_over_the_peers_that_have_the_entries()
     {
         var (host, first, copy) = PeerCopy.Told(300);
         PeerId second = host.Join("b"), behind = host.Join("c");
@@ -86,7 +86,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void A_late_peer_loses_what_it_was_asked_for_to_another_and_is_dropped_the_third_time()
+    public void Overdue_requests_move_to_another_peer_and_the_third_timeout_drops_the_slow_peer()
     {
         var (host, slow, copy) = PeerCopy.Told(700);
         var good = host.Join("z");
@@ -106,7 +106,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void A_slow_peer_that_brings_one_large_entry_each_time_is_not_charged()
+    public void A_slow_peer_that_delivers_one_large_entry_per_request_is_not_penalized()
     {
         var host = new Host();
         var copy = MemoryReplica.Fresh();
@@ -133,7 +133,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void A_phone_whose_first_piece_takes_longer_than_three_requests_is_not_charged()
+    public void A_peer_whose_first_attachment_piece_outlasts_three_requests_is_not_penalized()
     {
         var (host, slow, copy) = PeerCopy.Told(700);
         host.Replica.IsAttachment = true;
@@ -153,7 +153,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void Pieces_are_asked_for_only_as_fast_as_the_disk_takes_them()
+    public void Attachment_pieces_are_requested_only_as_fast_as_they_are_stored()
     {
         var (host, copy) = (new Host(), MemoryReplica.Fresh());
         (host.Replica.IsAttachment, host.Judge) = (true, _ => null);
@@ -169,7 +169,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void One_that_has_lost_some_payloads_is_not_blamed_when_another_has_them()
+    public void A_peer_that_lacks_some_payloads_is_not_penalized_and_another_peer_supplies_them()
     {
         var (host, first, copy) = PeerCopy.Told(300);
         var other = host.Join("z");

@@ -12,7 +12,7 @@ public class ObjectSyncTests
     private readonly List<SyncInput> _heard = [];
 
     [Fact]
-    public void The_next_machine_hears_of_each_peer_and_then_its_last_frontier()
+    public void Peers_and_their_latest_heads_are_handed_to_the_sync_machine_when_it_starts()
     {
         _sync.Seek(timeout: null, default);
         Join(A);
@@ -31,7 +31,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void Nothing_is_kept_of_a_peer_that_has_left_or_never_joined()
+    public void A_peer_that_left_or_never_joined_is_not_handed_to_the_sync_machine()
     {
         _sync.Seek(timeout: null, default);
         Join(A);
@@ -43,7 +43,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_frontier_outlives_the_buffer_that_it_came_in()
+    public void A_saved_announcement_survives_the_reuse_of_its_receive_buffer()
     {
         Join(A);
         byte[] buffer = Frontier(1);
@@ -54,7 +54,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void Of_a_crowd_all_peers_are_handed_over_and_the_frontiers_of_64()
+    public void The_sync_machine_is_handed_all_peers_but_the_heads_of_at_most_64()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -69,7 +69,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void An_object_that_comes_by_another_way_ends_the_search()
+    public void Starting_the_sync_machine_cancels_the_search_for_the_create_entry()
     {
         var armed = _sync.Seek(timeout: null, default).OfType<SyncEffect.ArmTimer>().Last();
         Assert.Equal([new SyncEffect.CancelTimer(armed.Timer)], Start());
@@ -79,7 +79,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_search_runs_once_at_a_time_and_asks_the_same_peers_again_after_it_has_given_up()
+    public void Only_one_search_for_an_object_runs_at_a_time_and_a_new_search_asks_the_same_peers_again()
     {
         Join(A);
         Assert.Equal(A, Assert.Single(_sync.Seek(Later, default).OfType<SyncEffect.Send>()).Peer);
@@ -89,7 +89,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_search_without_a_limit_still_asks_after_a_year()
+    public void A_search_without_a_timeout_still_sends_requests_after_a_year()
     {
         Join(A);
         _sync.Seek(timeout: null, Later);

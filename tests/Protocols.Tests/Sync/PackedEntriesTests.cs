@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class PackedEntriesTests
 {
     [Fact]
-    public void What_is_new_is_sent_itself_to_a_peer_that_has_all_before_it()
+    public void New_entries_are_pushed_at_once_to_an_up_to_date_peer_that_supports_packed_entries()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId peer = host.Join("a", takesEntries: true), older = host.Join("older");
@@ -29,7 +29,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Nothing_is_announced_later_where_all_peers_were_sent_the_entries_or_brought_them()
+    public void No_announcement_is_scheduled_if_all_peers_were_already_sent_the_entries()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("a", takesEntries: true);
@@ -43,7 +43,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_lacks_more_is_told_of_it_and_asks()
+    public void A_peer_that_is_far_behind_is_sent_only_heads_until_it_has_fetched_the_history()
     {
         var host = new Host(PeerCopy.Linear(1_000));
         var peer = host.Join("a", takesEntries: true);
@@ -63,7 +63,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_hears_of_the_next_stage_when_it_has_half_of_this_one_and_gets_nothing_twice()
+    public void The_next_stage_of_a_history_is_announced_at_half_of_the_current_stage_and_sent_without_overlap()
     {
         var host = new Host(PeerCopy.Linear(1_000), SyncSettings.Default with { NativeStageEntries = 100 });
         var peer = host.Join("a", takesEntries: true);
@@ -97,7 +97,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_large_payload_is_announced_and_not_sent()
+    public void A_large_entry_is_announced_instead_of_pushed()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("a", takesEntries: true);
@@ -108,7 +108,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void What_is_written_while_the_last_is_leaving_goes_together()
+    public void Entries_written_while_a_send_is_in_progress_are_pushed_in_one_message()
     {
         var host = new Host(PeerCopy.Linear(3)) { Drains = false };
         var peer = host.Join("a", takesEntries: true);
@@ -123,7 +123,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void What_a_peer_sends_is_offered_without_a_question_and_the_peer_hears_that_it_is_here()
+    public void A_pushed_entry_is_admitted_without_a_request_and_is_confirmed_to_its_sender()
     {
         var (host, peer, copy) = Level();
         var entry = copy.Write("news");
@@ -136,7 +136,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void News_that_stands_on_what_is_not_here_is_asked_for_with_that()
+    public void A_pushed_entry_with_missing_predecessors_is_fetched_together_with_them()
     {
         var (host, peer, copy) = Level();
         copy.Write("missed");
@@ -151,7 +151,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Who_sends_what_is_here_is_asked_once_for_frontiers_only_where_there_are_many_peers()
+    public void A_peer_that_pushes_duplicates_is_sent_one_prune_message_only_if_there_are_many_peers()
     {
         var (host, peer, copy) = Level();
         copy.Write("news");
@@ -172,7 +172,7 @@ public class PackedEntriesTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void Who_sends_what_a_part_has_told_goes_on_doing_so(bool isPart, int pruned)
+    public void A_peer_is_not_pruned_for_pushing_an_entry_that_first_came_from_a_partial_copy(bool isPart, int pruned)
     {
         var (host, peer, copy) = Level();
         for (int i = 0; i < SyncSettings.Default.FloodPeersMax; i++) host.Join($"other {i}", takesEntries: true);
@@ -188,7 +188,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_wants_frontiers_gets_frontiers_later_until_it_asks()
+    public void A_peer_that_sent_a_prune_gets_delayed_announcements_until_it_requests_entries()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId[] peers = [.. Enumerable.Range(0, SyncSettings.Default.FloodPeersMax + 1).Select(i => host.Join($"{i}", takesEntries: true))];
@@ -208,7 +208,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_wants_frontiers_gets_news_at_once_when_many_others_have_left()
+    public void A_peer_that_sent_a_prune_gets_pushed_entries_again_when_few_peers_remain()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId[] peers = [.. Enumerable.Range(0, SyncSettings.Default.FloodPeersMax + 1).Select(i => host.Join($"{i}", takesEntries: true))];
@@ -222,7 +222,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_is_told_later_is_told_though_something_else_was_due_before()
+    public void A_delayed_announcement_is_still_sent_if_another_timer_was_due_first()
     {
         var settings = SyncSettings.Default;
         var host = new Host(PeerCopy.Linear(3), settings with { LazyAfter = settings.PruneAfter * 2 });
@@ -236,7 +236,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_history_comes_as_entries_in_the_order_of_arrival()
+    public void Entries_of_a_packed_response_are_admitted_as_each_message_arrives()
     {
         var (host, peer, copy) = Level();
         for (int i = 0; i < 500; i++) copy.Write($"more {i}");
@@ -252,7 +252,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void More_than_an_answer_holds_is_asked_for_by_headers()
+    public void A_history_too_long_for_one_packed_response_is_fetched_by_headers()
     {
         var host = new Host(PeerCopy.Linear(100), SyncSettings.Default with { HeadersPerResponseMax = 50 });
         var peer = host.Join("a", takesEntries: true);
@@ -271,7 +271,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Who_has_much_is_asked_for_it_though_a_crowd_never_answers()
+    public void A_peer_with_a_long_history_is_asked_for_it_although_many_other_peers_never_answer()
     {
         var (host, peer, copy) = Level();
         for (int i = 0; i < 500; i++) copy.Write($"more {i}");
@@ -292,7 +292,7 @@ public class PackedEntriesTests
     [InlineData(33, 300)]
     [InlineData(40, 1_000)]
     [InlineData(64, 700)]
-    public void A_peer_with_a_long_history_is_asked_for_it_though_a_crowd_takes_its_place_by_turns(int strangers, int everyMilliseconds)
+    public void A_peer_with_a_long_history_is_asked_for_it_although_silent_peers_keep_taking_its_sync_slot(int strangers, int everyMilliseconds)
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 32 });
         PeerId[] crowd = [.. Enumerable.Range(0, strangers).Select(i => host.Join($"silent {i}", takesEntries: true))];
@@ -314,7 +314,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void An_answer_without_end_is_cut_short_and_charged()
+    public void An_endless_packed_response_is_cut_off_and_penalized()
     {
         var (host, peer, copy) = Level();
         copy.Write("announced");
@@ -331,7 +331,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Whoever_answers_with_other_entries_than_it_announced_is_charged()
+    public void A_peer_that_responds_with_other_entries_than_it_announced_is_penalized()
     {
         var (host, peer, copy) = Level();
         copy.Write("announced");
@@ -343,7 +343,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Entries_for_which_there_is_no_room_are_asked_for_again_when_there_is()
+    public void Entries_that_do_not_fit_the_buffer_are_requested_again_when_there_is_room()
     {
         var (host, peer, copy) = Level(SyncSettings.Default with { PendingPayloadBytesMax = 20_000 });
         host.Judge = _ => null;   // the object takes its time
@@ -361,7 +361,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void An_entry_larger_than_the_room_is_taken_alone()
+    public void A_packed_entry_larger_than_the_buffer_is_still_admitted()
     {
         var (host, peer, copy) = Level(SyncSettings.Default with { PendingPayloadBytesMax = 20_000 });
         copy.Write(new string('x', 30_000));

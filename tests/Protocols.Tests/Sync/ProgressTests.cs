@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class ProgressTests
 {
     [Fact]
-    public void Is_synced_when_all_that_was_announced_is_here_and_not_while_anything_is_on_its_way()
+    public void IsSynced_is_true_only_after_all_announced_entries_have_arrived()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         Assert.Equal((1, 0, 1, true), (At(host).Peers, At(host).Unheard, At(host).Behind, At(host).IsUnderWay));
@@ -24,7 +24,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void A_peer_that_has_said_nothing_is_waited_for_but_not_for_ever()
+    public void IsSynced_waits_for_a_silent_peer_only_for_a_few_seconds()
     {
         var host = new Host();
         Assert.False(At(host).IsSynced);
@@ -40,7 +40,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void What_is_put_off_and_what_is_announced_in_parts_is_not_all()
+    public void Deferred_entries_count_as_waiting_and_a_staged_history_delays_IsSynced()
     {
         var (host, peer, copy) = PeerCopy.Told(3);
         host.Judge = entry => new SyncInput.EntryDeferred(entry.Hash, host.Now);
@@ -55,7 +55,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void What_is_written_here_is_taken_once_a_peer_says_that_it_has_it()
+    public void A_local_write_counts_as_unconfirmed_until_a_peer_announces_it()
     {
         var host = new Host();
         var peer = host.Join("peer");
@@ -68,7 +68,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void Whoever_gave_something_hears_soon_that_it_is_here()
+    public void A_peer_that_delivered_an_entry_soon_gets_one_confirmation()
     {
         var (host, peer, copy) = PeerCopy.Told(1);
         host.Answer(peer, copy);
@@ -80,7 +80,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void A_frontier_that_was_read_just_before_an_entry_was_stored_is_no_receipt_for_it()
+    public void An_entry_stored_just_after_the_heads_were_read_is_confirmed_in_a_later_announcement()
     {
         var (host, peer, copy) = PeerCopy.Told(2);
         host.Judge = _ => null;
@@ -101,7 +101,7 @@ public class ProgressTests
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
-    public void A_peer_that_offers_an_attachment_hears_soon_that_it_is_here_though_it_is_owed_no_receipt(bool isAttachment, int receipts)
+    public void A_finished_attachment_download_is_also_confirmed_to_peers_that_only_offered_it(bool isAttachment, int receipts)
     {
         var (host, peer, copy) = PeerCopy.Told(1);
         host.Replica.IsAttachment = isAttachment;

@@ -7,7 +7,7 @@ public sealed class RejoinTests
 {
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void Its_entries_are_confirmed_without_waiting_for_a_keep_alive(bool isStoredBeforeItsFrontier)
+    public void Entries_of_a_peer_that_rejoins_are_confirmed_without_waiting_for_a_keep_alive(bool isStoredBeforeItsFrontier)
     {
         var (host, first, copy) = PeerCopy.Told(entries: 1);
         host.Judge = _ => null;

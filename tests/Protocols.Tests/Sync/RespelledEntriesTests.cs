@@ -43,7 +43,7 @@ public sealed class RespelledEntriesTests
     }
 
     [Fact]
-    public void They_pass_between_nodes_that_read_them()
+    public void Entries_hashed_by_RFC_8785_sync_between_nodes_that_support_that_form()
     {
         var from = new Host(Copy("one\ntwo", Long, "plain"));
         var peer = Join(from, "to");
@@ -63,7 +63,7 @@ public sealed class RespelledEntriesTests
     }
 
     [Fact]
-    public void A_released_node_is_told_of_what_comes_before_them_and_is_sent_none()
+    public void An_older_node_is_told_only_of_the_history_before_entries_hashed_by_RFC_8785()
     {
         var host = new Host(Copy("plain", "one\ntwo", "on top"));
         PeerId released = Join(host, "released", takesRfc8785: false), recent = Join(host, "recent");
@@ -82,7 +82,7 @@ public sealed class RespelledEntriesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Who_sends_the_same_text_as_another_payload_is_left_and_the_right_one_comes_from_others(bool packed)
+    public void A_different_payload_with_the_same_hash_is_refused_and_the_right_one_is_fetched_from_another_peer(bool packed)
     {
         var copy = Copy(Long);
         var host = new Host(Copy());
@@ -109,7 +109,7 @@ public sealed class RespelledEntriesTests
     }
 
     [Fact]
-    public void An_object_of_ours_takes_none()
+    public void A_native_object_refuses_and_penalizes_entries_hashed_by_RFC_8785()
     {
         var host = new Host();
         var liar = Join(host, "liar");
@@ -118,7 +118,7 @@ public sealed class RespelledEntriesTests
     }
 
     [Fact]
-    public void A_create_payload_is_found_in_either_spelling()
+    public void A_fetched_create_payload_is_accepted_in_either_canonical_form()
     {
         var payload = Literal.Map.Of(("type", "x"), ("of", Long), ("seed", "a\nb"));
         foreach (var spelling in new[] { Spelling.D3c0937, Spelling.Rfc8785 })

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class ServerTests
 {
     [Fact]
-    public void Walks_breadth_first_and_never_into_the_limits()
+    public void A_header_response_is_breadth_first_and_stops_at_the_requested_limits()
     {
         var replica = MemoryReplica.Fresh();
         var a = replica.Write("a");
@@ -21,7 +21,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_walk_for_one_of_ours_leaves_out_all_that_its_limits_stand_on()
+    public void A_header_response_to_a_native_peer_omits_all_ancestors_of_the_limits()
     {
         var replica = PeerCopy.Linear(50);
         var old = replica.HeaderAt(10);
@@ -38,7 +38,7 @@ public class ServerTests
     [InlineData(5, 5, false)]
     [InlineData(6, 6, false)]
     [InlineData(7, 6, true)]
-    public void A_walk_is_complete_unless_its_count_was_reached(int maxHeaders, int count, bool complete)
+    public void A_header_response_is_marked_complete_only_if_it_has_fewer_headers_than_requested(int maxHeaders, int count, bool complete)
     {
         var (host, peer) = HostWith(PeerCopy.Linear(5));
         Walk(host, peer, host.Replica.Frontier, [], maxHeaders, out var meta);
@@ -46,7 +46,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Who_reads_nothing_is_sent_no_more_for_leaving_and_coming_back()
+    public void Rejoining_does_not_reset_the_send_limit_of_a_peer_that_does_not_read()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(5_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000 });
         host.Drains = false;
@@ -65,7 +65,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Clamps_what_is_asked_for()
+    public void A_header_response_is_limited_to_the_configured_maximum()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(50), SyncSettings.Default with { HeadersPerResponseMax = 10 });
         Assert.Equal(10, Walk(host, peer, host.Replica.Frontier, [], int.MaxValue, out var meta).Count);
@@ -73,7 +73,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Sends_payloads_after_a_complete_walk_the_deepest_first()
+    public void Payloads_follow_a_complete_header_response_oldest_first()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(400));
         host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 1_000, AutoPayload: true));
@@ -87,7 +87,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Gives_an_original_few_large_batches_and_a_pause_before_payloads_and_between_bursts()
+    public void A_TypeScript_peer_gets_large_header_batches_and_payloads_in_delayed_bursts()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(1_100), kind: PeerKind.Original);
         host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
@@ -104,7 +104,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Sends_no_more_than_a_peer_drains()
+    public void Responses_pause_until_the_peer_has_read_the_bytes_in_flight()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
@@ -118,7 +118,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Sends_to_all_peers_together_no_more_than_its_bound_and_a_small_share_of_each_peers_own()
+    public void Each_peer_still_gets_a_small_share_when_the_total_send_limit_is_reached()
     {
         var host = new Host(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesMax = 100_000 }) { Drains = false };
         var peers = Enumerable.Range(0, 5).Select(i => host.Join($"p{i}")).ToArray();
@@ -131,7 +131,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Stops_at_once_when_cancelled_and_goes_on_with_the_next()
+    public void Cancelled_requests_stop_at_once_and_the_next_request_is_served()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
@@ -148,7 +148,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Long_requests_that_wait_take_no_more_room_than_many_short_ones()
+    public void Large_queued_requests_reach_the_queue_limit_sooner()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000 });
         host.Drains = false;
@@ -160,7 +160,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Drops_and_charges_requests_beyond_its_queue()
+    public void A_request_beyond_the_queue_limit_is_penalized()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000, RequestsQueuedMax = 3 });
         host.Drains = false;
@@ -174,7 +174,7 @@ public class ServerTests
     [Theory]
     [InlineData(PeerKind.Native, 1)]
     [InlineData(PeerKind.Original, 2)]   // anything else it fails, and asks for again at once
-    public void Announces_the_payloads_it_has_or_to_an_original_those_asked_for(PeerKind kind, int announced)
+    public void A_payload_response_counts_available_payloads_for_native_peers_and_requested_ones_for_TypeScript_peers(PeerKind kind, int announced)
     {
         var (host, peer) = HostWith(PeerCopy.Linear(3), kind: kind);
         host.Hear(peer, new SyncMessage.PayloadRequest("r", host.Replica.Id, [host.Replica.Frontier[0], Unknown]));
@@ -184,7 +184,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Shows_its_create_payload_to_who_knows_only_the_id()
+    public void An_init_request_is_answered_with_the_create_payload_only_for_the_matching_id()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(3));
         host.Hear(peer, new SyncMessage.InitRequest(host.Replica.Id));

@@ -30,7 +30,7 @@ public sealed class WideEntriesTests
     }
 
     [Fact]
-    public void A_released_node_is_told_of_all_but_what_it_cannot_read_and_what_stands_on_that()
+    public void An_older_node_is_not_sent_entries_with_too_many_predecessors_or_their_descendants()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i <= Limits.PrevEntryHashesMax; i++) replica.Write($"{i}", Position.Of(replica.Id));
@@ -63,7 +63,7 @@ public sealed class WideEntriesTests
     }
 
     [Fact]
-    public void An_entry_with_the_most_predecessors_passes_in_either_spelling()
+    public void An_entry_with_the_maximum_number_of_predecessors_round_trips_in_packed_and_JSON_messages()
     {
         var names = Position.Of([.. Enumerable.Range(0, Limits.PrevEntryHashesReadMax).Select(i => ContentHash.Of(BitConverter.GetBytes(i)))]);
         var entry = Entry.Make(Literal.Map.Of(("action", "add")), names);

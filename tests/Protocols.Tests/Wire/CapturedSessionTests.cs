@@ -13,7 +13,7 @@ public class CapturedSessionTests
     [Theory]
     [InlineData("captured_ours_pulls.json")]
     [InlineData("captured_ours_serves.json")]
-    public void Every_frame_of_the_original_is_understood(string file)
+    public void Every_captured_frame_of_a_TypeScript_peer_is_parsed(string file)
     {
         foreach (byte[] frame in FramesOf(file, "original")) Understand(frame);
     }
@@ -21,13 +21,13 @@ public class CapturedSessionTests
     [Theory]
     [InlineData("captured_ours_pulls.json")]
     [InlineData("captured_ours_serves.json")]
-    public void Every_frame_of_ours_is_written_again_byte_for_byte(string file)
+    public void Every_captured_native_frame_round_trips_byte_for_byte(string file)
     {
         foreach (byte[] frame in FramesOf(file, "ours")) Assert.Equal(frame, Rewrite(Understand(frame)));
     }
 
     [Fact]
-    public void An_original_was_told_of_20_entries_in_three_stages()
+    public void The_captured_session_announces_20_entries_to_a_TypeScript_peer_in_three_stages()
     {
         var told = new List<Position>();
         foreach (byte[] frame in FramesOf("captured_ours_serves.json", "ours"))
@@ -41,7 +41,7 @@ public class CapturedSessionTests
     [Theory]
     [InlineData("captured_ours_pulls.json")]
     [InlineData("captured_ours_serves.json")]
-    public void Every_header_and_payload_hashes_to_its_name(string file)
+    public void Every_captured_header_and_payload_matches_its_hash(string file)
     {
         var payloadHashes = new Dictionary<ContentHash, ContentHash>();
         int payloads = 0;

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Tests.Wire;
 public class SyncMessageTests
 {
     [Fact]
-    public void Reads_and_writes_every_message_of_the_captured_sessions()
+    public void Every_captured_sync_message_round_trips()
     {
         int count = 0;
         foreach (var message in Captured())
@@ -31,7 +31,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Headers_of_the_captured_sessions_hash_to_their_names()
+    public void Captured_headers_match_their_hashes()
     {
         var batches = Captured().Select(m => Decode(m.ToJsonString(Relaxed))).OfType<SyncMessage.HeaderBatch>().ToArray();
         Assert.NotEmpty(batches);
@@ -39,7 +39,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Writes_fields_in_the_original_order()
+    public void Sync_messages_are_written_in_the_field_order_of_TypeScript()
     {
         Assert.Equal($$"""{"type":"new-frontier","dagId":"{{One}}","frontier":["{{One}}"]}""", Text(new SyncMessage.NewFrontier(One, [One])));
         Assert.Equal($$"""{"type":"header-request","requestId":"a1","dagId":"{{One}}","start":["{{One}}"],"limits":[],"maxHeaders":1024,"autoPayload":true}""",
@@ -55,21 +55,21 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Takes_white_space_unknown_fields_any_order_and_the_last_of_equal_keys()
+    public void Parsing_accepts_whitespace_unknown_fields_any_field_order_and_duplicate_keys()
     {
         var decoded = Decode($$""" { "requestId" : "x" , "extra" : [ { "a" : "}\"" } ] , "payloadCount":7, "payloadCount" : 1e2 , "type":"payload-response-meta"} """);
         Assert.Equal(new SyncMessage.PayloadResponseMeta("x", 100), decoded);
     }
 
     [Fact]
-    public void Takes_a_count_beyond_an_int_as_the_largest()
+    public void Parsing_clamps_a_huge_count_to_the_largest_int()
     {
         var decoded = Decode($$"""{"type":"header-request","requestId":"a","dagId":"{{One}}","start":[],"limits":[],"maxHeaders":1e12,"autoPayload":false}""");
         Assert.Equal(int.MaxValue, Assert.IsType<SyncMessage.HeaderRequest>(decoded).MaxHeaders);
     }
 
     [Fact]
-    public void Takes_an_escaped_slash_in_a_hash()
+    public void Parsing_accepts_an_escaped_slash_in_a_hash()
     {
         var hash = ContentHash.FromDigest([.. Enumerable.Repeat((byte)0xff, 32)]);
         var decoded = Decode($$"""{"type":"init-request","objectId":"{{hash.ToString().Replace("/", "\\/", StringComparison.Ordinal)}}"}""");
@@ -77,7 +77,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Names_an_unknown_type() =>
+    public void A_message_of_an_unknown_type_is_parsed_as_Unknown_with_its_type_name() =>
         Assert.Equal(new SyncMessage.Unknown("new-thing"), Decode("""{"type":"new-thing","x":[1,2,3]}"""));
 
     [Theory]
@@ -99,7 +99,7 @@ public class SyncMessageTests
     [InlineData("{\"type\":\"header-batch\",\"requestId\":\"a\",\"sequence\":0,\"headers\":{}}")]
     [InlineData("{\"type\":\"header-batch\",\"requestId\":\"a\",\"sequence\":0,\"headers\":[null]}")]
     [InlineData("{\"type\":\"header-batch\",\"requestId\":\"a\",\"sequence\":0,\"headers\":[{}]}")]
-    public void Refuses_what_is_no_message(string text)
+    public void Parsing_refuses_a_malformed_sync_message(string text)
     {
         Assert.False(SyncMessage.TryDecode(Encoding.UTF8.GetBytes(text), out _, out var why));
         Assert.Equal(RejectCode.Malformed, why.Code);
@@ -113,7 +113,7 @@ public class SyncMessageTests
     [InlineData("header-batch", """ "requestId":"a","sequence":0,"headers":[{"hash":"HASH","header":{"payloadHash":"HASH","prevEntryHashes":{"HASH":"x"}}}] """)]
     [InlineData("header-batch", """ "requestId":"a","sequence":0,"headers":[{"hash":"HASH","header":{"payloadHash":"HASH","prevEntryHashes":{},"extra":1}}] """)]
     [InlineData("header-batch", """ "requestId":"a","sequence":0,"headers":[{"hash":"HASH","header":null}] """)]
-    public void Refuses_fields_of_the_wrong_shape(string type, string fields)
+    public void Parsing_refuses_sync_message_fields_of_the_wrong_shape(string type, string fields)
     {
         var text = $$"""{"type":"{{type}}","dagId":"{{One}}",{{fields.Replace("HASH", One.ToString(), StringComparison.Ordinal)}}}""";
         Assert.False(SyncMessage.TryDecode(Encoding.UTF8.GetBytes(text), out _, out var why));
@@ -121,7 +121,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Refuses_more_than_its_bounds_allow()
+    public void Parsing_refuses_sync_messages_beyond_each_limit()
     {
         string Hashes(int count) => string.Join(',', Enumerable.Repeat($"\"{One}\"", count));
         AssertOverLimit("{\"type\":\"x\",\"y\":\"" + new string('a', WireLimits.MessageBytesMax) + "\"}");
@@ -138,7 +138,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Deep_nesting_in_a_field_that_nobody_knows_does_no_harm() =>
+    public void Parsing_skips_a_deeply_nested_unknown_field() =>
         Assert.Equal(new SyncMessage.CancelRequest("a"), Decode($$"""{"type":"cancel-request","deep":{{new string('[', 100_000)}}{{new string(']', 100_000)}},"requestId":"a"}"""));
 
     [Theory]
@@ -146,7 +146,7 @@ public class SyncMessageTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Never_throws_and_re_reads_what_it_took_whatever_the_bytes(int seed)
+    public void Mutated_sync_messages_are_refused_or_round_trip_without_throwing(int seed)
     {
         var random = new Random(seed);
         var originals = Captured().Select(m => Encoding.UTF8.GetBytes(m.ToJsonString(Relaxed))).ToArray();

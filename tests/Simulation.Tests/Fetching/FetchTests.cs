@@ -5,7 +5,7 @@ public class FetchTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public void More_sources_take_less_time_and_bring_hardly_anything_twice()
+    public void Fetching_from_more_peers_is_faster_and_downloads_few_duplicates()
     {
         double? before = null;
         foreach (int count in new[] { 1, 2, 4, 8 })
@@ -25,7 +25,7 @@ public class FetchTests
     [InlineData(nameof(SourceKind.stalls))]
     [InlineData(nameof(SourceKind.lies))]
     [InlineData(nameof(SourceKind.trickles))]
-    public void A_bad_source_costs_little_and_is_dropped_and_honest_ones_that_lack_some_are_not(string kind)
+    public void A_stalling_or_lying_peer_barely_delays_a_fetch_and_only_that_peer_gets_penalty_points(string kind)
     {
         Source[] honest = [new(KilobytesPerSecond: 100, LatencyMs: 40), new(KilobytesPerSecond: 60, LatencyMs: 90),
             new(KilobytesPerSecond: 80, LatencyMs: 60, Share: 0.5), new(KilobytesPerSecond: 80, LatencyMs: 60, Share: 0)];
@@ -39,7 +39,7 @@ public class FetchTests
     }
 
     [Fact]
-    public void A_connection_that_breaks_again_and_again_does_not_start_from_nothing()
+    public void A_fetch_resumes_after_repeated_disconnects_instead_of_starting_over()
     {
         var run = new FetchRun(seed: 1, entries: 5_000, [Source.Unequal[0]]);
         var alone = new FetchRun(seed: 1, entries: 5_000, [Source.Unequal[0]]).Fetch();

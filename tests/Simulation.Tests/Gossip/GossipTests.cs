@@ -6,7 +6,7 @@ namespace Hhs.Simulation.Tests.Gossip;
 public class GossipTests
 {
     [Fact]
-    public void News_travels_along_the_tree_with_far_fewer_messages_than_flooding_and_not_much_later()
+    public void The_broadcast_tree_reaches_all_nodes_quickly_with_fewer_bytes_than_flooding()
     {
         var links = Topology.Random(seed: 1, nodes: 200, degree: 6);
         GossipFigures flood = Settled(links, tree: false), tree = Settled(links, tree: true);
@@ -19,7 +19,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void In_a_full_mesh_a_change_costs_a_node_few_messages_and_not_one_a_peer()
+    public void In_a_full_mesh_a_change_costs_each_node_far_fewer_messages_than_it_has_peers()
     {
         var figures = Settled(Topology.Mesh(60), tree: true);
         Assert.True(figures.Everywhere, $"{figures}");
@@ -28,7 +28,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Many_writers_at_once_bring_each_payload_once_and_not_once_a_neighbour()
+    public void With_many_concurrent_writers_each_node_gets_a_payload_about_once_and_not_once_per_peer()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 60, Topology.Star(60));
         var figures = GossipScenario.Series(run, changes: 60, apart: 0.1);
@@ -38,7 +38,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Who_write_at_the_same_moment_do_not_cut_each_others_news_off()
+    public void Concurrent_writers_do_not_prune_each_others_broadcast_paths()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 12, Topology.Mesh(12));
         GossipScenario.Series(run, changes: 10, apart: 3);
@@ -48,7 +48,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void The_tree_mends_when_a_fifth_of_the_nodes_leave_at_once()
+    public void The_broadcast_tree_recovers_when_a_fifth_of_the_nodes_leave_at_once()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 12));
         GossipScenario.Series(run, changes: 5, apart: 3);
@@ -64,7 +64,7 @@ public class GossipTests
     [Theory]
     [InlineData(nameof(Deceit.silent), 12)]
     [InlineData(nameof(Deceit.pretends), 20)]
-    public void Nobody_is_cut_off_by_one_node_in_ten_that_passes_nothing_on(string deceit, double secondsMax)
+    public void Changes_reach_all_honest_nodes_if_a_tenth_of_the_nodes_forward_nothing(string deceit, double secondsMax)
     {
         var run = GossipScenario.Deceived(SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 6));
         GossipScenario.Series(run, changes: 5, apart: 3);   // part of the tree leads through them
@@ -75,7 +75,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Four_honest_nodes_among_sixty_silent_ones_hear_of_news_in_two_seconds()
+    public void Four_honest_nodes_among_sixty_silent_ones_get_each_change_within_two_seconds()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 64, Topology.Mesh(64), node => node >= 4);
         GossipScenario.Series(run, changes: 5, apart: 3);

@@ -28,7 +28,7 @@ public sealed class ObjectPartTests
 
     [Theory, MemberData(nameof(Kinds))]
     [Trait("Category", "Long")]
-    public void A_part_is_the_same_range_of_the_whole_at_each_version_and_loses_nothing(string typeId, bool isGuarded)
+    public void A_partial_copy_equals_its_range_of_the_full_copy_at_each_version_and_loses_no_write(string typeId, bool isGuarded)
     {
         int compared = 0, written = 0;
         // Parts of lists and texts write nothing, and some of a set cannot take what is tried.
@@ -43,13 +43,13 @@ public sealed class ObjectPartTests
     }
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
-    public void So_it_is_in_dozens_of_other_runs(string typeId, bool isGuarded)
+    public void A_partial_copy_equals_its_range_of_the_full_copy_for_more_seeds(string typeId, bool isGuarded)
     {
         for (int seed = 100; seed < 102; seed++) Run(typeId, isGuarded, seed);
     }
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
-    public void So_it_is_in_hundreds_of_other_runs(string typeId, bool isGuarded)
+    public void A_partial_copy_equals_its_range_of_the_full_copy_for_many_seeds(string typeId, bool isGuarded)
     {
         for (int seed = 102; seed < 120; seed++) Run(typeId, isGuarded, seed);
     }

@@ -11,7 +11,7 @@ public sealed class PartTests(ITestOutputHelper output)
     [Theory]
     [Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
-    public void A_part_ends_as_the_same_range_of_the_whole(int seed)
+    public void Partial_copies_converge_to_their_range_of_the_full_copy_despite_faults_and_lying_peers(int seed)
     {
         var world = new World(seed);
         List<NativeNode> whole = [new WholeNode(world, "w0", (seed * 100) + 1, SyncSettings.Default), new WholeNode(world, "w1", (seed * 100) + 2, SyncSettings.Default)];
@@ -57,7 +57,7 @@ public sealed class PartTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_small_part_of_a_long_history_costs_a_small_part_of_its_bytes()
+    public void A_partial_copy_of_a_long_history_downloads_a_fraction_of_the_bytes_of_a_full_copy()
     {
         var world = new World(1) { IsTraced = false };
         var whole = new WholeNode(world, "whole", 1, SyncSettings.Default);

@@ -6,7 +6,7 @@ public class AlbumTests
     [Theory]
     [InlineData("photo photo-conflict photo-crash tight-disk photo-removed locked-out forty-days")]
     [InlineData("piece-forger promiser glutton photo photo photo-read")]
-    public void Named_photos_get_to_all_and_the_others_go(string deeds)
+    public void Referenced_attachments_reach_all_peers_and_unreferenced_ones_are_deleted(string deeds)
     {
         var steps = deeds.Split(' ').Select((deed, i) => new Step(2 * i, deed, i));
         var plan = new Plan(Plan.FirstWithAlbum, 2, "hhs-actors/log_v1", "hhs-actors/log_v1", [.. steps]);
@@ -16,15 +16,17 @@ public class AlbumTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void No_named_file_loses_its_last_copy_behind_a_hub() => Assert.All(Enumerable.Range(Plan.FirstWithHub + 1, 6), IsClean);
+    public void A_referenced_attachment_never_loses_its_last_copy_when_peers_sync_through_a_hub() =>
+        Assert.All(Enumerable.Range(Plan.FirstWithHub + 1, 6), IsClean);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Nor_does_one_with_a_hundred_more_seeds() => Parallel.For(Plan.FirstWithHub + 100, Plan.FirstWithHub + 200, IsClean);
+    public void A_referenced_attachment_never_loses_its_last_copy_behind_a_hub_for_a_hundred_seeds() =>
+        Parallel.For(Plan.FirstWithHub + 100, Plan.FirstWithHub + 200, IsClean);
 
     [Theory]
     [InlineData(0)]
     [InlineData(Plan.FirstWithHub - Plan.FirstWithAlbum)]
-    public void A_seed_with_photos_always_gives_the_same_run(int number)
+    public void A_simulation_with_attachments_is_deterministic_for_a_given_seed(int number)
     {
         var plan = Plan.Draw(Plan.FirstWithAlbum + number);
         var found = HostileRun.Of(plan, out string one);
@@ -34,10 +36,11 @@ public class AlbumTests
     }
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void So_do_twenty_more() => Parallel.For(100, 120, A_seed_with_photos_always_gives_the_same_run);
+    public void A_simulation_with_attachments_is_deterministic_for_twenty_more_seeds() =>
+        Parallel.For(100, 120, A_simulation_with_attachments_is_deterministic_for_a_given_seed);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_that_is_full_still_lists_its_files()
+    public async Task Listing_attachments_works_on_a_full_disk()
     {
         var world = new PeerWorld(1) { Attachments = new() };
         var peer = world.AddHonest("p0");

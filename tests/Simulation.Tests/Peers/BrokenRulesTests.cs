@@ -15,7 +15,7 @@ public class BrokenRulesTests
 
     [Theory, MemberData(nameof(Rules))]
     [Trait("Category", "Long")]
-    public void All_refuse_it_alike(int rule, string refusal)
+    public void An_entry_that_breaks_a_rule_is_refused_with_the_same_reason_in_any_delivery_order(int rule, string refusal)
     {
         for (int seed = 0; seed < 20; seed++)
         {

@@ -14,7 +14,7 @@ public sealed class KeyRequestTests
     private readonly PeerWorld _world = new(1);
 
     [Fact]
-    public void Whoever_was_let_in_beside_a_new_key_reads_though_nobody_writes()
+    public void Members_added_concurrently_with_a_key_rotation_get_the_new_key_without_further_writes()
     {
         HonestPeer ann = _world.AddHonest("ann"), bob = _world.AddHonest("bob");
         HonestPeer[] late = [_world.AddHonest("carol"), _world.AddHonest("dave")], all = [ann, bob, .. late];

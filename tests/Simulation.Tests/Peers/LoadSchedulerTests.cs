@@ -37,7 +37,7 @@ public sealed class LoadSchedulerTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void A_history_that_is_announced_in_stages_is_confirmed_without_a_load(bool isLoadedAtBob) => Run(objects: 1, entries: 5 * Stage, ids =>
+    public void Peers_confirm_an_equal_long_history_without_loading_the_object(bool isLoadedAtBob) => Run(objects: 1, entries: 5 * Stage, ids =>
     {
         if (isLoadedAtBob) _bob.Replicas.Follow(ids[0]);
         Connect();
@@ -52,7 +52,7 @@ public sealed class LoadSchedulerTests
     });
 
     [Fact]
-    public void Long_unloaded_histories_that_differ_by_several_stages_are_merged() => Run(objects: 1, entries: 2 * Stage, ids =>
+    public void Long_unloaded_histories_that_differ_by_many_entries_are_merged() => Run(objects: 1, entries: 2 * Stage, ids =>
     {
         for (int i = 0; i < 6 * Stage; i++) Write(i % 2 == 0 ? _ann : _bob, ids[0], $"{i}");
         Restart();

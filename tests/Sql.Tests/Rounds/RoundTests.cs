@@ -36,7 +36,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Names_of_properties_mean_nothing()
+    public async Task Properties_named_like_special_columns_such_as_key_value_or_rowid_are_ordinary_columns()
     {
         var settings = await MapAsync("settings", ("theme", [("value", "dark")]));
         var odd = await MapAsync("odd", ("a", [("key", "k"), ("more", "m"), ("rowid", 2), ("oid", 2), ("_rowid_", 2), ("current_date", "then")]), ("b", [("rowid", 1)]));
@@ -51,7 +51,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_answers_for_its_own_edits_whatever_ails_other_tables()
+    public async Task TransactAsync_reports_only_on_its_own_edits_even_if_another_table_cannot_be_updated()
     {
         var (sales, people) = (await MapAsync("sales", ("0", [("what", "tea")])), await MapAsync("people", ("1", [("name", "Ann")])));
         Read("create unique index one_name on people (name)");
@@ -71,7 +71,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_hears_of_its_refusal_behind_a_thousand_others()
+    public async Task TransactAsync_reports_its_refusal_even_after_a_thousand_other_refused_edits()
     {
         await MapAsync("a", ("0", [("n", 1)]));
         await MapAsync("b", ("0", [("n", 1)]));
@@ -81,7 +81,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_that_were_changed_while_a_trigger_was_missing_are_put_back_and_named()
+    public async Task Rows_changed_while_a_trigger_was_missing_are_reverted_and_listed_as_refused()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]), ("c", [("name", "Cem")]));
         Read($"drop trigger {Read("select name from sqlite_master where type = 'trigger' and sql like '%after update on \"people\"%'")[0]}");
@@ -98,7 +98,7 @@ public sealed class RoundTests : IAsyncLifetime
     [InlineData("after update on people begin update people set name = lower(name) where key = new.key; end")]
     [InlineData("after update on people begin update people set name = name || '!' where key <> new.key; end")]
     [InlineData("before update on people begin select raise(ignore); end")]
-    public async Task A_table_whose_trigger_alters_what_we_write_is_not_up_to_date(string trigger)
+    public async Task A_user_trigger_that_alters_synced_rows_makes_WhenCurrentAsync_fail(string trigger)
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]));
         Read($"create trigger mine {trigger}");
@@ -110,7 +110,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_cascade_from_our_own_write_is_an_edit_of_the_other_table_and_counts_once()
+    public async Task A_user_trigger_fired_by_a_synced_row_edits_the_other_table_exactly_once()
     {
         var sales = await MapAsync("sales", ("0", [("what", "tea")]));
         var sold = await _node.Objects.CreateAsync<CounterHandle>();
@@ -126,7 +126,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_that_a_replace_deletes_by_another_index_is_deleted_in_the_object()
+    public async Task A_row_that_REPLACE_deletes_through_a_unique_index_is_deleted_from_the_object()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]), ("c", [("name", "Cem")]));
         Read("create unique index one_name on people (name); insert or replace into people values ('d', 'Ann'); update or replace people set name = 'Bob' where key = 'c'");
@@ -136,7 +136,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Edits_of_a_copy_that_were_taken_with_later_ones_are_refused()
+    public async Task Already_applied_edits_in_a_restored_older_database_copy_are_refused()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", counter.Id);
@@ -153,7 +153,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_that_no_replace_can_have_deleted_are_put_back()
+    public async Task Rows_deleted_outside_the_triggers_are_restored_and_not_mistaken_for_a_REPLACE()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]), ("c", [("name", "Cem")]));
         Read("create unique index one_name on people (name); insert into hhs_own values (1); delete from people where key <> 'a'; delete from hhs_own");
@@ -163,7 +163,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_lists_sets_and_logs_get_their_keys_in_place_and_in_spaces_too()
+    public async Task Rows_inserted_into_lists_sets_and_logs_get_their_keys_in_place_and_keep_user_columns_also_in_spaces()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>();
         await space.AddListAsync("list");
@@ -188,7 +188,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_edit_that_takes_several_operations_is_refused_as_a_whole()
+    public async Task An_edit_that_needs_several_operations_is_refused_as_a_whole()
     {
         var wide = await _node.RecordAsync("wide", schema: new Dictionary<string, FieldRule> { ["a/c99"] = new("number", Max: 1) }, isOpen: true);
         string[] columns = [.. Enumerable.Range(10, 90).Select(i => $"c{i}")];
@@ -200,7 +200,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_whose_wait_was_cancelled_is_not_made_again()
+    public async Task An_edit_is_applied_once_although_WhenCurrentAsync_was_cancelled()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", counter.Id);
@@ -217,7 +217,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_waits_while_the_store_is_older()
+    public async Task A_table_is_not_updated_while_the_store_is_older_than_the_table()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await counter.IncrementAsync(5);
@@ -238,7 +238,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_that_the_store_names_come_back_after_another_program_has_held_the_lock()
+    public async Task Registered_tables_are_recreated_after_another_program_releases_the_database_lock()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]));
         await _tables.DisposeAsync();
@@ -255,7 +255,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_file_gets_its_journal_mode_back_when_nobody_has_it_open()
+    public async Task The_original_journal_mode_is_restored_once_no_other_program_has_the_file_open()
     {
         await MapAsync("people", ("a", [("name", "Ann")]));
         using (var other = new SqliteConnection($"Data Source={File};Pooling=false"))
@@ -275,7 +275,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Neighbouring_rows_share_operations()
+    public async Task Edits_of_adjacent_rows_are_batched_into_few_entries()
     {
         var steps = await _node.Objects.CreateAsync<SequenceHandle>();
         await AddAsync("steps", steps.Id);

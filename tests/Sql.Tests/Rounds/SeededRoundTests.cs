@@ -7,11 +7,11 @@ public sealed class SeededRoundTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public Task No_edit_is_lost_doubled_or_misplaced() => RunAsync(1, 4 * Subject.Count);
+    public Task No_SQL_edit_is_lost_duplicated_or_misplaced_in_random_histories_with_crashes() => RunAsync(1, 4 * Subject.Count);
 
     /// <remarks>HHS_SEEDS=FIRST,COUNT runs others.</remarks>
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task The_same_holds_for_thousands_of_seeds()
+    public async Task No_SQL_edit_is_lost_duplicated_or_misplaced_in_many_more_random_histories()
     {
         string chosen = Environment.GetEnvironmentVariable("HHS_SEEDS") ?? $"1000,{Edition.Of(2000, inCi: 200)}";
         int[] seeds = [.. chosen.Split(',').Select(number => int.Parse(number, null))];

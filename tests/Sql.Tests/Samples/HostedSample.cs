@@ -14,7 +14,7 @@ public sealed class HostedSample
     private sealed record Todo(string Text, bool Done);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_app_keeps_tables_from_its_start_to_its_end()
+    public async Task A_hosted_service_syncs_a_map_and_its_table_in_both_directions()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-hosted-").FullName, path = Path.Combine(folder, "shop.db");
         var builder = Host.CreateEmptyApplicationBuilder(null);

@@ -68,7 +68,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_app_starts_although_its_typed_table_has_missed_an_erasure(bool deletes)
+    public async Task An_app_starts_although_its_typed_table_has_missed_an_erasure_and_the_table_catches_up(bool deletes)
     {
         await using (var first = await StartAsync())
         {
@@ -95,7 +95,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_with_the_property_names_of_the_class_keeps_its_columns_and_then_writes_those_of_the_family()
+    public async Task A_table_created_with_class_property_names_keeps_its_columns_and_writes_the_JSON_names_of_the_family()
     {
         await using (var node = await HhsNode.StartAsync(new() { DataDirectory = $"{_database.Target}.data" }))
         {

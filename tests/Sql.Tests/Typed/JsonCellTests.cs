@@ -71,7 +71,7 @@ public sealed class JsonCellTests(Databases databases) : IClassFixture<Databases
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task A_part_that_the_app_could_not_read_is_converted_or_refused_at_any_depth(bool isTyped)
+    public async Task Nested_JSON_values_are_converted_to_their_property_type_or_refused_at_any_depth(bool isTyped)
     {
         await using var node = await HhsNode.StartAsync(new());
         var (database, plans) = (databases.New("sqlite"), await node.MapAsync<Plan>("plans"));
@@ -108,7 +108,7 @@ public sealed class JsonCellTests(Databases databases) : IClassFixture<Databases
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Many_removed_rows_are_inserted_again_at_once()
+    public async Task Forty_deleted_rows_can_be_inserted_again_in_one_statement()
     {
         await using var node = await HhsNode.StartAsync(new());
         var (database, steps) = (databases.New("sqlite"), await node.MapAsync<Step>("steps"));

@@ -49,7 +49,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_column_holds_values_of_its_type_only_and_takes_no_others(string kind)
+    public async Task A_typed_column_shows_only_values_of_its_type_and_refuses_other_values(string kind)
     {
         var (database, orders) = (databases.New(kind), await _node.MapAsync<Order>("orders"));
         await orders.PutAsync([new("a", new("pen", 2, Kind.Urgent, 1.10m)), new("b", new("ink", 1, Kind.Normal, 10m, Most: null))]);
@@ -81,7 +81,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task Numbers_are_shown_by_their_digits_and_no_spelling_stops_the_table(string kind)
+    public async Task Large_and_tiny_numbers_keep_their_digits_and_unusual_stored_values_do_not_stop_the_table(string kind)
     {
         var (database, payments) = (databases.New(kind), await _node.MapAsync<Payment>("payments"));
         await payments.PutAsync("a", new(1_234_567_890_123_456_800, 0, Guid.Empty));   // a double has these digits, and another value
@@ -120,7 +120,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task An_edit_of_a_counter_is_an_addition_that_counts_once_also_over_a_kill(string kind)
+    public async Task A_SQL_edit_of_a_counter_is_an_increment_that_is_applied_once_even_after_a_crash(string kind)
     {
         var (one, other, products) = (databases.New(kind), databases.New("sqlite"), await _node.MapAsync<Product>("products"));
         await products.PutAsync("pen", new("Pen", 10, 1000.4m));
@@ -145,7 +145,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Additions_to_many_rows_share_their_entries()
+    public async Task Increments_of_many_rows_are_batched_into_few_entries()
     {
         var (database, products) = (databases.New("sqlite"), await _node.MapAsync<Product>("products"));
         await products.PutAsync(Enumerable.Range(0, 120).Select(i => KeyValuePair.Create($"{i}", new Product("Pen", 10, 0))));
@@ -159,7 +159,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_time_without_a_zone_keeps_the_one_it_had_in_an_untyped_table_that_began_empty()
+    public async Task Editing_a_time_without_a_zone_keeps_the_stored_zone_in_an_untyped_table_that_began_empty()
     {
         var (database, visits) = (databases.New("sqlite"), await _node.MapAsync<Visit>("visits"));
         await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Of<Visit>("visits")], takeEdits: true);
@@ -185,7 +185,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_that_showed_a_default_or_a_former_name_goes_on_from_there()
+    public async Task A_counter_edit_starts_from_the_default_value_or_the_value_under_a_former_name()
     {
         var (database, boxes) = (databases.New("sqlite"), await _node.MapAsync<Boxed>("boxes"));
         await (await boxes.RecordAsync()).SetAsync("a/", Literal.Map.Of(("Name", 10)));
@@ -197,7 +197,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task The_next_version_of_an_app_gets_its_columns_and_keeps_waiting_edits_and_indexes(string kind)
+    public async Task A_changed_item_type_adds_its_columns_and_keeps_pending_edits_and_indexes(string kind)
     {
         var (database, todos) = (databases.New(kind), await _node.MapAsync<Todo>("todos"));
         await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
@@ -226,7 +226,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     // ReleasedTypedTests has the release itself.
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task The_statements_by_which_an_earlier_release_takes_edits_and_writes_notes_are_refused(string kind)
+    public async Task Typed_tables_refuse_the_internal_statements_of_an_earlier_release(string kind)
     {
         var database = databases.New(kind);
         await _node.MapAsync<Todo>("todos");
@@ -240,7 +240,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_without_the_app_brings_a_deleted_file_back_with_its_types()
+    public async Task A_node_without_the_app_recreates_a_deleted_database_file_with_typed_columns()
     {
         var (database, todos) = (databases.New("sqlite"), await _node.MapAsync<Todo>("todos"));
         await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
@@ -257,7 +257,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Lists_logs_and_generated_metadata_make_typed_tables_and_values_are_refused()
+    public async Task Lists_logs_and_source_generated_types_can_be_typed_tables_but_primitives_and_counters_cannot()
     {
         var (database, people) = (databases.New("sqlite"), await _node.MapAsync("people", AppJson.Default.Person));
         var (list, log) = (await _node.ListAsync<Todo>("list"), await _node.LogAsync<Todo>("log"));
@@ -277,7 +277,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_table_of_an_empty_map_follows_it_when_it_joins_another()
+    public async Task The_table_of_an_empty_map_shows_the_joined_map_after_JoinAsync()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var (database, anns, bobs) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"), await _node.MapAsync<Product>("products"));

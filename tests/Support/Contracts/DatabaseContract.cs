@@ -6,7 +6,7 @@ namespace Hhs.Tests.Contracts;
 public abstract class DatabaseContract : JournalContract
 {
     [Fact]
-    public void Reading_after_disposal_is_a_callers_mistake()
+    public void Using_a_disposed_store_throws_ObjectDisposedException()
     {
         var journal = Open();
         journal.Append(ObjectId(1), Entry("first"));
@@ -21,7 +21,7 @@ public abstract class DatabaseContract : JournalContract
 public abstract class SharedDatabaseContract : DatabaseContract
 {
     [Fact]
-    public void What_another_node_writes_is_read_at_once()
+    public void Writes_of_another_node_to_the_shared_database_are_visible_at_once()
     {
         using var other = Open();
         var chain = Chain(3);

@@ -35,7 +35,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Callers_of_a_new_name_get_one_object_also_after_a_restart()
+    public async Task Concurrent_writes_to_a_new_name_create_one_object_that_survives_a_restart()
     {
         await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() => Map("todos").PutAsync($"key {i}", "item"))));
         await RestartAsync();
@@ -44,7 +44,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_address_with_the_invitation_behind_its_hash_is_joined_and_a_collection_that_is_open_follows()
+    public async Task Joining_a_URL_with_the_invitation_in_its_fragment_updates_an_already_open_collection()
     {
         var hers = await AnnsMapAsync();
         var open = Map("todos");
@@ -54,7 +54,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_invites_the_next_one_and_earlier_inviters_are_kept()
+    public async Task A_guest_can_invite_another_peer_and_a_later_join_keeps_the_earlier_inviters()
     {
         var hers = await AnnsMapAsync();
         var his = await JoinedAsync(Map("todos"), await hers.InviteAsync());
@@ -66,7 +66,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Joins_go_on_after_a_restart_without_anybody_opening_their_names()
+    public async Task Unfinished_joins_resume_after_a_restart_without_opening_their_collections()
     {
         var (open, secret) = (await HandleAsync(await AnnsMapAsync()), await HandleAsync(await AnnsMapAsync("notes", isPrivate: true)));
         await RestartAsync(_ann.KeyId);
@@ -82,7 +82,7 @@ public abstract class DeviceContract : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_drop_leaves_only_the_keys_that_are_meant_to_stay(bool isPrivate)
+    public async Task Dropping_an_object_removes_its_settings_except_the_marker_of_a_dropped_private_object(bool isPrivate)
     {
         var hers = await HandleAsync(await AnnsMapAsync(isPrivate: isPrivate));
         var own = await HandleAsync(Map("own", isPrivate));
@@ -103,7 +103,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_checked_drop_refuses_the_last_copy_and_deletes_one_that_a_peer_has()
+    public async Task DropIfSyncedAsync_refuses_the_last_copy_and_deletes_an_object_that_a_peer_has()
     {
         var own = Map("own");
         await own.AddAsync("eggs");
@@ -120,7 +120,7 @@ public abstract class DeviceContract : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_map_brings_its_items_and_a_key_that_both_have_keeps_the_joined_item(bool isPrivate)
+    public async Task JoinWithItemsAsync_copies_local_items_and_keeps_the_joined_item_for_a_duplicate_key(bool isPrivate)
     {
         var hers = await AnnsMapAsync(isPrivate: isPrivate);
         var (open, joining) = (Map("todos", isPrivate), Map("todos", isPrivate));
@@ -136,7 +136,7 @@ public abstract class DeviceContract : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_list_and_a_log_keep_their_order_and_neither_two_joins_nor_an_interrupted_one_double_an_item(bool isPrivate)
+    public async Task JoinWithItemsAsync_keeps_list_and_log_order_and_duplicates_nothing_when_repeated_or_interrupted(bool isPrivate)
     {
         ReplicatedList<string> herList = new("list", _ann.Device, new(), isPrivate), list = new("list", _bob.Device, new(), isPrivate);
         ReplicatedLog<string> herLog = new("log", _ann.Device, new(), isPrivate), log = new("log", _bob.Device, new(), isPrivate);
@@ -161,7 +161,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_stay_where_they_are_if_the_guest_may_not_write_or_they_would_not_be_private_any_more()
+    public async Task JoinWithItemsAsync_refuses_a_read_only_invitation_and_moving_private_items_to_an_unencrypted_map()
     {
         var own = Map("todos", isPrivate: true);
         await own.PutAsync("second", "eggs");

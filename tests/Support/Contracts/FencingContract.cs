@@ -13,7 +13,7 @@ public abstract class FencingContract
     protected abstract IJournal New { get; }
 
     [Fact]
-    public void TheOlder_epoch_can_append_nothing_after_theNewer_was_acquired()
+    public void A_writer_with_an_older_epoch_cannot_append_after_a_newer_epoch_was_acquired()
     {
         var chain = Chain(4);
         var older = Old.Acquire(ObjectId(1));
@@ -33,7 +33,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void A_writer_can_find_out_without_appending_that_it_was_replaced()
+    public void IsLatest_tells_a_writer_that_a_newer_epoch_was_acquired()
     {
         var older = Old.Acquire(ObjectId(1));
         Append(Old, older, Entry("a"));
@@ -44,7 +44,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void An_earlier_incarnation_in_the_same_node_is_fenced_too()
+    public void An_older_epoch_of_the_same_node_is_fenced_too()
     {
         var older = Old.Acquire(ObjectId(1));
         var newer = Old.Acquire(ObjectId(1));
@@ -53,7 +53,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void A_writer_that_never_wrote_before_is_fenced_by_one_that_has_not_either()
+    public void Fencing_works_before_either_writer_has_appended_anything()
     {
         var older = Old.Acquire(ObjectId(1));
         var newer = New.Acquire(ObjectId(1));
@@ -77,7 +77,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void An_epoch_of_a_dropped_object_fits_no_later_one_and_anOld_writer_drops_nothing()
+    public void A_fenced_writer_cannot_drop_an_object_and_epochs_from_before_a_drop_stay_invalid()
     {
         var older = Old.Acquire(ObjectId(1));
         Append(Old, older, Entry("a"));

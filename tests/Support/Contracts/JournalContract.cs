@@ -41,7 +41,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Objects_have_numbers_that_rise_and_stay_and_are_asked_for_from_any_on()
+    public void Object_numbers_are_increasing_and_stable_and_ObjectsFrom_lists_from_any_number()
     {
         Assert.Empty(Journal.ObjectsFrom(0));
         foreach (int i in new[] { 3, 1, 2 }) Journal.Append(ObjectId(i), Entry($"root {i}"));
@@ -62,7 +62,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Entries_come_back_in_the_order_in_which_they_arrived()
+    public void Entries_are_read_in_the_order_in_which_they_were_stored()
     {
         var root = Entry("root");
         var left = Entry("left", root.Entry);
@@ -83,7 +83,7 @@ public abstract class JournalContract : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Entries_come_back_and_verify_whichever_spelling_their_payloads_are_hashed_in(int seed)
+    public void Entries_verify_with_either_canonical_JSON_form_of_their_payload_hash(int seed)
     {
         var entries = OfEitherSpelling(60, seed);
         Assert.Contains(entries, entry => !entry.Header.PayloadHash.Equals(CanonicalJson.Hash(PayloadOf(entry.Payload))));
@@ -102,7 +102,7 @@ public abstract class JournalContract : IDisposable
     private static Literal PayloadOf(ReadOnlyMemory<byte> json) => LiteralReader.TryRead(json.Span, out var payload, out var why) ? payload : throw new InvalidDataException(why.Detail);
 
     [Fact]
-    public void An_entry_that_is_there_already_is_skipped()
+    public void Appending_an_already_stored_entry_adds_nothing()
     {
         var chain = Chain(3);
         Journal.Append(ObjectId(1), [.. chain]);
@@ -114,7 +114,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void One_commit_takes_entries_of_many_objects()
+    public void One_commit_can_store_entries_of_many_objects()
     {
         Journal.Append([.. Enumerable.Range(0, 40).Select(i => new ObjectBatch(ObjectId(i), Chain(i % 3 + 1, $"of {i}"))), new ObjectBatch(ObjectId(7), Chain(2, "again"))]);
         Reopen();
@@ -135,7 +135,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void A_commit_that_fails_stores_nothing_of_it()
+    public void A_failed_commit_stores_none_of_its_entries()
     {
         var chain = Chain(3);
         Journal.Append(ObjectId(1), chain[0]);
@@ -154,7 +154,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Each_commit_keeps_the_frontier_with_the_entries()
+    public void Each_commit_updates_the_stored_frontier_of_its_objects()
     {
         var root = Entry("root");
         var left = Entry("left", root.Entry);
@@ -175,7 +175,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void A_frontier_that_is_too_wide_is_not_known_until_the_index_of_a_narrower_one_is_read()
+    public void A_frontier_with_too_many_heads_is_not_stored_until_it_narrows_and_the_index_is_read()
     {
         var heads = Enumerable.Range(0, FrontierCodec.HashesMax + 1).Select(i => Entry($"head {i}")).ToArray();
         Journal.Append(ObjectId(1), heads[..^1]);
@@ -193,7 +193,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void It_says_which_entries_it_has()
+    public void Contains_is_true_only_for_the_stored_entries_of_that_object()
     {
         var chain = Chain(3);
         Journal.Append(ObjectId(1), chain[0], chain[1]);
@@ -206,7 +206,7 @@ public abstract class JournalContract : IDisposable
     private Position? FrontierOf(int number) => Journal.Objects.Single(o => o.ObjectId == ObjectId(number)).Frontier;
 
     [Fact]
-    public void A_predecessor_in_another_object_does_not_count()
+    public void An_entry_is_refused_if_its_predecessor_is_stored_only_in_another_object()
     {
         var chain = Chain(2);
         Journal.Append(ObjectId(1), chain[0]);
@@ -214,7 +214,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Payloads_and_tags_come_back_byte_for_byte_large_and_empty()
+    public void Large_payloads_and_large_or_empty_tags_are_read_back_unchanged()
     {
         var large = Entry(new string('\u00e4', 400_000));
         var bare = Entry("bare", large.Entry) with { Tags = default };
@@ -240,7 +240,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void The_store_keeps_bytes_of_its_own()
+    public void The_store_copies_the_payload_buffer_of_the_caller()
     {
         var buffer = "{\"text\":\"a\"}"u8.ToArray();
         var entry = Entry("a") with { Payload = buffer };
@@ -251,7 +251,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Twenty_thousand_entries_come_back_and_verify()
+    public void Twenty_thousand_entries_are_read_back_and_verified()
     {
         var chain = Chain(20_000);
         foreach (var part in chain.Chunk(1000)) Journal.Append(ObjectId(1), part);
@@ -265,7 +265,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public async Task Reads_run_beside_writes_and_see_whole_commits()
+    public async Task Concurrent_readers_see_only_complete_commits()
     {
         var chain = Chain(3000);
         Journal.Append(ObjectId(1), chain[0]);
@@ -289,7 +289,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void An_enumeration_left_early_harms_nothing()
+    public void Abandoning_an_index_enumeration_does_not_block_later_writes()
     {
         Journal.Append(ObjectId(1), [.. Chain(10)]);
         Assert.Equal(Chain(1)[0].Entry, Journal.ReadIndex(ObjectId(1)).First().Header.Hash);
@@ -321,7 +321,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void A_dropped_object_is_gone_and_can_come_back_and_others_stay()
+    public void A_dropped_object_is_gone_and_can_be_stored_again_without_affecting_other_objects()
     {
         var chain = Chain(3);
         Journal.Append([new(ObjectId(1), chain), new(ObjectId(2), chain)]);
@@ -346,7 +346,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void A_reader_of_a_dropped_object_takes_nothing_of_the_next_for_damage()
+    public void Dropping_an_object_during_a_read_does_not_quarantine_the_entries_of_the_next_object()
     {
         Journal.Append(ObjectId(1), [.. Chain(5)]);
         using var reading = Journal.ReadIndex(ObjectId(1)).GetEnumerator();
@@ -368,7 +368,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void An_object_takes_the_bytes_of_its_entries()
+    public void BytesOf_counts_stored_entries_but_not_duplicate_or_failed_appends()
     {
         Assert.Equal(0, Journal.BytesOf(ObjectId(1)));
         var chain = Chain(20);

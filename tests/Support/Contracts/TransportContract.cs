@@ -60,7 +60,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_frame_beyond_the_limit_closes_the_connection_and_says_so()
+    public async Task An_oversized_frame_closes_the_connection_with_an_OverLimit_error()
     {
         var (one, other) = await Pair(new() { FrameBytesMax = 1000 });
         one.Send(new byte[1001]);
@@ -72,7 +72,7 @@ public abstract class TransportContract : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Closing_sends_what_is_queued_and_is_told_once_to_both(bool dialledSideCloses)
+    public async Task Closing_sends_the_queued_frames_and_notifies_both_sides(bool dialledSideCloses)
     {
         var (one, other) = await Pair();
         var (closer, left) = dialledSideCloses ? (one, other) : (other, one);
@@ -84,7 +84,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whatever_is_called_after_the_end_is_harmless_and_not_told()
+    public async Task Calls_on_a_closed_connection_do_not_throw_or_notify_again()
     {
         var (one, other) = await Pair(new() { SendQueueBytesMax = 1000 });
         one.Connection.Close("enough");
@@ -143,7 +143,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_was_sent_is_reported_to_the_byte()
+    public async Task FramesSent_reports_the_exact_number_of_bytes_sent()
     {
         var (one, other) = await Pair();
         for (int i = 0; i < 300; i++) one.Send(new byte[i * 10]);
@@ -152,7 +152,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_dial_to_nobody_fails_as_a_transport_exception()
+    public async Task Dialling_an_address_without_a_listener_throws_TransportException()
     {
         var failure = await Assert.ThrowsAsync<TransportException>(() => Create(new()).DialAsync(Addresses.Nobody, CancellationToken.None));
         Assert.StartsWith($"cannot connect to {Addresses.Nobody}: ", failure.Message, StringComparison.Ordinal);
@@ -194,7 +194,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Listening_where_somebody_listens_fails_as_a_transport_exception()
+    public async Task Listening_on_an_address_in_use_throws_TransportException()
     {
         var transport = Create(new());
         var first = await transport.ListenAsync(Addresses.Free, _ => { });
@@ -205,7 +205,7 @@ public abstract class TransportContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Connections_that_come_and_go_leave_nothing_behind()
+    public async Task Closed_connections_are_garbage_collected()
     {
         var weak = new List<WeakReference>();
         for (int i = 0; i < 100; i++) weak.Add(await ComeAndGo());

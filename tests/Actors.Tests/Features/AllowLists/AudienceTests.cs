@@ -22,7 +22,7 @@ public sealed class AudienceTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _net.DisposeAsync();
 
     [Fact]
-    public async Task An_object_is_offered_to_its_audience_alone_and_to_others_when_it_grows()
+    public async Task An_object_syncs_only_with_peers_on_its_allow_list_and_with_peers_that_are_added_later()
     {
         var owner = await _net.StartAsync("owner");
         var open = await MeshNet.NewSet(owner, "open");
@@ -43,7 +43,7 @@ public sealed class AudienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_is_not_of_the_audience_any_more_hears_nothing_more()
+    public async Task A_peer_that_is_removed_from_the_allow_list_stops_syncing_until_it_is_allowed_again()
     {
         var owner = await _net.StartAsync("owner");
         var set = await MeshNet.NewSet(owner, "s");
@@ -61,7 +61,7 @@ public sealed class AudienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Holders_of_a_capability_are_the_audience_as_it_is_granted_and_revoked()
+    public async Task An_allow_list_of_permission_holders_follows_grants_and_revocations()
     {
         var owner = await _net.StartAsync("owner");
         var caps = await owner.CapabilitiesAsync("caps", new Dictionary<string, string[]> { ["read"] = ["creator"] });
@@ -87,7 +87,7 @@ public sealed class AudienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_audience_is_kept_over_a_restart_and_holds_from_the_first_moment()
+    public async Task An_allow_list_is_enforced_from_the_first_moment_after_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-audience").FullName;
         try
@@ -120,7 +120,7 @@ public sealed class AudienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stored_audience_that_cannot_be_read_is_nobody()
+    public async Task An_unreadable_stored_allow_list_allows_no_peer()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-audience").FullName;
         try
@@ -142,7 +142,7 @@ public sealed class AudienceTests : IAsyncLifetime
 
     /// <summary>Private by default: what is forbidden, what sleeps and what is not here look the same to whoever asks.</summary>
     [Fact]
-    public async Task Whoever_probes_gets_the_same_answers_for_what_is_forbidden_dormant_and_unknown()
+    public async Task A_probing_peer_gets_the_same_answers_for_forbidden_dormant_and_unknown_objects()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Mesh = MeshNet.Quick }, LogProbe.Config);
         var shared = await MeshNet.NewSet(node, "shared");
@@ -186,7 +186,7 @@ public sealed class AudienceTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Audiences_are_read_back_and_nothing_else_is()
+    public void Allow_lists_round_trip_and_malformed_text_is_refused()
     {
         var hash = Gen.Choose(0, 1000).Select(i => ContentHash.Of(BitConverter.GetBytes(i)));
         Gen<Audience> audience = Gen.OneOf(

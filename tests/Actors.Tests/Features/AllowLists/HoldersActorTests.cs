@@ -13,7 +13,7 @@ public sealed class HoldersActorTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_holders_are_asked_for_again_when_the_question_was_lost_with_a_node()
+    public async Task The_permission_holders_are_queried_again_after_the_subscription_to_the_permissions_object_is_lost()
     {
         var (objects, team) = (Inbox.Create(_system), ContentHash.Of("team"u8));
         var holders = _system.ActorOf(HoldersActor.Props(ContentHash.Of("list"u8), new(team, "read"), _system.DeadLetters, objects.Receiver));

@@ -22,7 +22,7 @@ public sealed class AddingTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_is_stored_as_encrypted_bytes_and_is_there_after_a_restart()
+    public async Task An_attachment_is_stored_encrypted_and_can_be_read_after_a_restart()
     {
         byte[] bytes = Bytes((20 * PieceCodec.Bytes) + 1);
         await File.WriteAllBytesAsync(_store.Beside("Fern.JPG"), bytes);
@@ -45,7 +45,7 @@ public sealed class AddingTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Streams_of_every_kind_and_size_come_back()
+    public async Task Attachments_from_seekable_and_unseekable_streams_of_any_size_are_read_back_unchanged()
     {
         await using var node = await HhsNode.StartAsync(new());
         int[] sizes = [0, 0, 1, 32, PieceCodec.Bytes - 1, PieceCodec.Bytes, PieceCodec.Bytes + 1];
@@ -67,7 +67,7 @@ public sealed class AddingTests : IDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData("changed", RejectCode.InvalidOperation), InlineData("grown", RejectCode.InvalidOperation), InlineData("cut", RejectCode.InvalidOperation)]
     [InlineData("full", RejectCode.NotStored), InlineData("cancelled", null)]
-    public async Task Nothing_stays_of_a_file_that_could_not_be_added(string mishap, RejectCode? code)
+    public async Task A_failed_or_cancelled_attachment_leaves_nothing_in_the_store(string mishap, RejectCode? code)
     {
         var disk = new FaultyJournal { FullForNow = true };
         await using var node = await HhsNode.StartAsync(new HhsSettings { Store = disk });
@@ -100,7 +100,7 @@ public sealed class AddingTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Mistakes_are_refused_before_anything_is_read()
+    public async Task An_oversized_file_or_an_invalid_name_type_or_path_is_refused_and_nothing_is_stored()
     {
         await using var node = await HhsNode.StartAsync(new());
         var large = await Assert.ThrowsAsync<HhsException>(() => node.Attachments.AddAsync(new Overlong(), "film.mp4"));
@@ -114,7 +114,7 @@ public sealed class AddingTests : IDisposable
     }
 
     [Fact]
-    public void Pieces_go_to_the_journal_a_few_at_a_time_and_do_not_stay_in_memory()
+    public void Attachment_pieces_are_stored_in_small_batches_and_do_not_stay_in_memory()
     {
         var piece = AttachmentPayloads.Piece([1]);
         byte[] hash = Entry.Make(piece, Position.Empty).Header.PayloadHash.ToBytes();

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Tests.Attachments;
 public sealed class PieceCostTests
 {
     [Fact]
-    public void A_piece_held_as_bytes_is_the_same_literal_as_its_text()
+    public void An_attachment_piece_held_as_bytes_has_the_same_value_and_hash_as_its_Base64_form()
     {
         foreach (byte[] box in Boxes())
         {
@@ -30,7 +30,7 @@ public sealed class PieceCostTests
     }
 
     [Fact]
-    public void Pieces_are_packed_to_the_same_bytes_as_their_texts_and_come_back()
+    public void Attachment_pieces_held_as_bytes_are_packed_like_their_JSON_text_and_round_trip()
     {
         byte[][] boxes = [.. Boxes()];
         foreach (byte[][] together in boxes.Chunk(1).Concat(boxes.Chunk(3)))
@@ -47,7 +47,7 @@ public sealed class PieceCostTests
 
     // Replicas have to agree on this, whatever a later runtime's decoder lets pass.
     [Fact]
-    public void Only_the_one_spelling_of_bytes_counts_as_Base64()
+    public void Only_canonical_Base64_is_accepted_in_an_attachment_piece()
     {
         string[] ends = [""];
         for (int length = 1; length <= 5; length++) ends = [.. ends.SelectMany(end => "ABEQ/= \u0141".Select(digit => end + digit)).Append("")];
@@ -61,7 +61,7 @@ public sealed class PieceCostTests
     }
 
     [Fact]
-    public void A_piece_with_more_text_than_a_payload_may_have_is_refused()
+    public void An_attachment_piece_over_the_payload_size_limit_is_refused()
     {
         var message = Message(new(default, Position.Empty, PieceJson.Of(SampleFiles.Bytes(Limits.PayloadBytesMax / 4 * 3))), new());
         Assert.False(message.TryRead(out _, out _, out var why));
@@ -69,7 +69,7 @@ public sealed class PieceCostTests
     }
 
     [Fact]
-    public void A_piece_is_received_stored_and_sent_on_without_its_text()
+    public void An_attachment_piece_is_received_stored_and_forwarded_without_allocating_its_Base64_text()
     {
         byte[][] boxes = [.. SampleFiles.Bytes(8 * PieceCodec.EncryptedBytes).Chunk(PieceCodec.EncryptedBytes)];
         byte[] hashes = [.. boxes.SelectMany(box => CanonicalJson.Hash(Plain(box)).ToBytes())];

@@ -32,7 +32,7 @@ public sealed class ReadingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_stream_seeks_and_waits_for_pieces_that_are_still_coming()
+    public async Task An_attachment_stream_seeks_and_waits_for_pieces_that_have_not_arrived()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = Hang.Wait } });
         Assert.Equal(0, (await bob.Attachments.StatusAsync(_file)).Here);
@@ -58,7 +58,7 @@ public sealed class ReadingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reader_hears_that_nobody_has_the_rest_and_no_half_file_is_saved()
+    public async Task Reading_an_attachment_with_missing_pieces_times_out_and_saves_no_partial_file()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(50) } });
         Assert.Equal(RejectCode.TimedOut, (await Assert.ThrowsAsync<HhsException>(() => bob.Attachments.OpenAsync(_file))).Why.Code);
@@ -68,7 +68,7 @@ public sealed class ReadingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reference_that_does_not_fit_its_object_is_broken()
+    public async Task Reading_an_attachment_fails_if_its_reference_has_the_wrong_key_id_or_size()
     {
         (string Field, Literal Value)[] wrong =
         [
@@ -80,7 +80,7 @@ public sealed class ReadingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_replaces_no_file_and_stays_in_its_folder()
+    public async Task Saving_an_attachment_overwrites_no_file_and_stays_in_the_target_folder()
     {
         string folder = _folder.Beside("");
         await File.WriteAllTextAsync(_folder.Beside("fern.jpg"), "mine");

@@ -20,7 +20,7 @@ public sealed partial class ReferenceTests
     private sealed partial class AppJson : JsonSerializerContext;
 
     [Fact]
-    public void Its_JSON_is_the_same_under_every_policy_and_keeps_unknown_fields()
+    public void An_attachment_reference_has_the_same_JSON_under_every_naming_policy_and_keeps_unknown_fields()
     {
         Assert.True(Attachment.TryRead(Photo.ToLiteral().With("width", 640), out var later));
         foreach (var options in (JsonSerializerOptions[])[JsonSerializerOptions.Default, JsonSerializerOptions.Web, AppJson.Default.Options])
@@ -33,11 +33,11 @@ public sealed partial class ReferenceTests
     }
 
     [Fact]
-    public void It_is_printed_without_its_key() =>
+    public void ToString_of_an_attachment_omits_the_encryption_key() =>
         Assert.Contains("Photo = fern.jpg (2,483,120 bytes),", new Plant("Fern", Photo).ToString(), StringComparison.Ordinal);
 
     [Fact]
-    public void A_map_with_one_of_four_fields_amiss_is_an_ordinary_value()
+    public void JSON_with_a_missing_or_invalid_required_field_is_not_an_attachment_reference()
     {
         var map = Photo.ToLiteral();
         (string Field, Literal Value)[] wrong =
@@ -51,7 +51,7 @@ public sealed partial class ReferenceTests
     }
 
     [Fact]
-    public void References_are_found_at_any_depth_with_their_previews()
+    public void Attachment_references_and_their_previews_are_found_at_any_depth_of_a_value()
     {
         var value = Literal.Map.Of(("a", new Literal.Array(1, Literal.Map.Of(("b", Photo.ToLiteral())))), ("attachment", "none"));
         Assert.Equal([Photo, Small], Attachment.FindIn(value));
@@ -64,10 +64,11 @@ public sealed partial class ReferenceTests
     [InlineData("a/", "attachment"), InlineData("CON", "_CON"), InlineData("lpt1 .tar.gz", "_lpt1 .tar.gz"), InlineData("console.log", "console.log")]
     [InlineData("photo\u202egpj.exe", "photogpj.exe"), InlineData("a\u001b[2J\n.txt", "a_[2J_.txt"), InlineData("C:a.txt:b. ", "C_a.txt_b")]
     [InlineData("-rf", "rf")]
-    public void A_name_is_made_harmless(string name, string safe) => Assert.Equal(safe, Named(name).SafeName);
+    public void SafeName_removes_paths_control_characters_and_reserved_names_from_a_file_name(string name, string safe) =>
+        Assert.Equal(safe, Named(name).SafeName);
 
     [Fact]
-    public void A_long_name_fits_into_a_file_system_and_keeps_its_ending()
+    public void SafeName_shortens_a_long_file_name_and_keeps_its_extension()
     {
         string safe = Named(string.Concat(Enumerable.Repeat("🌿", 125)) + ".jpg").SafeName;
         Assert.EndsWith("🌿.jpg", safe, StringComparison.Ordinal);
@@ -78,11 +79,11 @@ public sealed partial class ReferenceTests
     [InlineData("image/jpeg", "image/jpeg"), InlineData("IMAGE/PNG", "image/png"), InlineData("audio/webm; codecs=opus", "audio/webm")]
     [InlineData("text/html", null), InlineData("image/svg+xml", null), InlineData("video/x+xml", null), InlineData("video/mp4,text/html", null)]
     [InlineData("audio/a\r\nb", null), InlineData("audio/", null), InlineData("application/pdf", null), InlineData(null, null)]
-    public void Only_pictures_sound_and_video_keep_their_type(string? type, string? safe) =>
+    public void SafeType_keeps_only_image_audio_and_video_media_types(string? type, string? safe) =>
         Assert.Equal(safe ?? "application/octet-stream", Named("a", type).SafeType);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task It_is_a_property_of_an_item_and_never_a_whole_one()
+    public async Task An_attachment_is_accepted_as_a_property_of_an_item_but_refused_as_a_whole_item()
     {
         await using var node = await HhsNode.StartAsync(new());
         var plants = await node.MapAsync<Plant>("plants");

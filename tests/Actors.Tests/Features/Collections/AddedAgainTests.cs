@@ -16,7 +16,7 @@ public sealed class AddedAgainTests : TwoNodes
     // Each count gives other hashes, by which concurrent writes are ranked.
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void An_offline_sale_is_taken_from_the_new_count_and_brings_back_no_property(bool isPrivate)
+    public void A_concurrent_decrement_applies_to_the_counter_of_an_item_that_was_added_again_and_restores_no_old_property(bool isPrivate)
     {
         var gent = Shops.Open(isPrivate);
         for (int count = 100; count < 108; count++)
@@ -32,7 +32,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact]
-    public void A_partial_copy_that_adds_an_item_again_writes_a_count()
+    public void A_counter_of_an_item_that_a_partial_copy_adds_again_includes_a_concurrent_decrement()
     {
         var gent = Shops.Open();
         var rome = gent.Another();
@@ -46,7 +46,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact]
-    public void A_new_item_settles_the_conflict_of_the_removed_one()
+    public void Adding_a_removed_item_again_clears_its_conflict()
     {
         var gent = Shops.Open();
         var rome = gent.Another();
@@ -60,7 +60,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact]
-    public void Undo_goes_back_through_the_new_item_to_the_removed_one()
+    public void Undoing_the_new_item_and_then_the_removal_restores_the_original_item()
     {
         var gent = Shops.Open();
         gent.Add(5);
@@ -73,7 +73,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_of_a_hundred_properties_leaves_none_behind()
+    public async Task An_item_that_is_added_again_has_none_of_the_100_properties_of_the_removed_item()
     {
         var map = await (await StartAsync()).MapAsync<Dictionary<string, bool>>("wide");
         await map.PutAsync("1", Enumerable.Range(0, 100).ToDictionary(i => $"{i}", _ => true));
@@ -83,7 +83,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_of_the_removed_item_changes_only_its_own_edits_in_the_new_one()
+    public async Task Saving_a_form_of_a_removed_item_changes_only_the_edited_properties_of_the_new_item()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 1));
@@ -95,7 +95,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_space_a_new_item_lacks_what_another_class_wrote_into_the_removed_one()
+    public async Task In_a_space_an_item_that_is_added_again_lacks_properties_that_another_class_wrote_before_the_removal()
     {
         var shop = await (await StartAsync()).Objects.CreateAsync<SpaceHandle>();
         var products = await shop.AddMapAsync<Product>("products");

@@ -12,7 +12,7 @@ public sealed class ChangesSinceTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_map_goes_on_from_a_stored_version_after_a_restart(bool isPrivate)
+    public async Task Changes_of_a_map_resume_from_a_stored_version_after_a_restart(bool isPrivate)
     {
         var folder = Directory.CreateTempSubdirectory("hhs-since-");
         try
@@ -47,7 +47,7 @@ public sealed class ChangesSinceTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_tells_what_has_moved_since()
+    public async Task Changes_of_a_list_since_a_version_report_a_moved_item()
     {
         var list = await (await StartAsync()).ListAsync<string>("steps");
         var keys = await list.AddRangeAsync(["mix", "bake"]);
@@ -58,7 +58,7 @@ public sealed class ChangesSinceTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_log_goes_on_from_a_version_with_a_hundred_tips()
+    public async Task Changes_of_a_log_resume_from_a_version_with_100_heads()
     {
         var log = await (await StartAsync()).LogAsync<int>("sales");
         var handle = (await log.LogAsync()).Object;
@@ -71,7 +71,7 @@ public sealed class ChangesSinceTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_damaged_version_and_that_of_another_map_are_refused()
+    public async Task A_malformed_version_and_a_version_of_another_map_are_refused()
     {
         var node = await StartAsync();
         var (map, other) = (await node.MapAsync<string>("todos"), await node.MapAsync<string>("other"));

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class ForeignItemTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_that_cannot_be_read_is_named_and_hides_no_other()
+    public async Task An_unreadable_item_is_reported_by_its_key_and_other_items_stay_readable()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         await todos.PutAsync("good", new("bread", false));
@@ -35,7 +35,7 @@ public sealed class ForeignItemTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_that_cannot_be_read_does_not_end_the_others()
+    public async Task An_unreadable_item_does_not_end_the_stream_of_changes()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         var record = await todos.RecordAsync();
@@ -52,7 +52,7 @@ public sealed class ForeignItemTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_versions_of_an_app_share_a_map()
+    public async Task Two_app_versions_with_different_item_classes_share_a_map_and_keep_unknown_properties()
     {
         var node = await StartAsync();
         var before = await node.MapAsync<Before>("todos");
@@ -74,7 +74,7 @@ public sealed class ForeignItemTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Numbers_and_texts_of_other_programs_are_read_as_what_the_property_is()
+    public async Task Numbers_and_strings_from_other_programs_are_converted_to_the_property_type()
     {
         var numbers = await (await StartAsync()).MapAsync<Numbers>("numbers");
         await (await numbers.RecordAsync()).SetAsync(("1/", true), ("1/Price", 1.5), ("1/Id", "9007199254740993"), ("1/When", "2026-12-18T10:00:00+02:00"), ("1/Kind", "Red"));

@@ -14,7 +14,7 @@ public sealed partial class FormTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Two_forms_of_one_version_merge_and_disagree_only_about_a_property_that_both_changed(bool isPrivate)
+    public async Task Two_forms_of_one_version_merge_and_conflict_only_on_a_property_that_both_changed(bool isPrivate)
     {
         var node = await StartAsync();
         var products = await node.MapAsync<Product>("products", isPrivate);
@@ -39,7 +39,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Every_read_has_the_version_which_only_writes_to_that_item_change_and_which_is_never_stored()
+    public async Task Every_read_returns_the_item_version_which_is_not_stored_and_changes_only_with_that_item()
     {
         var list = await (await StartAsync()).ListAsync<Product>("products");
         var products = list.Items;
@@ -64,7 +64,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_takes_no_additions_back_and_its_count_is_added_to_once()
+    public async Task Saving_a_form_keeps_concurrent_counter_additions_and_applies_them_only_once()
     {
         var stocks = await (await StartAsync()).MapAsync<Stocked>("stocks");
         Task Sell() => stocks.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
@@ -85,7 +85,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_count_of_a_renamed_counter_is_written_where_the_additions_are()
+    public async Task Setting_a_renamed_counter_writes_to_the_former_name_that_holds_the_additions()
     {
         var stocks = await (await StartAsync()).MapAsync<Renamed>("stocks");
         var record = await stocks.RecordAsync();
@@ -116,7 +116,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_outlives_a_restart_also_with_more_edits_than_one_operation_holds()
+    public async Task A_form_with_100_edits_can_be_saved_after_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-forms-").FullName;
         try
@@ -141,7 +141,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_brings_a_removed_item_back_with_what_others_had_changed()
+    public async Task Saving_a_form_restores_a_removed_item_with_the_changes_that_others_had_made()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 1));
@@ -157,7 +157,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Defaults_former_names_and_other_spellings_of_a_value_are_no_edits()
+    public async Task Saving_a_form_does_not_treat_defaults_former_names_or_equivalent_values_as_edits()
     {
         var node = await StartAsync();
         var offers = await node.MapAsync<Offer>("offers");
@@ -173,7 +173,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_text_that_is_no_version_of_the_item_is_refused_and_writes_nothing()
+    public async Task Saving_a_form_with_an_invalid_version_is_refused_and_writes_nothing()
     {
         var node = await StartAsync();
         var products = await node.MapAsync<Product>("products");
@@ -193,7 +193,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Forms_that_are_saved_at_once_lose_nothing_and_more_than_64_leave_no_version()
+    public async Task Forms_saved_in_parallel_keep_every_value_and_more_than_64_give_the_item_an_empty_version()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 0));
@@ -205,7 +205,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_member_who_came_after_the_items_last_write_saves_a_stale_form_in_a_private_map()
+    public async Task A_member_who_joined_a_private_map_after_the_last_write_of_an_item_can_save_a_stale_form()
     {
         var (anns, bobs) = (await StartAsync(), await StartAsync());
         var (ann, bob) = (await anns.MapAsync<Product>("products", isPrivate: true), await bobs.MapAsync<Product>("products", isPrivate: true));
@@ -231,7 +231,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_saves_a_form_unless_the_item_has_changed_and_the_whole_map_takes_its_versions()
+    public async Task A_partial_copy_saves_a_current_form_and_refuses_a_stale_one_which_the_full_copy_accepts()
     {
         var (whole, part) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
         await whole.PutAsync("pen", new("Pen", 1));
@@ -249,7 +249,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_changes_of_a_part_have_the_versions_that_it_reads_also_after_a_new_snapshot()
+    public async Task Changes_of_a_partial_copy_carry_the_same_item_versions_as_reads_after_a_new_snapshot()
     {
         var (whole, part) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
         await whole.PutAsync("pen", new("Pen", 1));
@@ -270,7 +270,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_without_a_type_removes_what_it_lacks_and_leaves_what_others_added()
+    public async Task Saving_an_untyped_form_removes_omitted_properties_and_keeps_those_that_others_added()
     {
         var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
         await notes.PutAsync("1", new() { ["a"] = 1, ["A"] = 1, ["b"] = 1 });
@@ -282,7 +282,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact]
-    public void A_version_is_filled_in_classes_and_by_a_source_generator()
+    public void The_Version_property_is_filled_in_plain_classes_and_with_source_generated_JSON()
     {
         var stored = new StoredItem("pen", true, Literal.Map.Of(("name", "Pen"))).WithVersion("v");
         var generated = new ItemSerializer<Product>(Generated.Default.Product);
@@ -292,7 +292,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact]
-    public void An_item_that_is_null_stays_unreadable_with_a_version()
+    public void A_null_item_stays_unreadable_when_it_has_a_version()
     {
         var format = new ItemSerializer<Product>();
         Assert.False(format.TryRead(new StoredItem("pen", true, (Literal.Map)ItemJson.Null).WithVersion("v"), out _, out _));
@@ -300,7 +300,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact]
-    public void A_version_that_could_not_be_filled_is_refused_by_its_name()
+    public void An_invalid_Version_property_is_refused_with_its_name()
     {
         Assert.Equal("Numbered.Version is a [Version], which must be a string", Refusal<Numbered>());
         Assert.Equal("Twice.Second is a [Version], which a type can have only once", Refusal<Twice>());

@@ -28,13 +28,13 @@ public sealed partial class GeneratedDefaultsTests : TwoNodes
     [InlineData("""{"All":[{"Text":"a"},{"Text":"b","Amount":0}],"ByName":{"x":{"Text":"c"}}}""")]
     [InlineData("""{"Shape":{"$type":"circle","Name":"c"},"Point":{"X":1}}""")]
     [InlineData("""{"Open":{"Text":"a","One":1,"Two":2}}""")]
-    public void Generated_code_reads_nested_items_as_reflection_does(string stored)
+    public void Source_generated_JSON_reads_nested_items_like_reflection(string stored)
     {
         Assert.Equal(Reread(stored, null), Reread(stored, DefaultsJson.Default.Outer));
     }
 
     [Fact]
-    public void Callbacks_run_before_and_after_the_stored_values_are_set()
+    public void Deserialization_callbacks_run_before_and_after_the_stored_values_are_set()
     {
         var item = new ItemSerializer<Watched>(DefaultsJson.Default.Watched).Read(Literal.Map.Of(("Text", "a"), ("First", 5)));
         Assert.Equal("before a 1 2, after a 5 2", item.Seen);

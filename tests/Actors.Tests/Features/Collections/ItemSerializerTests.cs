@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class ItemSerializerTests
 {
     [Fact]
-    public void Properties_of_every_ordinary_type_come_back_exactly()
+    public void Properties_of_all_common_types_round_trip_exactly()
     {
         var item = new Everything(
             long.MaxValue, ulong.MaxValue, 1.10m, 79228162514264337593543950335m, 0.1f, double.Epsilon, -0.0, double.NaN, Guid.Parse("5f0c8a8e-0d8b-4a57-9a9e-0f5bb7d3a001"),
@@ -24,21 +24,21 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void Numbers_that_a_double_keeps_stay_numbers()
+    public void Numbers_that_fit_a_double_exactly_are_stored_as_JSON_numbers()
     {
         var written = new ItemSerializer<Numbers>().Write("k", new(42, 0.5m, 1e300)).Properties;
         Assert.All((string[])["Count", "Half", "Large"], name => Assert.IsType<Literal.Number>(written[name]));
     }
 
     [Fact]
-    public void What_an_earlier_version_of_the_app_wrote_is_read()
+    public void An_item_written_by_an_earlier_version_of_its_class_is_read()
     {
         var stored = new ItemSerializer<Before>().Write("k", new("bread", 3, "gone"));
         Assert.Equal(new After("bread", 3) { Colour = "white" }, new ItemSerializer<After>().Read(stored));
     }
 
     [Fact]
-    public void A_context_of_the_source_generator_is_used()
+    public void An_item_round_trips_with_a_source_generated_JSON_context()
     {
         var format = new ItemSerializer<Generated>(GeneratedJson.Default.Generated);
         var item = new Generated(long.MaxValue, 1.10m, Note: null);
@@ -46,7 +46,7 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void Values_without_properties_are_items_too()
+    public void Primitive_values_arrays_and_empty_dictionaries_round_trip_as_items()
     {
         Assert.True(RoundTrip(true));
         Assert.False(RoundTrip(false));
@@ -64,7 +64,7 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void Reflection_and_a_source_generator_write_the_same()
+    public void Reflection_and_source_generated_JSON_write_the_same_properties()
     {
         var item = new Mixed(Colour.Red | Colour.Blue, (3, "three"), double.NaN, new() { [Colour.Red] = 1 });
         Assert.Equal(new ItemSerializer<Mixed>().Write("k", item).Properties, new ItemSerializer<Mixed>(GeneratedJson.Default.Mixed).Write("k", item).Properties);
@@ -72,7 +72,7 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void What_follows_from_other_properties_is_not_stored()
+    public void Computed_properties_are_not_stored()
     {
         var format = new ItemSerializer<Person>();
         var item = new Person { First = "Ann", Last = "Lee", Tags = { "a", "b" }, Friends = ["bob"] };
@@ -83,14 +83,14 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void Types_with_kinds_are_read_whatever_the_order_of_their_properties()
+    public void A_polymorphic_item_is_read_even_if_its_discriminator_is_not_the_first_property()
     {
         var format = new ItemSerializer<Shape>();
         Assert.Equal(new Circle(2) { Area = 12 }, format.Read(format.Write("k", new Circle(2) { Area = 12 })));
     }
 
     [Fact]
-    public void What_the_options_leave_out_is_written_as_absent()
+    public void A_property_that_the_JSON_options_omit_is_written_as_absent()
     {
         var options = new System.Text.Json.JsonSerializerOptions
         {
@@ -104,14 +104,14 @@ public sealed class ItemSerializerTests
     }
 
     [Fact]
-    public void An_item_without_properties_is_one()
+    public void An_item_without_properties_round_trips()
     {
         var format = new ItemSerializer<Empty>();
         Assert.Equal(new Empty(), format.Read(format.Write("k", new())));
     }
 
     [Fact]
-    public void What_cannot_be_kept_exactly_is_refused_by_its_name()
+    public void A_value_that_cannot_be_stored_exactly_is_refused_with_its_property_name()
     {
         Refuses("Secretive.Hidden", new Secretive(3));
         Refuses("Large.Number", new Large(BigInteger.One));

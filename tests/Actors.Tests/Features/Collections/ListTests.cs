@@ -30,7 +30,7 @@ public sealed class ListTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_work_on_a_list_while_apart_keep_all_they_did()
+    public async Task Concurrent_edits_of_a_list_on_two_devices_are_all_kept()
     {
         var ann = await (await StartAsync()).ListAsync<Step>("steps");
         var bob = await (await StartAsync()).ListAsync<Step>("steps");
@@ -54,7 +54,7 @@ public sealed class ListTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_joins_an_empty_list_adds_to_the_same()
+    public async Task Concurrent_additions_to_a_joined_empty_list_merge_without_interleaving()
     {
         var ann = await (await StartAsync()).ListAsync<string>("songs");
         var bob = await (await StartAsync()).ListAsync<string>("songs");
@@ -71,7 +71,7 @@ public sealed class ListTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_say_where_an_item_is()
+    public async Task List_changes_report_the_index_of_each_item()
     {
         var steps = await (await StartAsync()).ListAsync<Step>("steps");
         string bake = await steps.AddAsync(new("bake"));
@@ -94,7 +94,7 @@ public sealed class ListTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_can_be_put_in_order()
+    public async Task A_map_opened_as_a_list_can_be_reordered()
     {
         var node = await StartAsync();
         var map = await node.MapAsync<Step>("steps");
@@ -107,7 +107,7 @@ public sealed class ListTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Many_are_added_at_once_in_their_order()
+    public async Task AddRange_keeps_the_order_of_items_and_parallel_additions_are_all_kept()
     {
         var numbers = await (await StartAsync()).ListAsync<int>("numbers");
         await numbers.AddRangeAsync(Enumerable.Range(0, 3_000));

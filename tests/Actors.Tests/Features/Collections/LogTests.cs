@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class LogTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_appended_is_read_in_order()
+    public async Task Appended_items_are_read_in_order_and_an_oversized_item_is_refused()
     {
         var events = await (await StartAsync()).LogAsync<Event>("events");
         var first = await events.AppendAsync(new("opened", 1.10m));
@@ -20,7 +20,7 @@ public sealed class LogTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_joins_hears_all_and_an_item_that_cannot_be_read_says_so()
+    public async Task A_device_that_joins_a_log_receives_all_items_and_an_error_for_an_unreadable_one()
     {
         var ann = await (await StartAsync()).LogAsync<Event>("events");
         await ann.AppendAsync(new Event("opened", 1));

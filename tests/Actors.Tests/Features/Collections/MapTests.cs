@@ -26,7 +26,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_several_removals_of_an_item_at_once_one_says_that_it_was_there()
+    public async Task Only_one_of_several_parallel_removals_of_an_item_returns_true()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         await todos.PutAsync("milk", new("milk", false));
@@ -34,7 +34,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_change_different_properties_while_apart_keep_both()
+    public async Task Concurrent_changes_to_different_properties_of_an_item_are_both_kept()
     {
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
@@ -48,7 +48,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_change_one_property_disagree_until_somebody_settles_it()
+    public async Task Concurrent_changes_to_one_property_are_a_conflict_until_it_is_resolved()
     {
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
@@ -65,7 +65,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_changes_an_item_while_it_is_removed_brings_it_back_whole()
+    public async Task An_update_concurrent_with_a_removal_restores_the_whole_item()
     {
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
@@ -78,7 +78,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_made_anew_has_nothing_of_the_one_that_was_removed()
+    public async Task An_item_that_is_added_again_has_no_properties_of_the_removed_item()
     {
         var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
         await notes.PutAsync("1", new() { ["a"] = 1, ["b"] = 1 });
@@ -88,7 +88,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_dictionary_has_no_more_is_gone()
+    public async Task Keys_that_are_removed_from_a_dictionary_item_are_gone_after_an_update_or_put()
     {
         var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
         await notes.PutAsync("1", new() { ["a"] = 1, ["b"] = 1, ["c"] = 1 });
@@ -103,7 +103,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_are_told_as_they_come_from_here_and_elsewhere()
+    public async Task Subscribers_receive_local_and_remote_changes()
     {
         var (ann, bob) = await SharedAsync();
         await using var changes = bob.ChangesAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
@@ -118,7 +118,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_shows_the_items_hears_of_all_of_them_and_of_those_of_a_map_that_is_joined_later()
+    public async Task A_subscriber_with_withAll_receives_existing_items_also_of_a_map_that_is_joined_later()
     {
         var ann = await (await StartAsync()).MapAsync<Todo>("todos");
         await ann.PutAsync("1", new("bread", false));
@@ -134,7 +134,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task All_maps_of_a_name_are_the_joined_one_after_one_has_joined()
+    public async Task After_a_join_all_handles_with_that_name_refer_to_the_joined_map()
     {
         var ann = await (await StartAsync()).MapAsync<Todo>("todos");
         await ann.PutAsync("1", new("bread", false));
@@ -149,7 +149,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_joins_can_wait_until_all_is_here()
+    public async Task WhenSyncedAsync_after_a_join_waits_until_all_items_have_arrived()
     {
         var ann = await (await StartAsync()).MapAsync<Todo>("todos");
         for (int i = 0; i < 300; i++) await ann.PutAsync($"{i}", new($"todo {i}", false));
@@ -160,7 +160,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_there_already_is_not_written_again()
+    public async Task Writing_an_unchanged_item_adds_no_entry()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         var many = Enumerable.Range(0, 500).Select(i => KeyValuePair.Create($"{i}", new Todo($"todo {i}", false))).ToList();
@@ -177,7 +177,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_are_found_by_values_of_every_type()
+    public async Task WhereAsync_finds_items_by_decimal_date_enum_array_and_null_values()
     {
         var sales = await (await StartAsync()).MapAsync<Sale>("sales");
         var noon = new DateTimeOffset(2026, 12, 18, 12, 0, 0, TimeSpan.Zero);
@@ -193,7 +193,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_a_key_that_comes_twice_the_last_item_counts()
+    public async Task The_last_item_wins_when_a_batch_has_the_same_key_twice()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         await todos.PutAsync("1", new("old", false));
@@ -205,7 +205,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Many_who_write_at_once_all_count()
+    public async Task Parallel_updates_of_one_item_all_count_and_the_last_unawaited_put_wins()
     {
         var node = await StartAsync();
         var todos = await node.MapAsync<Counted>("counted");
@@ -225,7 +225,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Odd_keys_are_keys_and_what_is_none_is_refused()
+    public async Task Unusual_keys_are_accepted_and_empty_overlong_or_invalid_keys_are_refused()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         string[] odd = ["null", "a/b", "a/b/c", "a", "/", " ", "\0", "\"", "ключ", "🍞", new('x', 120)];
@@ -240,7 +240,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Large_items_take_several_operations_and_one_that_is_too_large_names_its_property()
+    public async Task Large_items_are_stored_and_an_oversized_property_is_refused_with_its_name()
     {
         var pages = await (await StartAsync()).MapAsync<Dictionary<string, string>>("pages");
         var large = Enumerable.Range(0, 100).ToDictionary(i => $"{i}", i => new string((char)('a' + (i % 26)), 60_000));
@@ -255,7 +255,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_name_means_the_same_map_after_a_restart_and_dials_who_invited()
+    public async Task A_joined_map_keeps_its_name_after_a_restart_and_syncs_with_the_inviter_again()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-map-").FullName;
         try
@@ -276,7 +276,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_is_here_is_no_change_after_a_restart()
+    public async Task Stored_items_are_not_reported_as_changes_after_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-map-").FullName;
         try
@@ -297,7 +297,7 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_is_not_given_up_for_an_invitation_while_it_has_items_nor_for_one_to_something_else()
+    public async Task Joining_is_refused_if_the_collection_has_items_or_the_invitation_is_invalid_or_for_another_type()
     {
         var ann = await StartAsync();
         var todos = await ann.MapAsync<Todo>("todos");

@@ -12,7 +12,7 @@ public sealed class NextPageTests : TwoNodes
     private sealed record Todo(string Text, DateOnly Due, decimal? Price, double Weight, DayOfWeek Day, DateTimeOffset At, Place? Place);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Pages_show_each_item_once_whatever_they_are_sorted_by()
+    public async Task Paging_with_After_returns_each_item_once_in_every_sort_order()
     {
         var todos = await FilledAsync();
         // Only the app can place an item that has a property in two spellings.
@@ -44,7 +44,7 @@ public sealed class NextPageTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_next_page_does_not_depend_on_what_has_become_of_the_last_item()
+    public async Task The_next_page_is_the_same_after_the_last_item_of_the_previous_page_is_removed()
     {
         var todos = await FilledAsync();
         var open = todos.OrderBy(todo => todo.Due).Take(20);

@@ -12,7 +12,7 @@ public sealed class PagesByNameTests : TwoNodes
     private sealed record Person(string Name, int Team = 0);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Pages_that_begin_after_the_last_name_show_each_name_once()
+    public async Task Paging_by_a_string_comparison_with_the_last_name_returns_each_name_once()
     {
         var people = await (await StartAsync()).MapAsync<Person>("people");
         await people.PutAsync(Names.ToDictionary(name => name, name => new Person(name)));
@@ -43,7 +43,7 @@ public sealed class PagesByNameTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_condition_that_asks_for_another_comparison_than_the_order_is_refused()
+    public async Task A_query_is_refused_if_its_condition_compares_strings_differently_from_its_sort_order()
     {
         var people = await (await StartAsync()).MapAsync<Person>("people");
         var comparison = StringComparison.CurrentCulture;

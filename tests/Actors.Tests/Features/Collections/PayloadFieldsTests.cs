@@ -7,7 +7,7 @@ public sealed class PayloadFieldsTests
 {
     [Theory]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public void Finds_each_field_that_is_a_map_in_the_text_of_any_payload(int seed)
+    public void TryFind_locates_each_field_whose_value_is_a_map_in_random_payloads(int seed)
     {
         var random = new Random(seed);
         for (int i = 0; i < 500; i++)
@@ -25,7 +25,7 @@ public sealed class PayloadFieldsTests
     }
 
     [Fact]
-    public void Takes_no_name_for_another_that_is_written_alike()
+    public void TryFind_does_not_confuse_a_field_name_with_its_escaped_form()
     {
         var payload = JsonText.Write(Literal.Map.Of(("fields", Literal.Map.Of((@"a\b", Literal.Map.Empty)))));
         Assert.True(new PayloadFields(payload).TryFind(@"a\b", out _));

@@ -11,16 +11,16 @@ public sealed class QueryPropertyTests : TwoNodes
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(1)]
-    public Task Answers_are_those_of_LINQ_over_all_items(int seed) => AnswersAsync(seed, rounds: 9);
+    public Task Random_queries_return_the_same_results_as_LINQ_over_all_items(int seed) => AnswersAsync(seed, rounds: 9);
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(2)]
-    public Task Live_answers_are_those_of_asking_anew_after_each_change(int seed) => LiveAsync(seed, changes: 40);
+    public Task Random_live_queries_match_LINQ_over_all_items_after_each_change(int seed) => LiveAsync(seed, changes: 40);
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public async Task The_same_holds_for_many_seeds()
+    public async Task Random_queries_and_live_queries_match_LINQ_for_many_seeds()
     {
         for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 6); seed++)
         {

@@ -17,7 +17,7 @@ public sealed partial class QueryTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_manuals_queries_answer(bool isPrivate)
+    public async Task The_query_examples_of_the_manual_return_the_expected_items(bool isPrivate)
     {
         var node = await StartAsync();
         var todos = await node.MapAsync<Todo>("todos", isPrivate);
@@ -54,7 +54,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact]
-    public void Comparisons_of_plain_properties_go_to_the_index_and_all_others_to_the_app()
+    public void Only_comparisons_of_plain_properties_use_the_index()
     {
         string? nobody = null;
         var filter = (Todo?)null;
@@ -86,7 +86,7 @@ public sealed partial class QueryTests : TwoNodes
     [Theory]
     [InlineData("{}", "Rank Kind Guarded Owner Due")]
     [InlineData("""{"Made":"2026-12-24","Kind":"bug","Rank":1,"rank":2,"Title":"a","Inner":{"null":true}}""", "Guarded Owner Due Made Title")]
-    public void The_object_judges_an_item_only_where_the_types_reading_is_certain(string item, string certain)
+    public void The_index_evaluates_a_property_only_if_its_deserialized_value_is_certain(string item, string certain)
     {
         var format = new ItemSerializer<Ticket>();
         (string Name, Expression<Func<Ticket, bool>> Condition)[] all =
@@ -101,7 +101,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Unreadable_items_and_those_that_the_app_rejects_take_no_places()
+    public async Task Skip_and_Take_do_not_count_unreadable_or_filtered_items()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         await (await todos.RecordAsync()).SetAsync([.. Enumerable.Range(0, 40).Select(i => ($"a{i}/", (Literal)Literal.Map.Of(("Owner", "ann"), ("Text", 1))))]);
@@ -113,14 +113,14 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact]
-    public void An_unreadable_item_with_a_stored_version_is_named_like_any_other()
+    public void An_unreadable_item_with_a_stored_Version_property_reports_the_invalid_value()
     {
         Assert.False(new ItemSerializer<Product>().TryRead(new StoredItem("pen", true, Literal.Map.Of(("Stock", "many"), ("Version", "1"))), out _, out string why));
         Assert.Contains("'many' is not a valid Int32", why, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Variables_are_read_at_each_run_and_null_meets_no_condition_that_would_throw()
+    public async Task Captured_variables_are_read_at_each_run_and_indexed_conditions_do_not_throw_on_null()
     {
         var node = await StartAsync();
         var tickets = await node.MapAsync<Ticket>("tickets");
@@ -140,7 +140,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Too_much_is_refused_by_name()
+    public async Task Queries_over_the_limits_or_with_invalid_arguments_are_refused()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         var most = Enumerable.Range(0, 64).Aggregate(todos.Skip(0), (query, i) => query.Where(todo => todo.Due != Day(i)));
@@ -158,7 +158,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_live_query_follows_a_joined_map_and_shows_sums_with_versions_that_can_be_saved()
+    public async Task A_live_query_follows_a_joined_map_and_returns_counter_totals_with_versions_that_can_be_saved()
     {
         var (ann, bob) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
         await ann.PutAsync("pen", new("Pen", 10));
@@ -184,7 +184,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_answers_with_the_items_that_it_has()
+    public async Task A_live_query_on_a_partial_copy_returns_only_the_items_of_that_copy()
     {
         var (whole, part) = (await (await StartAsync()).MapAsync<Todo>("todos"), await (await StartAsync()).MapAsync<Todo>("todos"));
         foreach (string key in (string[])["a", "b", "c", "d"]) await whole.PutAsync(key, new(key, "ann"));
@@ -200,7 +200,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_slow_reader_gets_the_latest_answer_and_a_stopped_node_ends_the_watch()
+    public async Task A_live_query_gives_a_slow_reader_the_latest_result_and_ends_when_the_node_stops()
     {
         var node = await StartAsync();
         var todos = await node.MapAsync<Todo>("todos");
@@ -213,7 +213,7 @@ public sealed partial class QueryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_apps_own_map_is_asked_for_all_items_and_keeps_its_LINQ()
+    public async Task Queries_work_on_a_fake_IReplicatedMap_and_do_not_hide_its_LINQ_methods()
     {
         var fake = new FakeMap();
         IReplicatedMap<Todo> todos = fake;

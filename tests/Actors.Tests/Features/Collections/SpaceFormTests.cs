@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class SpaceFormTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_requires_that_all_properties_are_as_in_a_form()
+    public async Task A_precondition_on_a_whole_item_holds_only_if_all_properties_equal_those_of_the_form()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();
@@ -32,7 +32,7 @@ public sealed class SpaceFormTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_that_another_program_wrote_is_as_the_form_that_was_read_of_it()
+    public async Task A_precondition_on_a_whole_item_holds_for_an_unchanged_item_that_another_program_wrote()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();
@@ -48,7 +48,7 @@ public sealed class SpaceFormTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Versions_are_filled_in_maps_of_spaces_and_in_logs_and_refused_in_lists_of_spaces()
+    public async Task The_Version_property_is_filled_in_maps_of_spaces_and_in_logs_but_refused_in_lists_of_spaces()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();

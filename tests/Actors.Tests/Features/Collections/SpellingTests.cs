@@ -15,7 +15,7 @@ public sealed class SpellingTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Two_releases_that_spell_names_differently_see_what_the_other_writes(bool webFirst)
+    public async Task App_versions_with_PascalCase_and_camelCase_property_names_see_the_writes_of_each_other(bool webFirst)
     {
         var node = await StartAsync();
         var first = await node.MapAsync("todos", webFirst ? Web : null);
@@ -32,7 +32,7 @@ public sealed class SpellingTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_two_spellings_that_are_stored_the_last_write_counts_and_both_are_written_from_then_on()
+    public async Task If_a_property_is_stored_in_two_casings_the_last_write_wins_and_updates_write_both()
     {
         var node = await StartAsync();
         var todos = await node.MapAsync<Todo>("todos");
@@ -51,7 +51,7 @@ public sealed class SpellingTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_reads_names_as_they_are_finds_them_as_they_were_written()
+    public async Task A_typed_update_keeps_the_stored_casing_of_a_property_for_untyped_readers()
     {
         var node = await StartAsync();
         var page = await node.MapAsync<Dictionary<string, int>>("counts");
@@ -67,7 +67,7 @@ public sealed class SpellingTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Names_that_somebody_tells_apart_stay_two()
+    public async Task Dictionary_keys_and_class_properties_that_differ_only_in_case_stay_separate()
     {
         var node = await StartAsync();
         var dictionaries = await node.MapAsync<Dictionary<string, int>>("dictionaries");
@@ -84,7 +84,7 @@ public sealed class SpellingTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Transactions_write_a_property_as_the_space_has_it_spelled()
+    public async Task Transactions_write_a_property_in_the_casing_that_is_already_stored()
     {
         var space = await (await StartAsync()).Objects.CreateAsync<SpaceHandle>();
         var typed = await space.AddMapAsync<Todo>("todos");

@@ -11,7 +11,7 @@ public sealed class StrictFormTests : TwoNodes
     [InlineData(/* isPrivate */ false, /* isAddedAgain */ false)]
     [InlineData(/* isPrivate */ true, /* isAddedAgain */ false)]
     [InlineData(/* isPrivate */ false, /* isAddedAgain */ true)]
-    public async Task A_change_between_the_comparison_and_the_write_is_noticed(bool isPrivate, bool isAddedAgain)
+    public async Task An_update_that_compares_the_version_notices_a_write_between_the_comparison_and_its_own_write(bool isPrivate, bool isAddedAgain)
     {
         var node = await StartAsync();
         Task<IReplicatedMap<Product>> OpenAsync() => node.MapAsync<Product>("products", isPrivate);

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class TypedMemberTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_of_several_members_change_together_or_not_at_all()
+    public async Task A_transaction_changes_a_typed_map_list_and_log_together_or_not_at_all()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();
@@ -34,7 +34,7 @@ public sealed class TypedMemberTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_put_writes_what_differs_and_takes_out_of_a_dictionary_what_it_lacks()
+    public async Task A_put_in_a_transaction_replaces_a_dictionary_item_and_leaves_other_items_unchanged()
     {
         await using var node = await HhsNode.StartAsync(new());
         var space = await node.Objects.CreateAsync<SpaceHandle>();
@@ -48,7 +48,7 @@ public sealed class TypedMemberTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Conditions_compare_decimals_and_moments_by_value_and_texts_as_they_are()
+    public async Task Preconditions_compare_decimals_and_timestamps_by_value_and_strings_exactly()
     {
         await using var node = await HhsNode.StartAsync(new());
         var bank = await node.Objects.CreateAsync<SpaceHandle>();

@@ -18,7 +18,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _net.DisposeAsync();
 
     [Fact]
-    public async Task Nodes_that_know_nobody_find_each_other_by_what_a_source_says()
+    public async Task Nodes_without_configured_peers_find_each_other_through_a_discovery_source()
     {
         var directory = new Directory();
         var one = await Start("one", directory);
@@ -31,7 +31,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_second_object_is_asked_for_on_the_connection_that_is_there()
+    public async Task A_second_object_syncs_over_the_existing_connection()
     {
         var directory = new Directory();
         var one = await Start("one", directory);
@@ -46,7 +46,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_connection_made_for_one_object_names_no_other()
+    public async Task A_connection_made_for_one_object_does_not_reveal_other_objects()
     {
         // Each says so in its log as soon as it is asked for one object that it does not have.
         HhsSettings Telling(HhsSettings settings) => settings with { Mesh = MeshNet.Quick with { DeclinedTopicsMax = 1 } };
@@ -67,7 +67,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Candidates_that_cannot_be_reached_or_are_somebody_else_cost_nothing_but_a_dial()
+    public async Task Unreachable_or_wrong_candidates_do_not_prevent_syncing_with_a_valid_one()
     {
         var directory = new Directory();
         var one = await Start("one", directory);
@@ -80,7 +80,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Sources_of_the_next_priority_are_asked_when_those_before_name_too_few()
+    public async Task A_discovery_source_of_lower_priority_is_asked_when_the_first_finds_too_few_peers()
     {
         Directory near = new(), far = new();
         var one = await Start("one", new Directory());
@@ -94,7 +94,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Enough_peers_are_connected_and_no_more_are_dialled()
+    public async Task Discovery_connects_only_to_the_target_number_of_peers()
     {
         var directory = new Directory();
         var many = new List<HhsNode>();
@@ -110,7 +110,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lost_peer_is_replaced()
+    public async Task Discovery_replaces_a_lost_peer_with_another()
     {
         var directory = new Directory();
         var first = await Start("first", new Directory());
@@ -127,7 +127,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_passive_object_is_not_looked_for_and_lets_in_whoever_dials()
+    public async Task A_passive_object_is_not_searched_for_but_syncs_with_a_peer_that_dials_in()
     {
         var directory = new Directory();
         var one = await Start("one", new Directory());
@@ -158,7 +158,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Sources_are_told_all_that_is_carried_and_what_is_not_any_more()
+    public async Task Discovery_sources_are_told_all_active_objects_and_no_dormant_ones()
     {
         var directory = new Directory();
         var node = await Start("node", directory);
@@ -171,7 +171,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
 
     /// <summary>A source may say what it likes: of one answer so many candidates are taken as a topic has room for.</summary>
     [Fact]
-    public async Task Of_one_answer_no_more_candidates_are_taken_than_are_remembered()
+    public async Task No_more_than_CandidatesMax_candidates_of_one_discovery_answer_are_dialled()
     {
         var transport = new DialRecorder();
         var settings = new HhsSettings

@@ -18,7 +18,7 @@ public sealed class CopiedSecretTests
     [InlineData("register")]
     [InlineData("set")]
     [InlineData("text")]
-    public void A_copy_lacks_what_was_overwritten_or_removed(string type)
+    public void No_entry_of_a_copied_object_contains_an_overwritten_or_removed_value(string type)
     {
         var source = Device.Of(TypeRegistry.BuiltIn.Descriptions.Single(one => one.Name == type).Create(new(type)));
         ObjectMessages.Do[] operations = type switch
@@ -53,7 +53,7 @@ public sealed class CopiedSecretTests
     [Theory]
     [InlineData("Pin", "pin")]
     [InlineData("pin", "Pin")]
-    public void A_copy_of_a_map_lacks_a_value_that_was_overwritten_in_another_spelling(string old, string current)
+    public void A_copy_of_a_map_lacks_a_value_that_was_overwritten_under_another_casing_of_the_property_name(string old, string current)
     {
         _map.Write(Put("ann", (old, Secret)), Put("bob", ("Name", "Bob")), Put("bob", (old, Secret)));
         _map.Write(new ObjectMessages.Do("set", $"ann/{current}", "none"), new ObjectMessages.Do("set", $"bob/{current}", "none"));
@@ -69,7 +69,7 @@ public sealed class CopiedSecretTests
     }
 
     [Fact]
-    public void A_copy_of_a_map_keeps_two_spellings_that_one_write_has_given_different_values()
+    public void A_copy_of_a_map_keeps_properties_that_differ_only_in_case_if_one_write_set_both()
     {
         _map.Write(Put("added", ("a", 1), ("A", 2), ("Pin", Secret)), Put("added", ("a", 3), ("A", 2), ("Pin", "none")));
         _map.Write(Put("changed", ("Name", "Bob")), Put("changed", ("a", 1), ("A", 2)));
@@ -77,7 +77,7 @@ public sealed class CopiedSecretTests
     }
 
     [Fact]
-    public void A_plain_record_that_looks_like_a_map_keeps_all_its_fields()
+    public void A_copy_of_a_record_that_looks_like_a_map_keeps_all_its_fields()
     {
         _map.Write(new ObjectMessages.Do("set", "docs/", true), new ObjectMessages.Do("set", "src/main", Secret));
         _map.Write(new ObjectMessages.Do("set", "src/main", "kept"));
@@ -94,7 +94,7 @@ public sealed class CopiedSecretTests
     }
 
     [Fact]
-    public void A_copy_has_an_item_that_was_changed_and_removed_at_the_same_time()
+    public void A_copy_of_a_map_keeps_an_item_that_was_concurrently_changed_and_removed()
     {
         // Hashes decide which write of a field is shown, so several items are needed to get both orders.
         string[] keys = [.. Enumerable.Range(0, 16).Select(i => $"key{i}")];
@@ -108,7 +108,7 @@ public sealed class CopiedSecretTests
     }
 
     [Fact]
-    public void A_plain_record_keeps_fields_with_slashes()
+    public void A_copy_of_a_record_keeps_fields_with_slashes_in_their_names()
     {
         _map.Write(new ObjectMessages.Do("set", "docs/", Secret), new ObjectMessages.Do("set", "docs/a", 1), new ObjectMessages.Do("set", "text/html", 2));
         _map.Write(new ObjectMessages.Do("remove", "docs/"));

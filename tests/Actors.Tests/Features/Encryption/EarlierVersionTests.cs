@@ -28,7 +28,7 @@ public sealed class EarlierVersionTests
     }
 
     [Fact]
-    public void Who_has_not_heard_of_a_removal_cannot_give_the_key_to_who_was_removed()
+    public void A_write_at_an_earlier_version_does_not_make_another_device_give_the_new_key_to_a_removed_member()
     {
         _carol.Hear(_ann.Log);
         _dave.Hear(_ann.Log);

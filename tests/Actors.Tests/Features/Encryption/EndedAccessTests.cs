@@ -33,7 +33,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void Members_have_their_rights_and_a_stranger_has_none()
+    public void The_status_shows_the_access_right_of_each_member_and_none_for_a_stranger()
     {
         var eve = New();
         _ann.Write(new LinkMessages.SendAway(_bob.Person.ToString()));
@@ -43,7 +43,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_removed_member_keeps_the_last_version_with_the_late_text_and_is_told_why_writes_are_refused()
+    public void A_removed_member_still_reads_its_last_version_with_its_own_late_writes_and_is_told_why_writes_are_refused()
     {
         RemoveBobWhileBobWrites();
         Assert.Equal(("Ann. Bob.", "Ann. Later."), (_bob.Text, _ann.Text));
@@ -55,7 +55,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void The_late_text_is_shown_in_whatever_order_the_entries_are_fetched_again()
+    public void A_removed_member_sees_its_own_late_writes_when_the_entries_are_fetched_again_in_another_order()
     {
         RemoveBobWhileBobWrites();
         var again = _bob.Emptied(_create);
@@ -64,7 +64,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void Subscribers_hear_nothing_of_a_removal_and_get_the_state_of_the_members_when_access_is_back()
+    public void Subscribers_of_a_removed_member_get_no_change_until_access_returns_and_then_get_the_current_text()
     {
         string shown = _bob.Text;
         var subscribers = new Subscribers<int>(NoForeignObjects.Instance, (_, change) => shown = Applied(shown, change));
@@ -83,7 +83,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void After_a_second_removal_the_last_version_is_that_of_the_second_membership()
+    public void A_member_who_is_removed_a_second_time_keeps_the_last_version_of_the_second_membership()
     {
         RemoveBobWhileBobWrites();
         _ann.Write(new MemberMessages.LetIn(_bob.Card, Right.Write));
@@ -95,7 +95,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_text_that_an_owner_has_brought_back_is_not_only_here_any_more()
+    public void A_late_write_that_the_owner_restores_no_longer_counts_as_local_only_for_the_removed_member()
     {
         var removal = RemoveBobWhileBobWrites();
         Assert.Equal(1, _bob.Status.OnlyHere);
@@ -105,7 +105,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_removed_device_is_told_that_its_own_person_has_removed_it()
+    public void The_status_of_a_revoked_device_says_that_its_own_user_revoked_it()
     {
         var person = new MemberSecret(_bob.Phrase);
         _ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
@@ -116,7 +116,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_guest_whose_invitation_was_closed_meanwhile_is_told_so_and_keeps_the_text()
+    public void A_guest_whose_invitation_was_revoked_concurrently_is_told_so_and_keeps_the_text()
     {
         var (guest, link, seed) = (New(), SecretKey.Generate(SystemRandom.Instance), new byte[SecretKey.SeedBytes]);
         link.CopySeedTo(seed);
@@ -136,7 +136,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_app_hears_of_its_removal_and_copies_what_it_had()
+    public async Task A_removed_member_is_notified_by_AccessChangesAsync_and_can_still_copy_the_object()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });

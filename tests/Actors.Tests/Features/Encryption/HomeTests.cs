@@ -20,7 +20,7 @@ public sealed class HomeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void The_words_alone_lead_to_the_home_that_the_page_shows()
+    public void The_recovery_phrase_alone_determines_the_home_object_of_the_published_test_vector()
     {
         var person = SecretKey.FromSeed([.. Enumerable.Range(1, 32).Select(i => (byte)i)]);
         var create = HomeFirstEntries.Create(new(person));
@@ -34,7 +34,7 @@ public sealed class HomeTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_new_device_updates_a_copy_from_before_its_user_was_a_member()
+    public async Task Adding_a_device_updates_its_copy_of_an_object_from_before_its_user_became_a_member()
     {
         await using var devices = new Devices();
         await using var laptop = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -55,7 +55,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_the_last_device_is_lost_the_words_bring_back_everything_from_a_relay()
+    public async Task After_all_devices_are_lost_the_recovery_phrase_restores_all_private_objects_from_a_relay()
     {
         await using var relay = await HhsNode.StartAsync(Relaying);
         var connected = new HhsSettings { Peers = [relay.Address()] };
@@ -95,7 +95,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_device_reads_nothing_that_comes_in_objects_that_only_another_one_has()
+    public async Task A_revoked_device_cannot_read_new_writes_in_an_object_that_the_revoking_device_does_not_have()
     {
         await using var laptop = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         var connected = new HhsSettings { Peers = [laptop.Address()] };
@@ -126,7 +126,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_has_nothing_private_has_no_home()
+    public async Task The_home_object_is_created_only_with_the_first_private_object()
     {
         await using var node = await HhsNode.StartAsync(new());
         await node.Objects.CreateAsync<TextHandle>();

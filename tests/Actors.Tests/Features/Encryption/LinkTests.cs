@@ -12,7 +12,7 @@ public sealed class LinkTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_has_an_invitation_that_lets_in_reads_and_writes_at_once_and_the_next_one_does_not()
+    public async Task A_single_use_access_invitation_lets_the_first_guest_read_and_write_and_refuses_the_second()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
@@ -38,7 +38,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_is_enough_to_come_in_and_a_reader_writes_nothing()
+    public async Task A_guest_joins_through_a_relay_alone_and_cannot_write_with_a_read_invitation()
     {
         await using var relay = await HhsNode.StartAsync(Listening);
         string invitation;
@@ -58,7 +58,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_closes_the_links_that_this_person_has_opened_or_came_by()
+    public async Task Removing_a_member_revokes_the_invitations_that_the_member_created_or_used()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(Listening);
@@ -80,7 +80,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_comes_by_a_link_that_is_closed_meanwhile_is_told_when_he_hears_of_it()
+    public async Task A_guest_who_used_a_concurrently_revoked_invitation_loses_membership_after_syncing()
     {
         await using var relay = await HhsNode.StartAsync(Listening);
         await using var ann = await HhsNode.StartAsync(Listening with { Peers = [relay.Address()] });
@@ -103,7 +103,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_is_joined_at_once_and_in_as_soon_as_a_peer_is_there()
+    public async Task A_private_map_that_joins_by_an_access_invitation_can_be_read_and_written()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
@@ -122,7 +122,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_that_was_joined_by_a_closed_link_says_so_until_a_new_one_lets_in()
+    public async Task A_map_joined_by_a_revoked_invitation_fails_with_the_reason_until_a_new_invitation_is_used()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
@@ -139,7 +139,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_link_is_closed_when_its_time_is_over_and_a_peer_is_there()
+    public async Task An_expired_access_invitation_is_revoked_only_after_syncing_with_a_peer()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         var hers = (await ann.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel)).Object;

@@ -17,7 +17,7 @@ public sealed class ManyPrivateTipsTests
     private static readonly SecretKey Identity = SecretKey.Generate(SystemRandom.Instance);
 
     [Fact]
-    public void Whoever_writes_names_some_and_soon_all_are_together()
+    public void Writes_to_a_private_object_with_too_many_heads_merge_them_in_several_steps()
     {
         var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);
@@ -37,7 +37,7 @@ public sealed class ManyPrivateTipsTests
     }
 
     [Fact]
-    public void Whoever_writes_names_who_was_removed_before_anything_else()
+    public void A_write_to_a_private_object_with_too_many_heads_is_always_based_on_a_member_removal()
     {
         var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);

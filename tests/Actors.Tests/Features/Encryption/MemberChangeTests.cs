@@ -31,7 +31,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_key_of_a_device_removes_its_person_and_any_other_key_is_refused_as_what_it_is()
+    public async Task RemoveMember_accepts_a_device_key_and_keys_of_the_wrong_kind_are_refused_with_the_reason()
     {
         await _diary.AddMemberAsync(_bob.CardText, cancel: Cancel);
         var link = (await _ann.OpenLinkAsync(Id, ForOne)).KeyId;
@@ -56,7 +56,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     [InlineData("card")]
     [InlineData("key")]
     [InlineData("undo")]
-    public async Task A_phone_that_was_removed_in_another_object_stays_out_when_its_person_comes_back(string by)
+    public async Task A_device_revoked_in_another_object_stays_locked_out_when_its_user_is_added_again(string by)
     {
         var phone = await StartAsync(_bob);
         var other = (await _ann.Node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;
@@ -83,7 +83,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Late_texts_come_back_by_the_entry_that_the_removal_answered_and_their_writer_reads_nothing_new()
+    public async Task Restoring_the_late_writes_of_a_removed_member_shows_them_without_giving_access_to_new_writes()
     {
         await _diary.AddMemberAsync(_bob.CardText, cancel: Cancel);
         await _bob.HearAsync(Id, _ann);
@@ -110,7 +110,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_who_came_too_late_is_listed_and_let_in_by_the_key_with_the_right_of_the_invitation()
+    public async Task A_guest_of_a_revoked_invitation_is_listed_and_can_be_added_with_the_right_of_that_invitation()
     {
         var eve = await StartAsync();
         var link = await _ann.OpenLinkAsync(Id, ForOne);
@@ -129,7 +129,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_guests_of_an_invitation_for_Bob_are_extra_and_neither_is_Bob()
+    public async Task Two_guests_of_a_named_single_use_invitation_are_both_marked_as_extra_and_get_no_name()
     {
         var eve = await StartAsync();
         var link = await _ann.OpenLinkAsync(Id, ForOne with { For = "Bob" });
@@ -143,7 +143,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_guest_of_an_invitation_for_Bob_is_Bob_at_once_and_in_every_object_once_it_is_closed()
+    public async Task The_guest_of_a_named_invitation_gets_that_name_at_once_and_in_all_objects_after_the_invitation_closes()
     {
         await _bob.ComeInAsync(Id, await _ann.OpenLinkAsync(Id, ForOne with { For = "Bob" }), _ann);
         await _ann.HearAsync(Id, _bob);

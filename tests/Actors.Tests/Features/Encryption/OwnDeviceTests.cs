@@ -17,7 +17,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _devices.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_key_that_is_none_of_your_devices_is_refused_with_whose_it_is()
+    public async Task RemoveDevice_refuses_a_key_that_is_not_a_device_of_the_user_and_says_whose_key_it_is()
     {
         var laptop = await _devices.NewAsync();
         var diary = await TextAsync(laptop, "diary", "zebras");
@@ -40,7 +40,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_phone_that_came_by_an_invitation_before_it_got_the_phrase_is_removed_by_its_nodes_key()
+    public async Task A_device_that_joined_as_a_guest_before_it_got_the_recovery_phrase_can_be_revoked_by_its_node_key()
     {
         HhsNode laptop = await _devices.NewAsync(), phone = await _devices.NewAsync();
         var diary = await TextAsync(laptop, "diary", "zebras");
@@ -67,7 +67,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Late_texts_of_a_lost_device_are_counted_and_the_phrase_opens_them()
+    public async Task Unreadable_late_writes_of_a_lost_device_are_counted_and_become_readable_with_the_recovery_phrase()
     {
         HhsNode lost = await _devices.NewAsync(), phone = await _devices.NewAsync();
         var diary = await TextAsync(lost, "diary", "zebras");
@@ -89,7 +89,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_that_leaves_the_device_reading_an_object_says_so()
+    public async Task RemoveDevice_reports_an_error_if_the_device_can_still_read_an_object_as_another_member()
     {
         HhsNode laptop = await _devices.NewAsync(), bob = await _devices.NewAsync();
         await TextAsync(laptop, "diary", "zebras");
@@ -107,7 +107,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stolen_device_cannot_take_another_one_along_when_it_is_removed()
+    public async Task A_stolen_device_cannot_cause_another_device_to_be_revoked_along_with_it()
     {
         var laptop = await _devices.NewAsync();
         var diary = await TextAsync(laptop, "diary", "zebras");
@@ -122,7 +122,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_phone_that_is_found_comes_back_by_a_new_key_and_the_thiefs_copy_stays_out()
+    public async Task A_revoked_device_is_added_again_with_a_new_key_and_a_copy_of_its_old_key_stays_locked_out()
     {
         var laptop = await _devices.NewAsync();
         var diary = await TextAsync(laptop, "diary", "zebras");
@@ -152,7 +152,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Devices_begin_with_names_of_their_own_and_no_name_is_given_twice()
+    public async Task Devices_get_distinct_default_names_and_duplicate_or_invalid_names_are_refused()
     {
         var laptop = await _devices.NewAsync();
         await TextAsync(laptop, "diary", "zebras");
@@ -168,7 +168,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_serving_node_fetches_what_your_devices_name_but_not_what_was_dropped_or_a_thief_has_added()
+    public async Task A_node_fetches_new_private_objects_of_its_user_but_not_dropped_ones_or_those_added_by_a_revoked_device()
     {
         await using var phone = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var laptop = await HhsNode.StartAsync(new());
@@ -210,7 +210,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_app_opens_the_collection_that_another_device_has_made_under_that_name()
+    public async Task Opening_a_private_map_by_name_finds_the_map_that_another_device_of_the_user_created()
     {
         var phone = await _devices.NewAsync();
         await TextAsync(phone, "diary", "zebras");

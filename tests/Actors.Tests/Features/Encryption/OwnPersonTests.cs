@@ -11,7 +11,7 @@ public sealed class OwnPersonTests
     private static readonly SecretKey Person = SecretKey.FromSeed([.. Enumerable.Range(0, 32).Select(i => (byte)i)]);
 
     [Fact]
-    public void The_words_are_24_and_lead_back_to_the_person()
+    public void A_recovery_phrase_has_24_words_and_parses_back_to_the_same_key()
     {
         var words = RecoveryPhraseWords.Write(Person);
         Assert.Equal(24, words.Count);
@@ -20,7 +20,7 @@ public sealed class OwnPersonTests
     }
 
     [Fact]
-    public void Mistyped_words_are_told_and_never_another_person()
+    public void A_mistyped_recovery_phrase_is_refused_with_the_reason()
     {
         string[] words = [.. RecoveryPhraseWords.Write(Person)];
         Assert.Contains("word 3", Why([words[0], words[1], "xxxx", .. words[3..]]), StringComparison.Ordinal);
@@ -32,7 +32,7 @@ public sealed class OwnPersonTests
     }
 
     [Fact]
-    public void The_words_are_on_the_device_until_somebody_has_written_them_down()
+    public void The_recovery_phrase_is_stored_encrypted_on_the_device_until_it_is_erased()
     {
         var journal = new MemoryJournal();
         var own = new DeviceUser(journal, SecretKey.Generate(SystemRandom.Instance));

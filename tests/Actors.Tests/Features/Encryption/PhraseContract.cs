@@ -32,7 +32,7 @@ public abstract class PhraseContract : IDisposable
     }
 
     [Fact]
-    public void A_new_phrase_is_in_two_halves_until_it_is_written_down()
+    public void A_new_recovery_phrase_is_split_between_store_and_key_file_until_it_is_erased()
     {
         var own = new DeviceUser(Store, Identity);
         var person = own.GetOrCreate().Card.Person;
@@ -53,7 +53,7 @@ public abstract class PhraseContract : IDisposable
     [InlineData(/* wasForgotten */ true, /* hasKeyFile */ true)]
     [InlineData(/* wasForgotten */ false, /* hasKeyFile */ false)]
     [InlineData(/* wasForgotten */ true, /* hasKeyFile */ false)]
-    public void A_phrase_that_an_older_release_stored_is_gone_wherever_opening_and_forgetting_are_stopped(bool wasForgotten, bool hasKeyFile)
+    public void A_recovery_phrase_stored_by_an_older_release_can_be_erased_after_a_crash_at_any_step(bool wasForgotten, bool hasKeyFile)
     {
         Store.RecoveryKey = hasKeyFile ? _key : null;
         for (var stop = new Stop(0); ; stop = new(stop.Writes + 1))
@@ -76,7 +76,7 @@ public abstract class PhraseContract : IDisposable
     }
 
     [Fact]
-    public void A_new_phrase_is_whole_or_gone_wherever_forgetting_is_stopped()
+    public void A_recovery_phrase_is_intact_or_fully_erased_after_a_crash_at_any_step_of_erasing()
     {
         for (var stop = new Stop(0); ; stop = new(stop.Writes + 1))
         {

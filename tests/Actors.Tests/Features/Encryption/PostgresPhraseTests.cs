@@ -27,10 +27,10 @@ public sealed class PostgresPhraseTests(SharedPostgres shared) : PhraseContract
     }
 
     [Fact]
-    public void Two_nodes_that_first_need_a_person_at_once_make_one() => AssertOnePersonForTwoNodes();
+    public void Two_nodes_that_create_the_user_at_the_same_time_end_up_with_one_recovery_phrase() => AssertOnePersonForTwoNodes();
 
     [Fact]
-    public void The_cleaning_stays_owed_while_a_transaction_can_see_the_old_row()
+    public void Erasing_the_recovery_phrase_stays_pending_while_a_transaction_can_see_the_old_row()
     {
         using var connection = new NpgsqlConnection(shared.Server.ConnectionString + ";Pooling=false");
         connection.Open();
@@ -46,7 +46,7 @@ public sealed class PostgresPhraseTests(SharedPostgres shared) : PhraseContract
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_node_has_the_phrase_after_a_restart_with_or_without_a_data_folder(bool hasFolder)
+    public async Task A_node_keeps_its_recovery_phrase_across_a_restart_with_or_without_a_data_folder(bool hasFolder)
     {
         using var scratch = new ScratchStore();
         var settings = new HhsSettings

@@ -18,7 +18,7 @@ public sealed class PrivateHandlesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_type_is_written_and_read_and_nobody_else_opens_it()
+    public async Task Private_objects_of_each_type_are_written_and_read_and_their_entries_contain_no_plaintext()
     {
         await using var node = await HhsNode.StartAsync(new());
         var set = await node.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel);
@@ -53,7 +53,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_is_let_in_hears_of_all_at_once_and_comes_back_after_he_was_sent_away()
+    public async Task An_added_member_reads_earlier_writes_and_a_removed_member_reads_new_ones_only_after_being_added_again()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
@@ -89,7 +89,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_writes_on_what_was_shown_before_a_removal_is_not_read_by_who_was_removed()
+    public async Task A_removed_member_cannot_read_a_write_made_at_a_version_from_before_the_removal()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
@@ -112,7 +112,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Twenty_four_words_bring_everything_to_another_device_until_it_is_lost()
+    public async Task The_recovery_phrase_gives_another_device_access_until_that_device_is_revoked()
     {
         await using var laptop = await HhsNode.StartAsync(Listening);
         await using var phone = await HhsNode.StartAsync(new() { Peers = [laptop.Address()] });
@@ -138,7 +138,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Words_that_nobody_has_written_down_are_not_lost_with_another_persons()
+    public async Task Switching_to_another_recovery_phrase_is_refused_while_the_current_one_is_in_use_and_not_written_down()
     {
         await using var node = await HhsNode.StartAsync(new());
         string other = string.Join(' ', Actors.Private.RecoveryPhraseWords.Write(SecretKey.Generate(SystemRandom.Instance)));
@@ -153,7 +153,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_cannot_be_private_or_has_no_members_is_refused()
+    public async Task Unsupported_private_types_and_invalid_member_operations_are_refused()
     {
         await using var node = await HhsNode.StartAsync(new());
         foreach (var create in (Literal.Map[])[SpacePayloads.Create(new() { Seed = "s", Creators = [node.PublicKey] }), SetPayloads.Create(new SetOptions { Seed = "s" })])
@@ -176,7 +176,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_collection_is_made_once_and_joined_by_an_invitation()
+    public async Task A_private_map_joined_by_an_invitation_is_readable_after_its_user_is_added_as_a_member()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
@@ -203,7 +203,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Nobody_writes_into_an_open_object_that_he_takes_for_a_private_one()
+    public async Task A_private_handle_refuses_to_open_or_write_an_unencrypted_object()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         var open = await ann.MapAsync<string>("open", cancel: Cancel);

@@ -30,7 +30,7 @@ public sealed class SqlitePhraseTests : PhraseContract
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_node_cleans_the_store_of_an_older_release_when_it_starts(bool isOpenedByTheHost)
+    public async Task A_starting_node_removes_the_traces_of_a_recovery_phrase_that_an_older_release_stored(bool isOpenedByTheHost)
     {
         var traces = Released(isForgotten: false);
         var settings = new HhsSettings { DataDirectory = Folder, Identity = Identity, Store = isOpenedByTheHost ? Open() : null };
@@ -51,7 +51,7 @@ public sealed class SqlitePhraseTests : PhraseContract
 
     [Fact]
     [Trait("Category", "Long")]
-    public void A_cleaning_that_a_reader_holds_up_is_told_and_done_at_the_next_opening()
+    public void Erasing_a_recovery_phrase_that_a_reader_blocks_is_reported_and_finished_at_the_next_opening()
     {
         var traces = Released(isForgotten: true);
         using (var journal = Open())
@@ -71,7 +71,7 @@ public sealed class SqlitePhraseTests : PhraseContract
     }
 
     [Fact]
-    public void A_backup_has_no_phrase_even_of_a_store_that_only_an_older_release_has_opened()
+    public void A_backup_contains_no_recovery_phrase_even_if_an_older_release_wrote_the_store()
     {
         var traces = Released(isForgotten: false);
         var report = SqliteBackup.Write(_scratch.Path, _scratch.Beside("copy.db"), TestContext.Current.CancellationToken);
@@ -86,7 +86,7 @@ public sealed class SqlitePhraseTests : PhraseContract
     [InlineData(31)]
     [InlineData(32)]
     [InlineData(10_000)]
-    public void A_damaged_key_file_costs_the_phrase_and_nothing_else(int length)
+    public void A_damaged_key_file_loses_only_the_recovery_phrase(int length)
     {
         using var journal = Open();
         var own = new DeviceUser(journal, Identity);
@@ -105,7 +105,7 @@ public sealed class SqlitePhraseTests : PhraseContract
     }
 
     [Fact]
-    public void A_new_identity_gets_a_card_of_its_own_and_the_old_one_finds_its_person_again()
+    public void A_new_device_identity_gets_its_own_user_and_the_old_identity_keeps_its_user()
     {
         using var journal = Open();
         var next = SecretKey.Generate(SystemRandom.Instance);

@@ -13,7 +13,7 @@ public sealed class UndoTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task An_owner_sees_what_comes_back_and_goes_and_then_undoes_it()
+    public async Task An_owner_can_preview_and_undo_the_member_changes_of_a_manager()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
@@ -43,7 +43,7 @@ public sealed class UndoTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whom_a_manager_has_shut_out_after_he_was_removed_is_shown_and_comes_back_by_an_undo()
+    public async Task A_member_locked_out_by_a_concurrently_removed_manager_is_listed_and_restored_by_an_undo()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()], Mesh = new() { RedialMin = TimeSpan.FromMilliseconds(20), RedialMax = TimeSpan.FromMilliseconds(200) } });

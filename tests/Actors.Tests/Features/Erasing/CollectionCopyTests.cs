@@ -23,7 +23,7 @@ public sealed class CollectionCopyTests : IDisposable
     public void Dispose() => _journal.Dispose();
 
     [Fact]
-    public void A_map_loses_overwritten_values_removed_items_and_other_fields_and_keeps_the_sum_of_concurrent_additions()
+    public void A_copy_of_a_map_omits_old_values_removed_items_and_other_fields_and_keeps_counter_totals()
     {
         var map = Create(RecordPayloads.Create("old"));
         Write(map, new RecordMessages.Set(("a/", Literal.Map.Of(("", 0), ("name", "erased"), ("stock", 10)))));
@@ -49,7 +49,7 @@ public sealed class CollectionCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_list_keeps_its_order()
+    public void A_copy_of_a_list_keeps_its_order()
     {
         var list = Create(RecordPayloads.Create("old"));
         string[] keys = ["erased", .. Enumerable.Range(0, 600).Select(i => $"{i}")];
@@ -60,7 +60,7 @@ public sealed class CollectionCopyTests : IDisposable
 
     [Theory]
     [InlineData(0), InlineData(30_000)]
-    public void A_text_loses_its_deleted_characters(int repeats)
+    public void A_copy_of_a_text_omits_deleted_characters(int repeats)
     {
         var text = Create(TextPayloads.Create("old"));
         string kept = string.Concat(Enumerable.Repeat("a🙂", repeats));
@@ -70,7 +70,7 @@ public sealed class CollectionCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_log_keeps_equal_records_and_names_the_last_entries_of_each_writer_that_took_effect()
+    public void A_copy_of_a_log_keeps_equal_records_and_reports_the_last_accepted_entries_of_each_writer()
     {
         using var log = new GatedLog();
         log.Restart(checks: (_, _, _) => null);
@@ -90,7 +90,7 @@ public sealed class CollectionCopyTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_copied_from_a_part_of_the_log_or_from_a_dropped_object()
+    public void Copying_is_refused_if_entries_are_missing_from_the_store_or_the_object_was_dropped()
     {
         var map = Create(RecordPayloads.Create("old"));
         Write(map, Put("erased", ("n", 1)));

@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Login;
 public sealed class FreezeTests
 {
     [Fact]
-    public void The_final_version_has_the_approved_writes_and_not_the_one_that_is_being_checked()
+    public void A_frozen_object_includes_the_approved_writes_but_not_the_write_that_is_being_checked()
     {
         using var log = new GatedLog();
         var chain = log.Chain(Ann, "approved", "being checked");

@@ -30,7 +30,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     [InlineData("Ann", /* isPrivate */ false, /* isNested */ false)]
     [InlineData("Ann", /* isPrivate */ true, /* isNested */ false)]
     [InlineData("Ann", /* isPrivate */ false, /* isNested */ true)]
-    public async Task A_large_removal_is_a_change_of_its_own_and_so_is_its_undo(string by, bool isPrivate, bool isNested)
+    public async Task A_large_deletion_and_its_revert_are_each_a_separate_change_in_the_history(string by, bool isPrivate, bool isNested)
     {
         var text = await TextAsync(isPrivate, isNested);
         await TypeAsync(text, 0, "Ann", Sentence);
@@ -45,7 +45,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
-    public async Task Corrections_are_part_of_the_typing_and_a_key_that_is_held_down_is_one_removal(bool isNested)
+    public async Task Small_corrections_belong_to_the_typing_change_and_a_held_delete_key_is_one_separate_change(bool isNested)
     {
         var text = await TextAsync(isPrivate: false, isNested);
         await TypeAsync(text, 0, "Ann", "a misspelled phrase" + Sentence);
@@ -58,7 +58,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData("map"), InlineData("items"), InlineData("list"), InlineData("set")]
-    public async Task Three_items_are_a_large_removal_and_one_is_not(string kind)
+    public async Task Removing_three_items_is_a_separate_change_in_the_history_but_removing_one_is_not(string kind)
     {
         var (handle, add, remove) = await CollectionAsync(kind);
         foreach (string key in (string[])["a", "b", "c", "d"]) await add(key);
@@ -75,7 +75,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_version_before_another_writer_removes_one_item_is_listed()
+    public async Task Removing_one_item_of_another_writer_is_a_separate_change_in_the_history()
     {
         var (handle, add, remove) = await CollectionAsync("map");
         await AsAsync(0, "Ann", () => add("minutes"));
@@ -84,7 +84,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_script_is_one_removal_while_another_writes_and_an_earlier_removal_is_no_part_of_it()
+    public async Task Rapid_removals_are_one_change_despite_an_interleaved_write_and_exclude_an_earlier_removal()
     {
         var (handle, add, remove) = await CollectionAsync("set");
         for (int i = 0; i < 9; i++) await AsAsync(0, "Ann", () => add($"{i}"));
@@ -98,7 +98,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_end_of_an_hour_does_not_part_what_a_script_writes()
+    public async Task The_one_hour_limit_of_a_change_does_not_split_rapid_consecutive_writes()
     {
         var text = await TextAsync();
         for (int minute = 0; minute < 60; minute += 4) await TypeAsync(text, minute * Minute, "Ann", "x");
@@ -109,7 +109,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
 
     // A century ahead is yet to come, also for the reader.
     [Theory(Timeout = Hang.Test), InlineData(-400), InlineData(30), InlineData(36_500)]
-    public async Task A_wrong_clock_hides_no_pause_and_gives_no_other_writer_a_wrong_time(double daysAhead)
+    public async Task A_writer_with_a_wrong_clock_does_not_merge_changes_or_alter_the_times_of_other_writers(double daysAhead)
     {
         var text = await TextAsync();
         for (int day = 0; day < 2; day++)
@@ -124,7 +124,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_who_write_together_make_one_change_although_their_clocks_differ()
+    public async Task Alternating_writes_of_two_people_are_grouped_into_one_change_although_their_clocks_differ()
     {
         var text = await TextAsync();
         for (int minute = 0; minute < 10; minute++)
@@ -136,7 +136,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_times_another_writer_and_a_large_removal_begin_a_change()
+    public async Task Without_timestamps_a_new_writer_or_a_large_deletion_begins_a_new_change()
     {
         await using var node = await HhsNode.StartAsync(new() { Times = false });
         var text = await node.Objects.CreateAsync<TextHandle>();
@@ -146,7 +146,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restore_that_brings_back_and_removes_is_one_change()
+    public async Task A_restore_that_both_inserts_and_deletes_is_one_change()
     {
         var text = await TextAsync();
         var first = await text.InsertAsync(0, "Agenda");
@@ -157,7 +157,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_of_more_entries_than_a_page_has_is_undone_whole()
+    public async Task A_removal_with_more_entries_than_a_history_page_is_reverted_completely()
     {
         const int Count = 10_050;
         var record = await _node.Objects.CreateAsync<RecordHandle>();
@@ -172,7 +172,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData(1), InlineData(4), InlineData(9), InlineData(15)]
-    public async Task The_end_of_a_page_parts_no_change_also_where_an_old_write_has_come_last(int size)
+    public async Task History_paging_splits_no_change_even_if_an_old_write_arrived_last(int size)
     {
         var text = await TextAsync();
         for (int i = 0; i < 18; i++) await TypeAsync(text, (1 + (i / 6)) * Day, "Ann", "a");
@@ -187,7 +187,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     [InlineData(/* isRestore */ false, /* isNested */ false)]
     [InlineData(/* isRestore */ false, /* isNested */ true)]
     [InlineData(/* isRestore */ true, /* isNested */ false)]
-    public async Task Two_who_take_back_a_deletion_on_one_version_have_it_once_and_the_history_names_both(bool isRestore, bool isNested)
+    public async Task Two_concurrent_undos_of_a_deletion_restore_the_text_once_and_the_history_names_both_writers(bool isRestore, bool isNested)
     {
         var text = await TextAsync(isPrivate: false, isNested);
         foreach (string word in (string[])["bake", "mix, ", "🍞 cut, "]) await TypeAsync(text, 0, "Ann", word);
@@ -210,7 +210,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_private_object_two_undos_bring_two_copies_and_the_revert_of_one_leaves_one()
+    public async Task In_a_private_text_two_concurrent_undos_restore_the_text_twice_and_reverting_one_leaves_one_copy()
     {
         var text = await TextAsync(isPrivate: true);
         await TypeAsync(text, 0, "Ann", "abc");

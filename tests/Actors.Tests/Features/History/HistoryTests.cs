@@ -57,7 +57,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_is_never_before_what_it_stands_on_and_one_without_a_true_time_borrows_none()
+    public async Task History_lists_a_write_after_its_predecessors_and_shows_no_time_for_a_missing_or_future_timestamp()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await TypeAsync(text, minute: 20, name: null, index: 0, "a");
@@ -70,7 +70,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_that_comes_late_has_its_place_by_its_time()
+    public async Task A_write_that_arrives_late_is_placed_in_the_history_by_its_time()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         var first = await TypeAsync(text, minute: 0, name: null, index: 0, "a");
@@ -82,7 +82,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_that_is_named_by_an_entry_leaves_out_what_was_added_to_it_since()
+    public async Task FindChange_returns_the_change_up_to_the_given_entry_without_later_writes()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await TypeAsync(text, minute: 0, name: null, index: 0, "a");
@@ -95,7 +95,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_from_a_private_object_is_no_change_and_moves_none()
+    public async Task Removing_a_member_of_a_private_object_does_not_appear_in_or_alter_the_history()
     {
         await using var bob = await HhsNode.StartAsync(new());
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate: true));
@@ -127,7 +127,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_outermost_operation_of_ours_has_the_one_stamp()
+    public async Task A_write_to_a_nested_object_has_exactly_one_timestamp()
     {
         var record = await _node.Objects.CreateAsync<RecordHandle>();
         var inRecord = await record.AddNestedAsync("n", CounterPayloads.Create("n"));
@@ -142,7 +142,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_run_of_writes_shares_a_mark_and_equal_writes_on_one_version_in_one_millisecond_all_count()
+    public async Task Consecutive_writes_share_a_mark_and_equal_writes_in_the_same_millisecond_all_count()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 3; i++) await counter.Object.ApplyAsync(new CounterMessages.Increment(1));
@@ -155,7 +155,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_key_is_told_where_writes_are_signed()
+    public async Task History_reports_the_key_of_the_writer_for_signed_writes()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>();
         await space.AddCounterAsync("stock");
@@ -167,7 +167,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Settings_give_a_name_and_keep_times_back()
+    public async Task Settings_set_the_writer_name_and_turn_off_timestamps()
     {
         await using var node = await HhsNode.StartAsync(HhsSettings.FromConfig("hhs { name = \"J. Doe\\u001b[2J\", times = off }"));
         var counter = await node.Objects.CreateAsync<CounterHandle>();
@@ -183,7 +183,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [InlineData(/* isPrivate */ false, /* isNested */ true)]
     [InlineData(/* isPrivate */ true, /* isNested */ false)]
     [InlineData(/* isPrivate */ true, /* isNested */ true)]
-    public async Task The_changes_of_a_random_history_lead_from_nothing_to_the_text_in_pages_of_any_size(bool isPrivate, bool isNested)
+    public async Task Replaying_the_changes_of_a_random_history_rebuilds_the_text_at_any_page_size(bool isPrivate, bool isNested)
     {
         for (int seed = 0; seed < 2; seed++) await CheckRandomAsync(seed, isPrivate, isNested);
     }
@@ -193,13 +193,13 @@ public sealed class HistoryTests : IAsyncLifetime
     [InlineData(/* isPrivate */ false, /* isNested */ true)]
     [InlineData(/* isPrivate */ true, /* isNested */ false)]
     [InlineData(/* isPrivate */ true, /* isNested */ true)]
-    public async Task So_do_those_of_many_seeds(bool isPrivate, bool isNested)
+    public async Task Replaying_the_changes_of_a_random_history_rebuilds_the_text_for_many_seeds(bool isPrivate, bool isNested)
     {
         for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 10); seed++) await CheckRandomAsync(seed, isPrivate, isNested);
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_answer_is_bounded_where_many_wrote_side_by_side()
+    public async Task A_history_page_has_a_bounded_size_with_many_concurrent_writes()
     {
         var counter = (await _node.Objects.CreateAsync<CounterHandle>()).Object;
         var writes = Enumerable.Range(0, 500).Select(i => new ObjectMessages.At([counter.Id], new ObjectMessages.Marked(

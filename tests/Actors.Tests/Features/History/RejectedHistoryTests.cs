@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tests.History;
 public sealed class RejectedHistoryTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_beside_the_loss_of_the_permission_is_left_out()
+    public async Task History_omits_a_write_that_was_concurrent_with_the_revocation_of_its_permission()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
         var caps = await ann.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
@@ -27,7 +27,7 @@ public sealed class RejectedHistoryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_beside_the_loss_of_the_right_in_a_private_object_is_left_out()
+    public async Task History_of_a_private_object_omits_a_write_that_was_concurrent_with_the_loss_of_write_access()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
         var jobs = (await ann.Objects.CreateAsync<RecordHandle>(isPrivate: true)).Object;
@@ -41,7 +41,7 @@ public sealed class RejectedHistoryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_that_was_rolled_back_is_left_out()
+    public async Task History_omits_a_transaction_that_was_rolled_back()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
         var space = await ann.Objects.CreateAsync<SpaceHandle>();

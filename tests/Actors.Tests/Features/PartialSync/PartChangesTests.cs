@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Parts;
 public sealed class PartChangesTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Who_watches_a_part_hears_what_a_new_base_has_changed_also_where_few_may_write()
+    public async Task A_subscriber_of_a_partial_copy_is_notified_of_changes_in_a_new_snapshot_of_a_text_with_permissions()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var team = await whole.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
@@ -34,7 +34,7 @@ public sealed class PartChangesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_of_a_text_that_is_longer_than_one_insert_is_reported()
+    public async Task A_partial_copy_reports_a_text_change_that_is_longer_than_one_insert()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var text = await whole.Objects.CreateAsync<TextHandle>();

@@ -33,7 +33,7 @@ public sealed class PartMachineTests
     }
 
     [Fact]
-    public void Questions_wait_for_a_state_and_are_asked_again_once_the_part_stands_on_it()
+    public void Requests_to_a_partial_copy_wait_for_the_first_snapshot_and_are_then_retried()
     {
         Begin("all");
         Part.Submit(ObjectProtocol.Open.Instance, "ann");
@@ -48,7 +48,7 @@ public sealed class PartMachineTests
     }
 
     [Fact]
-    public void A_write_goes_to_peers_then_its_writer_and_the_subscribers_hear()
+    public void A_write_to_a_partial_copy_is_sent_to_peers_before_the_writer_and_subscribers_are_notified()
     {
         Begin("all");
         Connect();
@@ -59,7 +59,7 @@ public sealed class PartMachineTests
     }
 
     [Fact]
-    public void A_write_waits_while_the_whole_object_takes_over()
+    public void A_write_waits_while_a_full_copy_replaces_the_partial_copy()
     {
         Begin("all");
         Connect();
@@ -71,7 +71,7 @@ public sealed class PartMachineTests
     }
 
     [Fact]
-    public void A_part_that_the_type_does_not_have_is_given_up_and_its_askers_hear_why()
+    public void A_selection_that_the_type_does_not_support_ends_the_partial_copy_and_refuses_waiting_requests()
     {
         Begin("field name");
         Part.Submit(ObjectProtocol.Open.Instance, "ann");

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Parts;
 public sealed class PartSelectionTests
 {
     [Fact]
-    public void Every_built_in_type_has_a_part_but_those_that_say_who_may_do_what()
+    public void All_built_in_types_except_permissions_and_spaces_support_partial_copies()
     {
         var whole = new PartTerms([PartSelection.All], []);
         foreach (string typeId in (string[])["counter", "growset", "log", "record", "register", "sequence", "set", "text"]) Assert.Null(whole.CheckType($"hhs-actors/{typeId}_v1"));
@@ -15,7 +15,7 @@ public sealed class PartSelectionTests
     }
 
     [Fact]
-    public void Every_description_is_found_by_both_its_names()
+    public void Each_built_in_type_is_found_by_its_name_and_its_short_name()
     {
         Assert.Equal(["capabilities", "counter", "growset", "list", "log", "record", "register", "set", "space", "text"], TypeRegistry.BuiltIn.Descriptions.Select(type => type.Name));
         Assert.All(TypeRegistry.BuiltIn.Descriptions, type => Assert.True(type.IsCalled(type.Name) && type.IsCalled(type.ShortName)));

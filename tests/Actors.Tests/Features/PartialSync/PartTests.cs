@@ -10,7 +10,7 @@ public sealed class PartTests
     private sealed record Page(string Title);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_of_a_log_is_read_written_and_kept_up()
+    public async Task A_partial_copy_of_a_log_is_read_written_and_kept_in_sync()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var log = await whole.Objects.CreateAsync<LogHandle>();
@@ -32,7 +32,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Part_of_a_map_and_a_log_of_an_apps_own_type_is_joined_by_invitation()
+    public async Task Partial_copies_of_a_typed_map_and_a_typed_log_are_joined_by_invitation()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
@@ -57,7 +57,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_set_is_shared_out_by_the_hashes_of_its_elements()
+    public async Task A_partial_copy_of_a_set_holds_only_the_elements_in_its_hash_range()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var set = await whole.Objects.CreateAsync<SetHandle>();
@@ -76,7 +76,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_is_opened_by_its_state_comes_to_be_whole()
+    public async Task An_object_opened_from_a_snapshot_becomes_a_full_copy_and_keeps_its_writes()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var counter = await whole.Objects.CreateAsync<CounterHandle>();
@@ -93,7 +93,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Another_part_of_the_same_object_is_here_when_it_was_taken()
+    public async Task Taking_another_selection_of_the_same_object_returns_the_newly_selected_fields()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var record = await whole.Objects.CreateAsync<RecordHandle>();
@@ -106,7 +106,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_part_of_a_map_goes_on_offline_and_after_a_restart()
+    public async Task A_partial_copy_of_a_map_is_edited_offline_after_a_restart_and_syncs_later()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-part").FullName;
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
@@ -134,7 +134,7 @@ public sealed class PartTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Lines_and_long_lists_are_in_a_part_as_they_were_written()
+    public async Task A_partial_copy_keeps_multiline_values_and_very_large_lists_unchanged()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
@@ -152,7 +152,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_that_somebody_has_driven_up_can_be_taken()
+    public async Task A_partial_copy_of_a_counter_beyond_the_range_of_long_has_the_same_value()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });

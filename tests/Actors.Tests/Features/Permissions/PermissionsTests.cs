@@ -20,7 +20,7 @@ public sealed class PermissionsTests
     };
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_whoever_holds_the_capability_can_write_and_a_revocation_reaches_everybody()
+    public async Task Only_a_peer_with_the_permission_can_write_and_a_revocation_reaches_that_peer()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
@@ -47,7 +47,7 @@ public sealed class PermissionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_reserved_name_of_the_creators_is_refused_for_a_capability()
+    public async Task The_reserved_name_creator_is_refused_for_a_permission()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
@@ -59,7 +59,7 @@ public sealed class PermissionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_permissioned_set_reads_the_same_after_its_node_was_started_again()
+    public async Task A_set_with_permissions_has_the_same_contents_after_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try
@@ -87,7 +87,7 @@ public sealed class PermissionsTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_question_waits_for_a_capability_object_that_takes_its_time()
+    public async Task A_read_waits_for_a_permissions_object_that_arrives_late()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [Loopback] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [alice.Address()] });
@@ -105,7 +105,7 @@ public sealed class PermissionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_listens_hears_of_nested_sets_that_have_permissions()
+    public async Task A_subscriber_is_notified_of_added_nested_sets_that_have_permissions()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
@@ -118,7 +118,7 @@ public sealed class PermissionsTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Whoever_asks_a_set_whose_capability_object_nobody_has_is_told_so()
+    public async Task Reading_a_set_fails_with_the_reason_if_no_peer_has_its_permissions_object()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings { Objects = new() { FetchTimeout = TimeSpan.FromSeconds(1) } });
         var caps = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });

@@ -20,7 +20,7 @@ public sealed class PresenceTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_passes_presence_on_while_the_object_sleeps_and_has_no_actor_for_it_before()
+    public async Task A_relay_forwards_presence_of_a_passivated_object_and_starts_its_presence_actor_only_when_needed()
     {
         var relaying = Listening with
         {
@@ -70,7 +70,7 @@ public sealed class PresenceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_members_read_presence_and_a_removed_one_reads_nothing_new()
+    public async Task Only_members_read_presence_of_a_private_object_and_a_removed_member_reads_no_new_presence()
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         var guest = Patient with { Peers = [relay.Address()] };
@@ -108,7 +108,7 @@ public sealed class PresenceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_that_an_object_is_no_longer_offered_to_hears_no_more_of_it()
+    public async Task A_peer_that_is_removed_from_the_allow_list_receives_no_more_presence()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(Patient with { Peers = [ann.Address()] });
@@ -129,7 +129,7 @@ public sealed class PresenceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Unawaited_calls_count_in_their_order_a_refused_one_changes_nothing_and_watching_ends_with_the_node()
+    public async Task Unawaited_presence_updates_apply_in_order_an_oversized_one_is_refused_and_watching_ends_with_the_node()
     {
         var node = await HhsNode.StartAsync(new() { IsOffline = true });
         var diary = (await node.Objects.CreateAsync<TextHandle>(isPrivate: true, cancel: Cancel)).Object;

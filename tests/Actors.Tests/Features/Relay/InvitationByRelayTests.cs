@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Relay;
 public sealed class InvitationByRelayTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Guests_come_by_the_relay_when_the_app_is_gone()
+    public async Task Guests_join_through_the_relay_after_the_inviting_app_has_stopped()
     {
         await using var relay = await HhsNode.StartAsync(Patient with { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         string toList, toDiary;
@@ -31,7 +31,7 @@ public sealed class InvitationByRelayTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_without_the_object_is_not_named()
+    public async Task An_invitation_names_only_peers_that_have_the_object()
     {
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var phone = await HhsNode.StartAsync(new() { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(200) } }, "akka.loglevel = OFF");

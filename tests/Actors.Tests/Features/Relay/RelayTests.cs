@@ -46,7 +46,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_that_are_never_online_at_once_write_one_object_whose_type_the_relay_does_not_know()
+    public async Task Two_devices_that_are_never_online_together_sync_through_a_relay_that_does_not_know_the_object_type()
     {
         var relay = await Start(types: None);
         ContentHash id;
@@ -70,7 +70,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_its_operator_deletes_is_hosted_no_more()
+    public async Task A_relay_stops_hosting_an_object_that_its_operator_deletes()
     {
         var relay = await Start(types: None);
         ContentHash id;
@@ -86,7 +86,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_operation_against_the_rules_of_a_known_type_gets_no_further_than_the_relay()
+    public async Task A_relay_does_not_forward_an_invalid_operation_of_a_known_type()
     {
         var relay = await Start(listen: "ws://127.0.0.1:0");
         var log = new LogProbe(relay.System);
@@ -104,7 +104,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_key_has_no_more_hosted_than_its_share_before_and_after_a_restart()
+    public async Task A_relay_enforces_the_object_quota_per_key_before_and_after_a_restart()
     {
         string folder = Path.Combine(_folders, "relay");
         var settings = new RelaySettings { Quotas = new() { ObjectsPerKeyMax = 2 } };
@@ -132,7 +132,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_stranger_cannot_tell_a_relay_from_a_node_that_is_none()
+    public async Task A_peer_that_is_not_allowed_cannot_distinguish_a_relay_from_an_ordinary_node()
     {
         var alice = MeshNet.NewKey();
         var relay = await Start(new() { Allow = [alice.KeyId] }, listen: "ws://127.0.0.1:0");
@@ -156,7 +156,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_flood_of_interests_in_invented_ids_is_bounded_and_leaves_nothing_behind()
+    public async Task A_flood_of_requests_for_nonexistent_objects_stays_within_the_relay_quota_and_leaves_no_records()
     {
         var relay = await Start(new() { FetchesPerKeyMax = 8, Quotas = new() { ObjectsMax = 40, ObjectsPerKeyMax = 15 } }, listen: "ws://127.0.0.1:0", fetchTimeout: TimeSpan.FromMilliseconds(200));
         await Task.WhenAll(Enumerable.Range(0, 8).Select(async flooder =>
@@ -181,7 +181,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_nobody_uses_is_dropped_and_can_come_back()
+    public async Task A_relay_drops_an_unused_object_after_the_retention_time_and_hosts_it_again_on_request()
     {
         var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
         var alice = await Client(relay);
@@ -206,7 +206,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_home_of_lost_devices_outlasts_what_nobody_uses()
+    public async Task A_relay_keeps_the_home_object_of_a_user_longer_than_other_unused_objects()
     {
         var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
         ContentHash diary, home;
@@ -227,7 +227,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_fetch_that_the_relays_end_has_cut_short_is_begun_again_and_leaves_nothing_if_nobody_has_the_object()
+    public async Task A_relay_resumes_an_interrupted_fetch_and_removes_its_record_if_no_peer_has_the_object()
     {
         var (journal, id, owner) = (new MemoryJournal(), ContentHash.Of("asked for"u8), MeshNet.NewKey().KeyId);
         journal.PutSetting($"relay/{id}", System.Text.Encoding.UTF8.GetBytes($"{owner} 1700000000"));
@@ -243,7 +243,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_that_grows_too_large_is_carried_no_more_and_others_are()
+    public async Task A_relay_stops_syncing_an_object_over_the_size_quota_and_keeps_syncing_others()
     {
         var relay = await Start(new() { Quotas = new() { ObjectBytesMax = 20_000 } });
         using var inbox = Inbox.Create(relay.System);
@@ -263,7 +263,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_relay_keeps_the_home_and_the_smallest_objects_and_the_device_hears_of_the_others()
+    public async Task A_full_relay_hosts_the_home_object_and_the_smallest_objects_and_tells_the_device_which_it_refused()
     {
         var sets = new List<ContentHash>();
         ContentHash diary, home;
@@ -301,7 +301,7 @@ public sealed class RelayTests : IAsyncLifetime
         [.. (await node.Peers.ListAsync()).SelectMany(peer => peer.NoRoomFor)];
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_hosted_object_is_judged_by_counts_for_the_same_key()
+    public async Task The_permissions_object_of_a_hosted_object_counts_toward_the_quota_of_the_same_key()
     {
         var relay = await Start(new() { Quotas = new() { ObjectsPerKeyMax = 1 } });
         var log = new LogProbe(relay.System);
@@ -324,7 +324,7 @@ public sealed class RelayTests : IAsyncLifetime
 
     /// <summary>Clients of different relays meet, and go on when the one relay is gone.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task Relays_that_name_one_another_host_the_same_objects()
+    public async Task Relays_that_are_peers_of_each_other_host_the_same_objects()
     {
         var (one, other) = (await Start(), await Start(name: "other"));
         one.Peers.Add(other.Address());
@@ -345,7 +345,7 @@ public sealed class RelayTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_peer_of_the_original_is_served(bool isFirst)
+    public async Task A_relay_hosts_the_object_of_a_peer_that_runs_the_TypeScript_version(bool isFirst)
     {
         var relay = await Start(listen: "ws://127.0.0.1:0");
         var create = SetPayloads.Create(new SetOptions { Seed = "of an original" });

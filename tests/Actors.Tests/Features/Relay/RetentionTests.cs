@@ -29,7 +29,7 @@ public sealed class RetentionTests : IAsyncLifetime
     [InlineData(0.25)]
     [InlineData(1.5)]
     [InlineData(15)]
-    public async Task A_use_outlasts_a_restart(double day)
+    public async Task A_relay_keeps_an_object_for_90_days_after_its_last_use_across_restarts(double day)
     {
         var (album, _, _) = await UploadAsync(isPrivate: false);
         await SyncOnAsync(day, album);
@@ -40,7 +40,7 @@ public sealed class RetentionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_files_of_a_private_album_stay_90_days_after_the_last_sync_before_their_reminder()
+    public async Task A_relay_keeps_attachments_of_a_private_object_for_90_days_after_the_last_sync_of_that_object()
     {
         var (album, photo, _) = await UploadAsync(isPrivate: true);
         await SyncOnAsync(day: 30.9, album);
@@ -51,7 +51,7 @@ public sealed class RetentionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_files_of_an_open_album_stay_as_long_as_it_does_although_nobody_reminds_of_them()
+    public async Task A_relay_keeps_attachments_of_an_unencrypted_object_as_long_as_that_object_refers_to_them_and_is_kept()
     {
         var (album, photo, replaced) = await UploadAsync(isPrivate: false);
         await SyncOnAsync(day: 80, album);

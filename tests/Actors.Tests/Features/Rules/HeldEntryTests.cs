@@ -39,7 +39,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_round_ends_before_a_write_whose_earlier_writes_are_not_judged()
+    public void A_batch_of_refusals_ends_before_a_write_whose_earlier_writes_are_not_yet_checked()
     {
         var chain = _log.Chain(Ann, "1", "2", "3");
         _log.Offer(Ann, chain);
@@ -50,7 +50,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_device_of_version_2_gets_all_its_refusals_in_one_round()
+    public void A_device_with_protocol_version_2_gets_all_its_refusals_in_one_batch()
     {
         var chain = _log.Chain(Ann, "1", "2", "3");
         _log.Offer(Ann, chain);
@@ -61,7 +61,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_refusal_does_not_count_if_its_check_began_before_the_answer()
+    public void A_refusal_is_not_sent_if_its_check_began_before_the_device_reported_its_earlier_writes()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -73,7 +73,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_device_cannot_release_the_write_of_another_device()
+    public void A_device_cannot_release_the_held_write_of_another_device()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -83,7 +83,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_write_is_postponed_if_its_device_only_asks_for_retries_and_is_fetched_again_after_a_late_answer()
+    public void A_held_write_is_postponed_after_the_timeout_and_fetched_again_when_its_device_answers_late()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);

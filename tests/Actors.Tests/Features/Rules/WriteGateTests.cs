@@ -41,7 +41,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_backlog_shares_one_commit_unless_the_timer_fires()
+    public void Queued_approved_writes_share_one_commit_unless_the_timer_fires()
     {
         _log.Offer(Ann, _log.Chain(Ann, Numbers(100)));
         Repeat(10, _log.Approve);
@@ -111,7 +111,7 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void A_round_refuses_descendants_until_one_passes_or_its_check_fails(bool passes)
+    public void Descendants_of_a_refused_write_are_refused_until_one_is_approved_or_its_check_fails(bool passes)
     {
         var chain = _log.Chain(Ann, Numbers(202));
         _log.Offer(Ann, chain);
@@ -126,7 +126,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_round_with_long_reasons_fits_into_one_message()
+    public void A_batch_of_refusals_with_long_reasons_fits_into_one_message()
     {
         _log.Offer(Ann, _log.Chain(Ann, Numbers(100)));
         while (_log.Sent.Count == 0) _log.Refuse(new('€', 100_000));
@@ -146,7 +146,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_late_copy_gets_the_same_refusal_after_a_restart_without_a_check()
+    public void A_refused_write_that_is_sent_again_after_a_restart_gets_the_same_refusal_without_a_check()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -176,7 +176,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_has_lost_the_object_sends_no_refusal()
+    public void A_node_that_no_longer_owns_the_object_sends_no_refusal()
     {
         _log.Restart(requireOwnership: () => throw new JournalException(JournalFault.Fenced, "another node has it"));
         _log.Offer(Ann, _log.Chain(Ann, "1"));
@@ -185,7 +185,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_has_used_up_its_space_keeps_its_refusals_and_writes_no_more()
+    public void A_key_that_has_filled_its_refusal_quota_keeps_its_old_refusals_and_has_new_writes_refused()
     {
         ContentHash id = ContentHash.Of([0]), refused = ContentHash.Of([1]), next = ContentHash.Of([2]);
         new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, new([new(refused, "", "No.")], IsKeyRetired: false));
@@ -213,7 +213,7 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void An_answer_is_ignored_after_the_object_was_handed_over(bool approves)
+    public void The_result_of_a_check_is_ignored_after_the_object_was_handed_over(bool approves)
     {
         _log.Offer(Ann, _log.Chain(Ann, "1"));
         _log.Machine.Close();
@@ -253,7 +253,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void Only_the_entries_below_a_receipt_return_unchecked_also_after_a_restart()
+    public void Only_entries_covered_by_a_receipt_are_accepted_without_a_check_also_after_a_restart()
     {
         var chain = _log.Chain(Ann, "1", "2", "3", "above");
         var beside = _log.Chain(Ann, "beside")[0];
@@ -283,7 +283,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_device_is_judged_only_after_it_has_said_that_it_lacks_the_lost_history()
+    public void After_a_server_restore_writes_are_checked_only_once_their_device_says_that_it_lacks_the_lost_history()
     {
         var chain = _log.Chain(Bob, "new");
         ShowReceipt(_log.Chain(Ann, "lost")[0]);

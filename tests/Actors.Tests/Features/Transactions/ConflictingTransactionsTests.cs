@@ -11,7 +11,7 @@ public sealed class ConflictingTransactionsTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_two_buyers_of_one_seat_the_review_names_the_winner_and_nothing_of_the_loser_is_done()
+    public async Task The_losing_one_of_two_conflicting_transactions_is_rolled_back_and_listed_for_review_with_the_winner()
     {
         await using var pair = await SpacePair.StartAsync();
         await pair.Part();
@@ -37,7 +37,7 @@ public sealed class ConflictingTransactionsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(OnConflict.Void, Fate.Void)]
     [InlineData(OnConflict.Review, Fate.Pending)]
-    public async Task The_loser_hears_that_it_has_lost_and_then_that_this_is_final(OnConflict onConflict, Fate lost)
+    public async Task A_losing_transaction_is_reported_as_lost_and_then_as_final(OnConflict onConflict, Fate lost)
     {
         await using var pair = await SpacePair.StartAsync();
         await pair.Part();
@@ -59,7 +59,7 @@ public sealed class ConflictingTransactionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_begins_to_listen_late_hears_first_what_has_happened_since_the_outcome()
+    public async Task A_late_subscriber_first_receives_the_earlier_status_changes_of_a_transaction()
     {
         await using var pair = await SpacePair.StartAsync();
         await pair.Part();
@@ -78,7 +78,7 @@ public sealed class ConflictingTransactionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_loser_is_retried_once_its_conditions_hold_or_dismissed()
+    public async Task A_losing_transaction_can_be_dismissed_or_retried_once_its_preconditions_hold()
     {
         await using var pair = await SpacePair.StartAsync();
         await pair.Part();
@@ -105,7 +105,7 @@ public sealed class ConflictingTransactionsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_loser_is_revived_when_the_winner_loses_its_right()
+    public async Task A_losing_transaction_counts_again_when_the_writer_of_the_winner_loses_its_permission()
     {
         await using var pair = await SpacePair.StartAsync(alice => new SpaceOptions
         {

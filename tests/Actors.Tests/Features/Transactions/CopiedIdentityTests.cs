@@ -11,7 +11,7 @@ public sealed class CopiedIdentityTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_two_copies_seal_apart_is_told_to_subscribers_and_once_in_the_log_until_one_seals_on_top()
+    public async Task Contradicting_seals_from_two_copies_of_one_identity_are_reported_until_a_later_seal_resolves_them()
     {
         await using var net = new MeshNet();
         using var metrics = new MetricsProbe();
@@ -82,7 +82,7 @@ public sealed class CopiedIdentityTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task One_identity_on_one_machine_never_contradicts_itself_however_much_it_writes_at_once_and_restarts()
+    public async Task A_single_node_makes_no_contradicting_seals_despite_parallel_writes_and_restarts()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Spaces;
 public sealed class SpaceHandleTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_condition_that_does_not_hold_is_told_with_what_was_seen_and_nothing_is_written()
+    public async Task A_failed_precondition_is_reported_with_the_value_seen_and_nothing_is_written()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("s");
@@ -31,7 +31,7 @@ public sealed class SpaceHandleTests
 
     // The first of the two is not on the disk yet when the second is judged.
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_two_transactions_at_the_same_time_on_one_node_one_is_refused_with_the_reason()
+    public async Task One_of_two_conflicting_transactions_on_the_same_node_is_refused_with_the_failed_precondition()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("s");
@@ -43,7 +43,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_read_shows_no_part_of_a_transaction()
+    public async Task A_read_never_sees_a_partly_applied_transaction()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("bank");
@@ -61,7 +61,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Members_of_every_type_are_written_by_transactions_and_read_as_plain_values_at_any_version()
+    public async Task Objects_of_every_type_in_a_space_are_written_by_transactions_and_read_at_any_version()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("all");
@@ -100,7 +100,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_cannot_be_done_is_refused_and_the_space_goes_on()
+    public async Task Invalid_operations_on_a_space_are_refused_and_the_space_stays_usable()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("s");
@@ -122,7 +122,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Where_nobody_may_seal_it_says_that_nothing_can_be_final()
+    public async Task Transactions_in_a_space_without_a_seal_authority_cannot_become_final()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.SpaceAsync("s", options => options with { HasNoSealAuthority = true });
@@ -134,7 +134,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task All_is_as_it_was_after_a_restart()
+    public async Task A_space_keeps_its_data_and_final_transactions_after_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try
@@ -163,7 +163,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Concurrent_plain_operations_stay_beside_each_other_and_are_listed()
+    public async Task Concurrent_writes_outside_transactions_merge_and_their_conflicts_are_listed()
     {
         await using var pair = await SpacePair.StartAsync();
         await pair.Part();

@@ -18,7 +18,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _net.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Calls_at_once_add_each_member_once_and_build_each_transaction_once()
+    public async Task Parallel_calls_create_each_object_of_a_space_once_and_build_each_transaction_once()
     {
         var node = await _net.StartAsync("ann");
         var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => node.SpaceAsync<Shop>("shop")));
@@ -55,7 +55,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Members_that_were_kept_work_with_the_handle_and_the_first_of_a_name_counts()
+    public async Task Typed_members_work_with_the_untyped_space_handle_and_the_first_object_with_a_name_wins()
     {
         var shops = await (await _net.StartAsync("ann")).SpaceAsync<Shop>("shop", ShopJson.Default);
         var (shop, space) = (await shops.MembersAsync(), await shops.SpaceAsync());
@@ -71,7 +71,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_type_of_member_is_made_and_another_type_under_a_name_is_refused()
+    public async Task A_typed_space_creates_objects_of_each_type_and_refuses_a_name_that_has_another_type()
     {
         var node = await _net.StartAsync("ann");
         var plain = await node.SpaceAsync<Plain>("plain");
@@ -86,7 +86,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_in_a_map_of_a_space_is_refused_before_anything_is_made()
+    public async Task A_Counter_property_in_a_map_of_a_space_is_refused_before_anything_is_created()
     {
         const string Reason = "Product.Stock is a [Counter], which a map of a space cannot have: take CountersMember";
         var node = await _net.StartAsync("ann");
@@ -100,7 +100,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_is_required_beside_a_counter_that_is_new()
+    public async Task A_transaction_can_require_a_whole_item_together_with_a_counter_that_does_not_exist_yet()
     {
         var shops = await (await _net.StartAsync("ann")).SpaceAsync<Shop>("shop");
         await shops.TransactAsync((shop, tx) => tx.Put(shop.Articles, "pen", new("Pen", 1.10m)));
@@ -113,7 +113,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_has_joined_names_the_members_that_it_lacks_until_the_creator_adds_them()
+    public async Task A_joined_space_reports_missing_objects_by_name_until_its_creator_adds_them()
     {
         var (ann, bob, _, _) = await PairAsync();
         var next = await bob.SpaceAsync<NextShop>("shop");
@@ -127,7 +127,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_review_has_all_that_a_lost_transaction_would_have_done()
+    public async Task The_review_of_a_losing_transaction_lists_all_of_its_writes()
     {
         var (ann, bob, anns, bobs) = await PairAsync();
         await using var watcher = bobs.WatchReviewAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
@@ -154,7 +154,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_creator_that_has_lost_its_store_gets_its_members_back_and_adds_none()
+    public async Task A_creator_that_lost_its_store_rejoins_its_space_without_creating_duplicate_objects()
     {
         var (ann, _, _, bobs) = await PairAsync();
         string invitation = await bobs.InviteAsync();
@@ -168,7 +168,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_space_has_room_for_1000_counters_and_then_for_the_next_version_of_the_app()
+    public async Task A_space_allows_1000_counters_and_still_has_room_for_objects_of_a_later_app_version()
     {
         var node = await _net.StartAsync("ann");
         var shops = await node.SpaceAsync<Shop>("shop");

@@ -42,7 +42,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_node_has_few_connections_however_many_read_at_once()
+    public async Task A_node_uses_at_most_twelve_connections_for_many_parallel_reads()
     {
         using var journal = shared.Open(_schema);
         var epoch = journal.Acquire(ObjectId(1));
@@ -121,7 +121,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task That_the_server_is_away_is_told_while_a_write_still_waits_for_it()
+    public async Task A_server_outage_is_reported_while_a_write_is_still_waiting()
     {
         using var told = new BlockingCollection<string>();
         using var journal = PostgresJournal.Open(Through, told.Add);
@@ -144,7 +144,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     [InlineData("server conn crashed?", true)]
     [InlineData("query_wait_timeout", true)]
     [InlineData("no more connections allowed (max_client_conn)", false)]
-    public async Task Reads_and_writes_wait_for_a_server_that_is_away_behind_PgBouncer(string words, bool isAfterLogin)
+    public async Task Reads_and_writes_wait_during_a_server_outage_behind_PgBouncer(string words, bool isAfterLogin)
     {
         var told = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var journal = PostgresJournal.Open(Through, what => told.TrySetResult(what));
@@ -167,7 +167,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     [InlineData("SASL authentication failed")]
     [InlineData("no such database: shop")]
     [InlineData("unsupported startup parameter: options")]
-    public void A_login_that_PgBouncer_refuses_is_no_outage(string words)
+    public void A_login_that_PgBouncer_refuses_is_not_a_transient_error(string words)
     {
         _proxy.GoAway(new(words));
         var refused = Assert.Throws<JournalException>(() => PostgresJournal.Open(Through));
@@ -176,7 +176,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     }
 
     [Fact]
-    public void A_server_that_stays_away_is_told_without_the_password()
+    public void The_error_for_an_unreachable_server_does_not_contain_the_password()
     {
         var away = Through with { ConnectionString = "Host=127.0.0.1;Port=1;Username=postgres;Password=s3cret;Timeout=1", GiveUpAfter = TimeSpan.FromMilliseconds(100) };
         var thrown = Assert.Throws<JournalException>(() => PostgresJournal.Open(away));
@@ -188,7 +188,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
 
     /// <summary>Such as a host that is stopped while it starts.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task Whoever_opens_the_store_can_give_up_while_the_server_is_away()
+    public async Task Opening_the_store_can_be_cancelled_while_the_server_is_unreachable()
     {
         using var cancel = new CancellationTokenSource();
         var away = Through with { ConnectionString = "Host=127.0.0.1;Port=1;Username=postgres;Timeout=1" };

@@ -57,7 +57,7 @@ public sealed class PostgresCrashTests(SharedPostgres shared)
     }
 
     [Fact]
-    public async Task No_acknowledged_entry_is_lost_when_the_writer_is_killed_and_the_next_goes_on_in_one_line()
+    public async Task No_acknowledged_entry_is_lost_and_no_log_forks_when_the_writer_process_is_killed()
     {
         var acknowledged = new List<(ContentHash Object, ContentHash Entry)>();
         for (int round = 0; round < 3; round++)

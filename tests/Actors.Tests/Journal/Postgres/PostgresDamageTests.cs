@@ -37,7 +37,7 @@ public sealed class PostgresDamageTests : IDisposable
     [InlineData("prev = ''")]
     [InlineData("tags = 'other'")]
     [InlineData("checksum = checksum + 1")]
-    public void An_altered_index_record_is_quarantined_with_what_depends_on_it(string change)
+    public void An_altered_entry_row_is_quarantined_with_its_descendants(string change)
     {
         Harm($"UPDATE entry SET {change} WHERE place = (1::bigint << 32) + 1");
         Assert.Equal([Root.Entry, Other.Entry], _journal.Names(Object1));
@@ -64,7 +64,7 @@ public sealed class PostgresDamageTests : IDisposable
     }
 
     [Fact]
-    public void Records_that_are_gone_without_a_trace_are_told_by_their_number()
+    public void Deleted_entry_rows_are_reported_with_their_count()
     {
         Harm("DELETE FROM entry WHERE place = (1::bigint << 32) + 3");
         Assert.Equal(3, _journal.Names(Object1).Length);
@@ -74,7 +74,7 @@ public sealed class PostgresDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_damaged_frontier_is_computed_anew()
+    public void Damaged_heads_of_an_object_are_recomputed()
     {
         Harm("UPDATE object SET frontier = 'nonsense'");
         Assert.Equal([Other.Entry, B.Entry], _journal.Objects[0].Frontier!.Order());

@@ -32,7 +32,7 @@ public sealed class PostgresFencingTests : FencingContract, IDisposable
     }
 
     [Fact]
-    public void A_writer_paused_inside_its_transaction_neither_holds_up_the_next_nor_commits_when_it_wakes()
+    public void A_writer_paused_inside_a_transaction_neither_blocks_the_next_owner_nor_commits_later()
     {
         var older = _old.Acquire(ObjectId(1));
         Append(_old, older, Entry("a"));
@@ -54,7 +54,7 @@ public sealed class PostgresFencingTests : FencingContract, IDisposable
     }
 
     [Fact]
-    public void Damage_put_aside_by_one_node_fences_the_writer_of_another()
+    public void Quarantining_an_entry_on_one_node_fences_the_writer_on_another_node()
     {
         var chain = Chain(3);
         var epoch = _old.Acquire(ObjectId(1));

@@ -61,7 +61,7 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_whose_object_was_taken_over_refuses_one_write_reads_anew_and_goes_on()
+    public async Task A_node_whose_object_was_taken_over_refuses_one_write_then_reloads_and_continues()
     {
         await using var one = await Start();
         var mine = await one.Objects.CreateAsync<GrowSetHandle>("contended");

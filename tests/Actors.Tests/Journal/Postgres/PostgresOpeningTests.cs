@@ -52,7 +52,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void A_commit_is_synchronous_although_the_role_was_set_to_lose_some()
+    public void Commits_are_synchronous_even_if_the_role_turns_synchronous_commit_off()
     {
         shared.Server.Sql($"CREATE ROLE lax_{_schema} LOGIN; ALTER ROLE lax_{_schema} SET synchronous_commit = off; CREATE SCHEMA {_schema} AUTHORIZATION lax_{_schema}");
         var settings = shared.Settings(_schema) with { ConnectionString = shared.Server.ConnectionString.Replace("Username=postgres", $"Username=lax_{_schema}", StringComparison.Ordinal) };
@@ -62,7 +62,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void Rows_of_objects_that_nobody_ever_wrote_are_swept_and_their_holder_is_fenced()
+    public void Old_rows_of_objects_without_entries_are_deleted_and_their_owner_is_fenced()
     {
         using var journal = shared.Open(_schema);
         var epoch = journal.Acquire(ObjectId(1));
@@ -79,6 +79,6 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     [InlineData("Host=db", "Hhs")]
     [InlineData("Host=127.0.0.1;Port=1", "hhs\n")]
     [InlineData("Host=db", "hhs; DROP SCHEMA public")]
-    public void Settings_that_make_no_sense_are_a_callers_mistake(string connectionString, string schema) =>
+    public void An_invalid_connection_string_or_schema_name_throws_ArgumentException(string connectionString, string schema) =>
         Assert.Throws<ArgumentException>(() => PostgresJournal.Open(new() { ConnectionString = connectionString, Schema = schema }));
 }

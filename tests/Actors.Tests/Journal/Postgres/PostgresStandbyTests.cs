@@ -23,7 +23,7 @@ public sealed class PostgresStandbyTests(SharedPostgres shared)
     [Theory(Timeout = Hang.Test)]
     [InlineData("pg_cancel_backend")]
     [InlineData("pg_terminate_backend")]
-    public async Task A_commit_that_no_standby_has_does_not_count_before_a_later_one_has_been_confirmed(string end)
+    public async Task A_commit_whose_wait_for_a_standby_was_interrupted_is_acknowledged_only_after_a_later_one_is_confirmed(string end)
     {
         using var journal = shared.Open(_schema);
         var epoch = journal.Acquire(ObjectId(1));
@@ -61,7 +61,7 @@ public sealed class PostgresStandbyTests(SharedPostgres shared)
     private string? Waiting() => shared.Server.Sql("SELECT pid || ' ' || query_start FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND application_name LIKE 'hhs-writer%'") as string;
 
     [Fact]
-    public void Of_several_servers_the_one_that_takes_writes_is_used()
+    public void The_store_uses_the_primary_when_the_connection_string_names_several_servers()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var standby = PostgresServer.Start();
@@ -78,7 +78,7 @@ public sealed class PostgresStandbyTests(SharedPostgres shared)
 
     // Those that PgBouncer lets through.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connection_starts_with_parameters_that_poolers_take()
+    public async Task A_connection_sends_only_startup_parameters_that_PgBouncer_accepts()
     {
         using var pooler = new TcpListener(IPAddress.Loopback, 0);
         pooler.Start();
@@ -105,7 +105,7 @@ public sealed class PostgresStandbyTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void Whoever_uses_the_database_has_a_pool_with_the_same_bound()
+    public void The_bounded_connection_string_limits_the_pool_to_twelve_connections()
     {
         int SizeOf(string more) => new NpgsqlConnectionStringBuilder(new PostgresSettings { ConnectionString = $"Host=db{more}" }.BoundedConnectionString).MaxPoolSize;
         Assert.Equal((12, 3, 12), (SizeOf(""), SizeOf(";Maximum Pool Size=3"), SizeOf(";Maximum Pool Size=100;Minimum Pool Size=50")));

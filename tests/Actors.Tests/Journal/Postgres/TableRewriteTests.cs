@@ -40,7 +40,7 @@ public sealed class TableRewriteTests(SharedPostgres shared)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_rewrite_outlasts_the_statement_timeout_and_restores_it()
+    public async Task A_table_rewrite_ignores_the_statement_timeout_and_restores_it_afterwards()
     {
         using var connection = Connect(shared.Server, "Options=-c statement_timeout=2s");
         using var holder = CreateLockedTable();
@@ -53,7 +53,7 @@ public sealed class TableRewriteTests(SharedPostgres shared)
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_cancelled_rewrite_gives_up()
+    public async Task A_cancelled_table_rewrite_is_not_retried()
     {
         using var connection = Connect(shared.Server);
         using var holder = CreateLockedTable();

@@ -17,7 +17,7 @@ public sealed class SqliteBackupTests : IDisposable
     [InlineData("hhs backup")]
     [InlineData("sqlite3 .backup")]
     [InlineData("cp")]
-    public void A_copy_that_was_put_beside_the_log_of_a_crashed_store_is_opened_without_it(string by)
+    public void A_backup_placed_beside_the_WAL_file_of_a_crashed_store_is_opened_without_that_file(string by)
     {
         int copied = _chain.Count / 2;
         using (var journal = _store.Open())
@@ -44,7 +44,7 @@ public sealed class SqliteBackupTests : IDisposable
     }
 
     [Fact]
-    public void The_log_of_a_crashed_store_is_its_own_whenever_it_crashed()
+    public void The_WAL_file_of_a_crashed_store_is_recovered_whenever_the_crash_happened()
     {
         using var journal = _store.Open();
         int crash = 0;
@@ -61,7 +61,7 @@ public sealed class SqliteBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_made_while_others_write_is_the_store_of_one_moment()
+    public async Task A_backup_made_during_writes_is_consistent()
     {
         using var journal = _store.Open();
         journal.Append(ObjectId(1), _chain[0]);
@@ -80,7 +80,7 @@ public sealed class SqliteBackupTests : IDisposable
     }
 
     [Fact]
-    public void A_copy_that_is_cancelled_or_cannot_be_written_leaves_nothing()
+    public void A_cancelled_backup_leaves_no_files()
     {
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. _chain]);
         Assert.Throws<OperationCanceledException>(() => SqliteBackup.Write(_store.Path, _store.Beside("copy.db"), new(canceled: true)));
@@ -88,7 +88,7 @@ public sealed class SqliteBackupTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_whole_copy_does_not_take_the_place_of_a_store()
+    public void Restoring_an_invalid_or_damaged_backup_is_refused_and_leaves_the_store_unchanged()
     {
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. _chain]);
         byte[] whole = File.ReadAllBytes(_store.Path);

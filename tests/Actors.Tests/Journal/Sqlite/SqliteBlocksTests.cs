@@ -23,7 +23,7 @@ public sealed class SqliteBlocksTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void A_log_read_in_blocks_is_the_one_that_was_appended(int seed)
+    public void Entries_compacted_into_blocks_are_read_back_as_they_were_appended(int seed)
     {
         var random = new Random(seed);
         var entries = new List<JournalEntry>();
@@ -68,7 +68,7 @@ public sealed class SqliteBlocksTests : IDisposable
     [InlineData("text_bytes = 1")]
     [InlineData("text_bytes = 1 << 40")]
     [InlineData("bytes = 1")]
-    public void A_damaged_block_costs_no_more_than_itself_and_what_builds_on_it(string change)
+    public void Entries_lost_with_a_damaged_block_are_quarantined_and_can_be_appended_again(string change)
     {
         // Two chains: what builds on the damaged block is the rest of the first.
         var (first, second) = (Chain(9, "first"), Chain(9, "second"));
@@ -100,7 +100,7 @@ public sealed class SqliteBlocksTests : IDisposable
     [InlineData("names_checksum = 0")]
     [InlineData("links_checksum = 0")]
     [InlineData("texts = x'00'")]
-    public void Damage_costs_no_entry_for_the_spelling_that_its_payload_is_hashed_in(string change)
+    public void A_damaged_block_is_repaired_for_payloads_hashed_in_either_JSON_spelling(string change)
     {
         var entries = OfEitherSpelling(40, seed: 7);
         using (var journal = Open()) foreach (var some in entries.Chunk(5)) journal.Append(Id, some);
@@ -116,7 +116,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void What_was_damaged_and_came_again_leaves_no_gap_in_the_log()
+    public void Damaged_entries_that_are_appended_again_leave_no_gap_in_the_log()
     {
         var (first, second) = (Chain(12, "first"), Chain(12, "second"));
         using (var journal = Open())
@@ -136,7 +136,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void Payloads_that_are_damaged_are_reported_when_they_are_read_and_the_block_loses_no_others()
+    public void A_damaged_payload_is_reported_when_read_and_the_other_payloads_of_its_block_stay_readable()
     {
         var entries = Enumerable.Range(0, 3).Select(i => Entry(ObjectId(i).ToString())).ToArray();
         using (var journal = Open()) journal.Append(Id, entries);
@@ -155,7 +155,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void Folding_changes_neither_what_an_object_takes_nor_its_frontier()
+    public void Compaction_changes_neither_the_size_nor_the_heads_of_an_object()
     {
         var chain = Chain(10);
         using var journal = Open();
@@ -170,7 +170,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void Closing_folds_what_is_left_of_objects_that_were_written_to_and_of_no_others()
+    public void Closing_the_store_compacts_only_objects_that_were_written_to()
     {
         using (var journal = SqliteJournal.Open(_store.Path, new SqliteOptions { BlockEntries = int.MaxValue / 2 }))
             journal.Append([new(Id, Chain(20)), new(ObjectId(2), Chain(20))]);
@@ -181,7 +181,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void Salvage_takes_what_blocks_still_have()
+    public void Salvage_copies_the_entries_of_undamaged_blocks()
     {
         var chains = Enumerable.Range(0, 20).Select(i => Chain(9, $"of {i}")).ToArray();
         using (var journal = Open()) foreach (var chain in chains) journal.Append(Id, [.. chain]);

@@ -32,7 +32,7 @@ public sealed class SqliteDamageTests : IDisposable
     [InlineData("tags = x'00'", "checksum", true)]
     [InlineData("tags = 'text'", "checksum", true)]
     [InlineData("checksum = checksum + 1", "checksum", true)]
-    public void An_altered_index_record_is_quarantined_with_what_depends_on_it(string change, string reason, bool nameIntact)
+    public void An_altered_entry_row_is_quarantined_with_its_descendants(string change, string reason, bool nameIntact)
     {
         Assert.Equal(1, _store.Harm($"UPDATE entry SET {change} WHERE place = (1 << 32) + 1"));
         using (var journal = _store.Open())
@@ -72,7 +72,7 @@ public sealed class SqliteDamageTests : IDisposable
     [InlineData("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1", "checksum")]
     [InlineData("UPDATE payload SET checksum = 0 WHERE place = (1 << 32) + 1", "checksum")]
     [InlineData("DELETE FROM payload WHERE place = (1 << 32) + 1", "missing")]
-    public void A_damaged_payload_is_reported_when_it_is_read_and_quarantined_with_what_depends_on_it(string sql, string reason)
+    public void A_damaged_payload_is_reported_when_read_and_quarantined_with_its_descendants(string sql, string reason)
     {
         Assert.Equal(1, _store.Harm(sql));
         using (var journal = _store.Open())
@@ -91,7 +91,7 @@ public sealed class SqliteDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_full_verification_finds_damaged_payloads_and_payloads_that_are_not_what_was_hashed()
+    public void Full_verification_finds_damaged_payloads_and_payloads_that_do_not_match_their_hash()
     {
         _store.Harm("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1");
         using (var journal = _store.Open())
@@ -111,7 +111,7 @@ public sealed class SqliteDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_record_that_is_gone_is_noticed_by_what_depends_on_it_and_by_the_count()
+    public void A_deleted_entry_row_is_detected_through_its_descendants_or_the_entry_count()
     {
         _store.Harm("DELETE FROM entry WHERE place = (1 << 32) + 1");
         _store.Harm("DELETE FROM entry WHERE place = (2 << 32) + 2");
@@ -126,7 +126,7 @@ public sealed class SqliteDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_name_that_is_gone_from_the_index_is_found_by_a_full_verification()
+    public void Full_verification_finds_an_entry_that_is_missing_from_the_hash_index()
     {
         _store.Harm("DELETE FROM entry_name WHERE place = (1 << 32) + 3");
         using (var journal = _store.Open())
@@ -141,7 +141,7 @@ public sealed class SqliteDamageTests : IDisposable
     [Theory]
     [InlineData("UPDATE object SET entries = 1 WHERE id = 1")]
     [InlineData("UPDATE object SET entries = 1, next = 1 WHERE id = 1")]
-    public void Wrong_counts_are_put_right(string sql)
+    public void Wrong_entry_counts_of_an_object_are_corrected(string sql)
     {
         _store.Harm(sql);
         using (var journal = _store.Open())
@@ -156,7 +156,7 @@ public sealed class SqliteDamageTests : IDisposable
     }
 
     [Fact]
-    public void An_object_whose_name_was_altered_is_lost_under_both_names_and_can_come_again()
+    public void An_object_with_an_altered_id_has_no_entries_under_either_id_and_can_be_stored_again()
     {
         _store.Harm("UPDATE object SET hash = zeroblob(32) WHERE id = 1");
         using var journal = _store.Open();

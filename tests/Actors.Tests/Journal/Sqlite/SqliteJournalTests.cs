@@ -30,7 +30,7 @@ public sealed class SqliteJournalTests : DatabaseContract
     }
 
     [Fact]
-    public void A_lone_change_is_stored_at_once_or_left_to_the_journals_actor()
+    public void Single_entries_are_stored_in_order_whether_appended_inline_or_by_a_normal_commit()
     {
         using var scratch = new ScratchStore();
         JournalEntry[] chain = [.. Chain(20)];
@@ -47,7 +47,7 @@ public sealed class SqliteJournalTests : DatabaseContract
     }
 
     [Fact]
-    public void What_cannot_be_stored_is_the_journals_actors_to_refuse()
+    public void TryAppendInline_declines_an_entry_with_a_missing_predecessor_and_the_next_write_after_the_failure()
     {
         using var scratch = new ScratchStore();
         using var journal = scratch.Open();

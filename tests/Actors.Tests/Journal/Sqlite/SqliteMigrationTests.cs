@@ -24,7 +24,7 @@ public sealed class SqliteMigrationTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void An_older_store_is_folded_when_it_is_opened_and_gives_its_space_back()
+    public void An_older_store_is_compacted_on_opening_and_its_file_shrinks()
     {
         long before = new FileInfo(_store.Path).Length;
         using (var journal = _store.Open())
@@ -40,14 +40,14 @@ public sealed class SqliteMigrationTests : IDisposable
     }
 
     [Fact]
-    public void A_store_that_holds_much_keeps_its_free_space_and_opens_at_once()
+    public void A_large_older_store_is_migrated_without_shrinking_its_file()
     {
         using (var journal = SqliteJournal.Open(_store.Path, new SqliteOptions { RewrittenBytesMax = 4096 })) AssertIntact(journal);
         Assert.True(_store.Ask("PRAGMA freelist_count") > _store.Ask("PRAGMA page_count") / 2);
     }
 
     [Fact]
-    public void A_migration_that_was_ended_by_force_goes_on_where_it_was()
+    public void A_killed_migration_is_completed_at_the_next_opening()
     {
         // A copy of file and log is what a kill leaves.
         int copies = 0;

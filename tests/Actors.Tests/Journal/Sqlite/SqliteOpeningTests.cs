@@ -15,7 +15,7 @@ public sealed class SqliteOpeningTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void A_new_store_says_that_it_was_made()
+    public void A_new_store_reports_its_creation_only_at_the_first_opening()
     {
         using (var journal = SqliteJournal.Open(_store.Beside("deep/down/store.db")))
             Assert.Equal((5, 0), (journal.Opening.SchemaVersion, journal.Opening.MigratedFrom!.Value));
@@ -24,7 +24,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void Every_connection_has_macOS_write_to_the_disk_and_not_to_its_cache()
+    public void A_SQLite_connection_enables_fullfsync_for_macOS()
     {
         _store.Open().Dispose();
         using var session = new SqliteSession(_store.Path, SessionMode.ReadWrite, cacheKibibytes: 100);
@@ -65,7 +65,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void A_store_of_version_two_gets_the_frontiers_of_all_its_objects()
+    public void Migrating_a_store_of_version_two_computes_the_heads_of_all_its_objects()
     {
         var chain = Chain(5);
         using (var journal = _store.Open())
@@ -89,7 +89,7 @@ public sealed class SqliteOpeningTests : IDisposable
     [InlineData("UPDATE object SET frontier = x'0102'")]
     [InlineData("UPDATE object SET frontier = substr(frontier, 1, 39) || x'00'")]
     [InlineData("UPDATE object SET frontier = substr(frontier, 1, 8)")]
-    public void A_frontier_that_was_altered_is_computed_anew(string sql)
+    public void Damaged_heads_of_an_object_are_recomputed(string sql)
     {
         var chain = Chain(5);
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. chain]);
@@ -102,7 +102,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void A_frontier_follows_what_goes_into_quarantine()
+    public void The_heads_of_an_object_are_updated_when_entries_are_quarantined()
     {
         var chain = Chain(5);
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. chain]);
@@ -148,7 +148,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_that_cannot_be_is_unwritable()
+    public void Opening_a_store_at_an_unusable_path_fails_as_unwritable()
     {
         File.WriteAllText(_store.Beside("file"), "");
         Assert.Equal(JournalFault.Unwritable, Assert.Throws<JournalException>(() => SqliteJournal.Open(_store.Beside("file/store.db"))).Fault);
@@ -160,7 +160,7 @@ public sealed class SqliteOpeningTests : IDisposable
     [InlineData(1, 4)]
     [InlineData(1, 2)]
     [InlineData(9, 10)]
-    public void A_store_that_was_cut_short_is_corrupt(int numerator, int denominator)
+    public void A_truncated_store_is_refused_as_corrupt(int numerator, int denominator)
     {
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. Chain(1000)]);
         using (var file = File.OpenWrite(_store.Path)) file.SetLength(file.Length * numerator / denominator);
@@ -170,7 +170,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void A_log_that_was_cut_short_loses_its_last_commits_alone()
+    public void A_truncated_WAL_file_loses_only_its_last_commit()
     {
         // A copy of file and log is what a crash leaves; then the log's end is torn.
         var chain = Chain(30);

@@ -19,7 +19,7 @@ public sealed class SqliteSalvageTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void An_intact_store_is_copied_whole()
+    public void Salvage_copies_an_intact_store_completely()
     {
         Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 4000, Lost: 0), SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
         using var fresh = SqliteJournal.Open(_store.Beside("fresh.db"));
@@ -29,7 +29,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void A_store_that_was_cut_short_gives_what_is_left_and_peers_supply_the_rest()
+    public void Salvage_copies_the_rest_of_a_truncated_store_and_the_lost_entries_can_be_appended_again()
     {
         using (var file = File.OpenWrite(_store.Path)) file.SetLength(file.Length / 2);
         Assert.Equal(JournalFault.Corrupt, _store.Refused().Fault);
@@ -49,7 +49,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_damaged_is_copied_nor_what_depends_on_it()
+    public void Salvage_skips_damaged_entries_and_their_descendants()
     {
         _store.Harm("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1990; UPDATE entry SET tags = x'00' WHERE place = (2 << 32) + 5");
         Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 1990 + 5, Lost: 10 + 1995),
@@ -59,7 +59,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact, Trait("Category", "Long")]
-    public void Garbage_pages_never_stop_it_from_saving_the_rest()
+    public void Salvage_recovers_entries_from_a_store_with_a_garbage_page()
     {
         var original = File.ReadAllBytes(_store.Path);
         for (int seed = 0; seed < 15; seed++)
@@ -78,7 +78,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void It_neither_overwrites_nor_touches_a_store_in_use_or_of_another_program()
+    public void Salvage_refuses_an_existing_target_a_store_in_use_and_a_database_of_another_program()
     {
         File.WriteAllText(_store.Beside("there"), "");
         Assert.Throws<ArgumentException>(() => SqliteSalvage.Copy(_store.Path, _store.Beside("there")));

@@ -11,7 +11,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void Compressed_blocks_leave_no_trace()
+    public void A_scrub_removes_the_traces_of_dropped_compressed_blocks()
     {
         using var journal = Open();
         journal.Append(ObjectId(1), [.. Chain(1_024, Secret)]);

@@ -19,7 +19,7 @@ public sealed partial class KeptMapsTests : IDisposable
 
     // It also has the code of docs/server/many-collections.md.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_query_and_a_live_list_follow_the_items_and_the_list_of_the_server()
+    public async Task A_live_query_over_kept_maps_updates_when_items_or_the_servers_list_of_kept_maps_change()
     {
         await using var server = await StartAsync(namesMax: 2);
         await using var peer = Start(server);
@@ -69,7 +69,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Offline_work_on_reassigned_jobs_is_saved_or_stays_until_it_is_dismissed()
+    public async Task A_map_that_is_no_longer_kept_is_deleted_only_after_its_offline_writes_are_saved_or_dismissed()
     {
         await using var server = await StartAsync();
         await using (var first = Start(server)) Assert.True(await first.SyncAsync(Hang.Wait));
@@ -101,7 +101,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Closing_refuses_unsaved_work_and_a_closed_map_opens_again_at_its_next_use()
+    public async Task Closing_a_map_with_unsaved_writes_is_refused_and_a_closed_map_reopens_at_its_next_use()
     {
         await using var server = await StartAsync();
         await using (var first = Start(server)) await first.Map("jobs/3", WorkJson.Default.Work).CountAsync();
@@ -127,7 +127,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reassigned_job_is_closed_only_after_its_photo_has_reached_the_server()
+    public async Task A_map_that_is_no_longer_kept_is_closed_only_after_its_photo_is_uploaded()
     {
         await using var server = await StartAsync();
         await using var tina = await UserDevice.LogInAsync(server, "tina");
@@ -146,7 +146,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_a_job_ends_a_close_that_waits_for_the_server()
+    public async Task Reopening_a_map_cancels_a_close_that_is_waiting_for_the_server()
     {
         await using var server = await StartAsync();
         await using var tina = await UserDevice.LogInAsync(server, "tina");
@@ -168,7 +168,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_device_without_a_login_is_told_why_it_has_no_list()
+    public async Task Listing_kept_maps_fails_with_an_error_on_a_new_device_whose_login_has_expired()
     {
         await using var server = await StartAsync();
         await using var peer = Start(server, token: "expired");

@@ -18,7 +18,7 @@ public sealed class ClusteredSpaceTests
     private readonly SecretKey _identity = SecretKey.Generate(SystemRandom.Instance);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Devices_at_both_instances_sell_exactly_the_stock()
+    public async Task Devices_on_two_cluster_instances_together_sell_exactly_the_available_stock()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var database = PostgresServer.Start();

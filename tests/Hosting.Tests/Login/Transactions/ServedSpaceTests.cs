@@ -66,7 +66,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Racing_devices_and_the_server_sell_exactly_the_stock_and_each_approved_state_becomes_real()
+    public async Task Concurrent_sales_never_exceed_the_stock_and_the_check_sees_exactly_the_states_that_are_saved()
     {
         var approved = new Dictionary<string, string>();
         await using var server = await Shops.StartAsync((SpaceChange<Shop> change) =>
@@ -105,7 +105,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_the_server_adds_members_and_seals_and_a_viewer_writes_nothing()
+    public async Task Only_the_server_can_add_objects_to_a_space_or_finalize_it_and_a_viewer_cannot_write()
     {
         await using var server = await Shops.StartAsync();
         await using var ann = await server.EnterAsync("ann");
@@ -122,7 +122,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Concurrent_calls_of_the_server_add_each_of_many_counters_once()
+    public async Task Concurrent_transactions_on_the_server_create_each_counter_only_once()
     {
         await using var server = await Shops.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => server.Shop().TransactAsync((shop, tx) =>
@@ -137,7 +137,7 @@ public sealed class ServedSpaceTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Access.Read), InlineData(Access.None)]
-    public async Task Losing_the_right_keeps_saved_sales_and_rejects_unsaved_ones_for_good(Access lowered)
+    public async Task Losing_write_access_keeps_saved_transactions_and_permanently_rejects_unsaved_ones(Access lowered)
     {
         await using var server = await Shops.StartAsync();
         await server.Shop().RestockAsync(5);

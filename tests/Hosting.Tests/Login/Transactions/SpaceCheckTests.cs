@@ -43,7 +43,7 @@ public sealed class SpaceCheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_check_is_asked_again_if_the_server_sells_the_last_pen_meanwhile()
+    public async Task The_check_runs_again_if_the_server_changes_the_space_while_the_check_is_running()
     {
         int calls = 0;
         await using var server = await Shops.StartAsync(async (SpaceChange<Shop> change, IReplicatedSpaces<Shop> shops) =>
@@ -109,7 +109,7 @@ public sealed class SpaceCheckTests
 
     // The rules of a space let an author retry her own transaction, and the retry would carry no operations for the check to see.
     [Fact(Timeout = Hang.Test)]
-    public async Task The_preview_refuses_the_retry_of_a_transaction()
+    public async Task The_server_refuses_an_entry_that_retries_a_rolled_back_transaction()
     {
         await using var server = await Shops.StartAsync();
         await server.Shop().RestockAsync(1);

@@ -15,7 +15,7 @@ public sealed class SpaceRestoreTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(true), InlineData(false)]
-    public async Task Lost_sales_come_back_from_a_viewer_unchecked_and_final(bool hasBackupTheShop)
+    public async Task A_restored_server_gets_lost_transactions_back_from_a_viewer_as_final_without_running_the_check(bool hasBackupTheShop)
     {
         await using var vic = await SellAfterBackupAsync(hasBackupTheShop, "vic");
         await using var server = await StartAsync(_backup, (SpaceChange<Shop> _) => "Closed.");
@@ -31,7 +31,7 @@ public sealed class SpaceRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task If_the_restored_server_sells_the_pen_again_one_sale_is_rolled_back_and_its_author_is_told()
+    public async Task If_a_restored_server_sells_the_last_item_again_one_sale_is_rolled_back_and_its_author_is_told()
     {
         await using var ann = await SellAfterBackupAsync(hasBackupTheShop: true, "ann");
         await using var server = await StartAsync(_backup);

@@ -12,7 +12,7 @@ public sealed class PreviewPropertyTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public void No_honest_write_is_refused_and_each_merges_as_previewed() => ForSeeds(first: 0, count: 10, RunHonestDevices);
+    public void No_valid_write_is_refused_and_each_merges_as_its_preview_showed() => ForSeeds(first: 0, count: 10, RunHonestDevices);
 
     [Fact]
     public void Each_forged_write_is_refused_or_merges_as_previewed() => ForSeeds(first: 0, count: 10, RunForger);

@@ -14,7 +14,7 @@ public sealed class PreviewTests
     private readonly PreviewedRecord _server = new();
 
     [Fact]
-    public void A_back_dated_edit_is_laid_over_the_present_item()
+    public void The_preview_applies_a_back_dated_edit_to_the_current_item()
     {
         var open = _server.Write("{'a/':{'closed':false,'note':'x'}}");
         _server.Write("{'a/closed':true}");
@@ -23,7 +23,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void A_value_that_loses_its_conflict_is_shown_too()
+    public void The_preview_also_shows_a_value_that_loses_its_conflict()
     {
         var added = _server.Write("{'a/':true}");
         _server.Write("{'a/note':'good'}");
@@ -31,7 +31,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void A_removal_that_uncovers_a_hidden_item_shows_that_item()
+    public void The_preview_of_a_removal_shows_the_concurrently_added_item_that_it_uncovers()
     {
         var visible = _server.Write("{'a/':{'by':'ann'}}");
         _server.Admit(Loser("{'a/':{'by':'eve'}}", _server.Start));
@@ -39,14 +39,14 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void A_back_dated_new_item_is_shown_with_the_properties_that_edits_hide()
+    public void The_preview_of_a_back_dated_new_item_shows_the_properties_that_concurrent_edits_hide()
     {
         _server.Write("{'a/':true,'a/note':'good'}");
         AssertAfters(_server.Sign(Set("{'a/':{'note':'bad'}}"), _server.Start), "{'note':'bad'}", "{'note':'good'}");
     }
 
     [Fact]
-    public void An_edit_that_lets_a_concurrently_added_item_win_is_shown_first_without_that_item()
+    public void If_an_edit_makes_a_concurrently_added_item_win_the_preview_shows_the_edit_alone_and_then_the_merge()
     {
         _server.Write("{'a/':{'id':7}}");
         var servers = _server.Entries[^1].Hash;
@@ -55,7 +55,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void An_edit_that_lets_its_own_item_win_is_shown_first_on_the_present_item()
+    public void If_an_edit_makes_its_own_item_win_the_preview_shows_the_edit_on_the_current_item_and_then_the_merge()
     {
         _server.Write("{'a/':{'id':7}}");
         var servers = _server.Entries[^1].Hash;
@@ -64,7 +64,7 @@ public sealed class PreviewTests
     }
 
     [Theory, InlineData("{'a/':true,'a/note':'x'}"), InlineData("{'a/note':'x'}")]
-    public void A_write_to_a_removed_item_is_shown_as_a_new_item_with_the_properties_left_behind(string fields)
+    public void The_preview_shows_a_write_to_a_removed_item_as_a_new_item_with_its_leftover_properties(string fields)
     {
         _server.Write("{'a/':true,'a/paid':true}");
         _server.Admit(_server.Sign(RecordPayloads.Remove("a/")));
@@ -72,7 +72,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_second_sale_of_the_last_part_shows_a_negative_stock_and_a_stocktake_keeps_both_sales()
+    public void The_preview_of_concurrent_decrements_shows_a_negative_stock_and_a_concurrent_reset_keeps_both_decrements()
     {
         var one = _server.Write("{'a/':{'stock':1}}");
         var sale = new AdditionMessages.Add("a", [("stock", -1)]);
@@ -82,7 +82,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_start_of_a_missing_counter_is_shown_even_if_it_loses()
+    public void The_preview_shows_the_start_value_of_a_new_counter_even_if_that_value_loses_its_conflict()
     {
         var added = _server.Write("{'a/':true}");
         _server.Write("{'a/':true,'a/n':1,'a/n/+':'1'}");
@@ -90,7 +90,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void A_plain_value_does_not_show_properties_left_behind_in_two_spellings()
+    public void The_preview_of_a_plain_value_omits_leftover_properties_whose_names_differ_only_in_case()
     {
         _server.Write("{'a/':true,'a/n':1,'a/N':2}");
         AssertAfters(_server.Sign(Set("{'a/':5}")), "5");
@@ -103,7 +103,7 @@ public sealed class PreviewTests
     [InlineData("{'refused/':{'n':7},'refused/n':8}", null)]
     [InlineData("{'a/':{'other':1},'a/note':'x'}", null)]
     [InlineData("['no map']", null)]
-    public void A_descendant_of_a_refused_entry_is_predicted_only_if_its_replay_is_certain(string fields, string? after)
+    public void A_write_based_on_a_refused_entry_is_previewed_only_if_the_result_of_its_replay_is_certain(string fields, string? after)
     {
         _server.Write("{'a/':{'n':1}}");
         var preview = new CollectionPreview(isList: false).OfDescendant(_server.Record, _server.Sign(Set(fields)), []);
@@ -111,7 +111,7 @@ public sealed class PreviewTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_backlog_of_additions_reads_a_few_payloads_each_however_many_are_concurrent(bool withStocktake)
+    public void Previewing_an_increment_reads_a_bounded_number_of_payloads_however_many_increments_are_concurrent(bool withStocktake)
     {
         const int Count = 300;
         var offline = _server.Write("{'a/':{'stock':0}}");
@@ -140,7 +140,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void An_edit_and_a_move_read_a_few_payloads_in_a_large_list_with_a_long_history()
+    public void Previewing_an_edit_or_a_move_in_a_large_list_with_a_long_history_reads_few_payloads()
     {
         _server.Admit(_server.Sign(new ListMessages.Begin()));
         for (int i = 0; i < 200; i++)

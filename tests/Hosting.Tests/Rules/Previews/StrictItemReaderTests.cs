@@ -20,7 +20,7 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'title':'a','lines':[{'part':'p','count':1,'twice':2}],'hints':[null],'byDay':{'1':{'part':'p','count':0}}}")]
     [InlineData("{'title':'a','payment':{'$type':'card','number':'1'},'extra':{'any':[null]},'open':{'id':1,'more':2}}")]
     [InlineData("{'title':'a','photo':{" + File + ",'type':'image/png','preview':{" + File + "}}}")]
-    public void An_item_that_a_page_can_honestly_write_fits(string item) => Assert.Null(Problem(null, item));
+    public void Valid_items_in_the_formats_that_a_page_writes_are_accepted(string item) => Assert.Null(Problem(null, item));
 
     [Theory]
     [InlineData("5", "cannot be read")]
@@ -42,7 +42,7 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'title':'a','payment':{'$type':'card'}}", "'payment.number' is missing")]
     [InlineData("{'title':'a','photo':{" + File + ",'more':{" + File + "}}}", "further attachment")]
     [InlineData("{'title':'a','photo':{" + File + ",'preview':{" + File + ",'preview':{" + File + "}}}}", "further attachment")]
-    public void An_item_that_does_not_fit_is_refused_even_if_unknown_properties_are_allowed(string item, string reason)
+    public void An_item_that_does_not_match_its_class_is_refused_even_if_unknown_properties_are_allowed(string item, string reason)
     {
         Assert.Contains(reason, Problem(null, item));
         Assert.Contains(reason, Problem(null, item, allowUnknown: true));
@@ -56,7 +56,7 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'title':'a','lines':[{'part':'p','count':1,'free':true}]}", "lines[0].free")]
     [InlineData("{'title':'a','payment':{'number':'1'}}", "payment.number")]
     [InlineData("{'title':'a','photo':{" + File + ",'url':'u'}}", "photo.url")]
-    public void A_property_that_the_check_cannot_see_passes_only_if_the_app_allows_it(string item, string path)
+    public void A_property_that_the_check_cannot_see_is_accepted_only_if_unknown_properties_are_allowed(string item, string path)
     {
         Assert.Equal($"The item is not valid: '{path}' is not a known property", Problem(null, item));
         Assert.Null(Problem(null, item, allowUnknown: true));
@@ -79,10 +79,11 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'Title':'a'}", "{'Title':'a','title':'b'}", "another value")]
     [InlineData("{'Title':'a','title':'b'}", null, "must repair")]
     [InlineData("{'title':7}", "{'title':'mine'}", "must repair")]
-    public void An_earlier_item_gives_no_way_around_the_class(string before, string? after, string reason) => Assert.Contains(reason, Problem(before, after));
+    public void An_invalid_stored_item_does_not_let_an_edit_bypass_validation(string before, string? after, string reason) =>
+        Assert.Contains(reason, Problem(before, after));
 
     [Fact]
-    public void Everything_that_CSharp_writes_fits_in_maps_and_logs_and_in_either_naming()
+    public void Items_serialized_by_CSharp_are_accepted_in_maps_and_logs_with_either_naming_policy()
     {
         var order = new Order("a") { Lines = [new("p") { Count = 2 }], Payment = new CardPayment("1"), Price = 1.10m, Hints = [null] };
         var (web, plain) = (new ItemSerializer<Order>(ItemOptions.ForWeb<Order>(null)), new ItemSerializer<Order>());
@@ -96,7 +97,7 @@ public sealed partial class StrictItemReaderTests
     }
 
     [Fact]
-    public void Plain_values_are_read_as_their_collection_reads_them()
+    public void Booleans_arrays_and_dictionaries_are_validated_as_their_collection_would_read_them()
     {
         Assert.Null(Problem<bool>(new("k", false, true)));
         Assert.Null(Problem<int[]>(new("k", null, Json("[1]"))));

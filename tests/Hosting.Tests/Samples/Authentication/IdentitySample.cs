@@ -24,7 +24,7 @@ public sealed class IdentitySample : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_role_gives_access_a_write_outlasts_an_expired_cookie_and_the_logout_deletes_the_cookie()
+    public async Task A_role_gives_access_a_write_survives_an_expired_cookie_and_logging_out_deletes_the_cookie()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann", token: await CookieAsync(server));
@@ -47,7 +47,7 @@ public sealed class IdentitySample : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_closed_account_loses_its_connection_its_cookie_its_refresh_token_and_its_password()
+    public async Task A_locked_account_loses_its_connection_and_its_cookie_refresh_token_and_password_are_refused()
     {
         await using var server = await StartAsync();
         await WithAccountAsync(server, (accounts, account) => accounts.AddToRoleAsync(account, "editor"));

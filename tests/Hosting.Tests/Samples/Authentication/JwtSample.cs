@@ -21,7 +21,7 @@ public sealed partial class JwtSample : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_outlasts_an_expired_token_and_signing_out_deletes_the_store_but_leaves_the_token_valid()
+    public async Task A_write_survives_an_expired_token_and_signing_out_deletes_the_store_but_leaves_the_token_valid()
     {
         await using var provider = await new MockProvider { Time = _clock, AddClaims = AddClaims }.StartAsync();
         await using var server = await StartAsync(provider);

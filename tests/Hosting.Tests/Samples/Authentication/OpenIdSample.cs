@@ -13,7 +13,7 @@ public sealed class OpenIdSample
     private readonly MovedClock _clock = new();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_cookie_outlasts_the_token_a_write_outlasts_the_cookie_and_the_logout_ends_both_sessions()
+    public async Task Sync_outlives_the_providers_token_a_write_survives_an_expired_cookie_and_logging_out_ends_both_sessions()
     {
         await using var provider = await new MockProvider { Time = _clock, HasSessions = true, AddClaims = claims => claims["roles"] = "editor" }.StartAsync();
         await using var server = await StartAsync(provider);

@@ -86,7 +86,7 @@ public sealed class BusinessSample(BusinessServer server) : IClassFixture<Busine
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_erased_customer_leaves_the_store_the_devices_and_the_audit_trail_but_keeps_the_invoice()
+    public async Task Erasing_a_customer_removes_the_data_from_the_store_the_devices_and_the_audit_trail_but_keeps_the_invoice()
     {
         await server.Map<Customer>("all").PutAsync([new("42", new("Mrs Quimby")), new("43", new("Garage"))]);
         var customers = await _ann.OpenAsync("customers/all", BusinessJson.Default.Customer);
@@ -110,7 +110,7 @@ public sealed class BusinessSample(BusinessServer server) : IClassFixture<Busine
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_is_saved_and_a_waiting_one_merges_with_a_conflict()
+    public async Task An_online_write_is_saved_and_an_offline_edit_merges_with_a_conflict_that_can_be_resolved()
     {
         await server.Map<Customer>("all").PutAsync("a", new("Farm"));
         var peer = _ann.Peer;

@@ -12,7 +12,7 @@ public sealed class AttachmentTypeTests
     private static readonly Literal.Map First = AttachmentPayloads.Piece([1]), Second = AttachmentPayloads.Piece([2]);
 
     [Fact]
-    public void Files_are_padded_sealed_and_named_as_the_vectors_say()
+    public void Attachment_padding_encryption_and_ids_match_the_test_vectors()
     {
         var vectors = Vector.File("attachments.json");
         foreach (var one in vectors.GetProperty("padded").EnumerateArray())
@@ -34,11 +34,11 @@ public sealed class AttachmentTypeTests
     }
 
     [Fact]
-    public void The_longest_file_has_the_most_pieces() =>
+    public void A_file_of_the_maximum_size_has_the_maximum_number_of_pieces() =>
         Assert.Equal((PieceCodec.CountMax, PieceCodec.CountMax + 512), (PieceCodec.CountOf(PieceCodec.FileBytesMax), PieceCodec.CountOf(PieceCodec.FileBytesMax + 1)));
 
     [Fact]
-    public void A_piece_opens_under_its_own_key_and_number_alone()
+    public void A_piece_decrypts_only_with_its_own_key_and_piece_number()
     {
         byte[] key = new byte[32], box = PieceCodec.Encrypt(key, 3, [7]);
         Assert.Equal([7], PieceCodec.Decrypt(key, 3, box));
@@ -48,7 +48,7 @@ public sealed class AttachmentTypeTests
     }
 
     [Fact]
-    public void The_log_takes_the_listed_pieces_in_their_order_and_nothing_else()
+    public void An_attachment_admits_only_its_listed_pieces_in_order()
     {
         var replica = MemoryReplica.Of(Listing(First, Second));
         var id = replica.Replica.Id;
@@ -70,7 +70,7 @@ public sealed class AttachmentTypeTests
     [InlineData("AQ==", true), InlineData("AQI=", true), InlineData("AQID", true)]
     [InlineData("", false), InlineData("AQ", false), InlineData("AR==", false), InlineData("AQJ=", false), InlineData("A===", false)]
     [InlineData("====", false), InlineData("AQ==AQ==", false), InlineData("AQID    ", false), InlineData("    AQID", false), InlineData("AQ-_", false)]
-    public void A_listed_piece_has_bytes_in_their_one_spelling(string text, bool isValid)
+    public void A_piece_is_admitted_only_if_its_bytes_are_canonical_Base64(string text, bool isValid)
     {
         var piece = First.With("bytes", text);
         var replica = MemoryReplica.Of(Listing(piece));
@@ -80,7 +80,7 @@ public sealed class AttachmentTypeTests
     }
 
     [Fact]
-    public void A_create_payload_has_whole_hashes_and_no_other_field_and_is_never_nested()
+    public void An_attachment_is_refused_if_its_create_payload_is_malformed_or_nested_in_another_object()
     {
         foreach (var create in (Literal.Map[])[AttachmentPayloads.Create(new byte[33]), Listing().With("seed", "s"), Listing().With("pieces", 0)])
             AssertRefused(new(Entry.Make(create, Position.Empty).Hash), create);

@@ -21,7 +21,7 @@ public class BoxChainTests
     }
 
     [Fact]
-    public void The_phrase_opens_everything_once_a_member_who_gave_it_a_false_key_is_removed()
+    public void A_recovery_phrase_decrypts_everything_after_the_member_who_sent_it_a_false_key_is_removed()
     {
         _laptop.Hear(GiveFalsely(_ann.Id));
         ChangeKey();
@@ -34,7 +34,7 @@ public class BoxChainTests
     }
 
     [Fact]
-    public void An_answer_to_a_device_gives_the_phrase_the_key_too()
+    public void Answering_the_key_request_of_a_device_also_gives_the_key_to_the_recovery_phrase()
     {
         _bob.Hear(GiveFalsely(_ann.Id, _laptop.Id));
         Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(Taking.ToLiteral()))));
@@ -50,7 +50,7 @@ public class BoxChainTests
     }
 
     [Fact]
-    public void Boxes_are_long_once_after_that_removal_and_short_again_from_then_on()
+    public void Key_boxes_use_the_long_form_once_after_their_previous_author_is_removed_and_then_the_short_form()
     {
         _laptop.Hear(GiveFalsely(_ann.Id));
         ChangeKey();

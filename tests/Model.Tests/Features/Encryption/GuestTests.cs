@@ -27,7 +27,7 @@ public sealed class GuestTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_link_is_closed_when_the_device_that_made_it_manages_no_more(bool isStruck)
+    public void An_invitation_is_closed_when_the_device_that_made_it_loses_the_manage_right(bool isStruck)
     {
         Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
         _laptop.Hear(_manager);
@@ -38,7 +38,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void A_link_is_closed_when_a_device_that_came_by_it_reads_no_more()
+    public void An_invitation_is_closed_when_a_device_that_joined_with_it_is_revoked()
     {
         var guest = Come(1)[0];
         _laptop.Hear(guest);
@@ -49,7 +49,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void A_node_that_runs_on_closes_a_link_again_whose_closing_was_undone()
+    public void A_running_node_closes_a_used_up_invitation_again_after_the_closing_is_undone()
     {
         var guests = Come(2);
         _laptop.Hear(guests);
@@ -74,7 +74,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Three_guests_of_a_link_for_two_all_stay_and_are_extra_until_each_is_added_or_removed()
+    public void Three_guests_of_an_invitation_for_two_are_listed_as_excess_until_each_is_confirmed_or_removed()
     {
         var guests = Come(3);
         _laptop.Hear(guests[..2]);
@@ -88,7 +88,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void The_late_texts_of_a_removed_member_come_back_in_one_entry_and_the_member_reads_nothing_new()
+    public void One_entry_restores_the_late_writes_of_a_removed_member_without_revealing_newer_content()
     {
         _manager.Say("b");
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
@@ -110,7 +110,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void The_late_texts_of_at_most_16_removals_come_back_at_once()
+    public void Late_writes_can_be_restored_for_at_most_16_removals_at_once()
     {
         ContentHash[] removals = [.. Enumerable.Range(0, 17).Select(i => Remove(new Change.Takes(Member.SecretOf($"friend {i}").Id, Right.Read)))];
         var late = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
@@ -120,7 +120,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void A_late_text_that_came_with_a_new_key_is_not_named_as_undone()
+    public void Restoring_late_writes_does_not_undo_a_late_write_that_came_with_a_new_key()
     {
         Remove(new Change.Takes(Member.SecretOf("nobody").Id, Right.Read));
         _manager.HearFirst(_laptop.Replica.Log.Count - 1, _laptop);   // without the new key, so Bob makes one
@@ -133,7 +133,7 @@ public sealed class GuestTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Late_texts_do_not_come_back_where_a_strike_that_was_dated_back_would_take_earlier_ones(bool isDatedBack)
+    public void Late_writes_are_not_restored_if_a_backdated_device_revocation_would_then_drop_earlier_writes(bool isDatedBack)
     {
         var phrase = new Member("bob's words", _ann, _create, _bob);
         phrase.Hear(_laptop);
@@ -150,7 +150,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void The_late_decisions_of_a_removed_manager_do_not_come_back_with_the_texts()
+    public void Restoring_the_late_writes_of_a_removed_manager_does_not_restore_their_grants_or_invitations()
     {
         var puppet = new Member("puppet", Member.SecretOf("puppet's words"), _create);
         _manager.Say("b");
@@ -166,7 +166,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Guests_who_came_beside_a_closing_stay_out_when_their_texts_come_back_however_many_they_are()
+    public void Guests_who_joined_while_an_invitation_was_being_closed_stay_out_when_their_late_writes_are_restored()
     {
         var guests = Come(SealedEntry.ChangesMax);
         var closing = Remove(new Change.Closes(_link.Id));
@@ -183,7 +183,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void An_entry_that_removed_nobody_is_refused()
+    public void Restoring_late_writes_is_refused_for_an_entry_that_is_not_a_removal()
     {
         var texts = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
         foreach (var entry in (ContentHash[])[_laptop.Sealed.Id, _laptop.Replica.Log.HashOf(1), ContentHash.Of("none"u8)])

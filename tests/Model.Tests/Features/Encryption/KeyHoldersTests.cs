@@ -19,7 +19,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void Letting_somebody_in_needs_no_look_at_the_other_members()
+    public void Adding_a_member_updates_the_key_holders_incrementally()
     {
         var holders = Holders();
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
@@ -29,7 +29,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void A_removal_needs_one()
+    public void Removing_a_member_forces_the_key_holders_to_be_recomputed()
     {
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var holders = Holders();
@@ -38,7 +38,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void So_does_a_card_from_elsewhere_that_makes_a_device_nobodys()
+    public void A_concurrent_claim_to_a_device_by_another_member_forces_the_key_holders_to_be_recomputed()
     {
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var cid = Member.SecretOf("cid");

@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.Types.Sealed;
 public class MoveNoteTests
 {
     [Fact]
-    public void Notes_of_the_owners_devices_count_in_the_order_of_the_log_and_no_others()
+    public void Only_notes_from_devices_of_an_owner_can_move_a_private_object_and_they_count_in_log_order()
     {
         var ann = Member.SecretOf("ann");
         var (create, laptop) = Member.Begin("laptop", ann);

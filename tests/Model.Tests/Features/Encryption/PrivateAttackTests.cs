@@ -25,7 +25,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void An_entry_of_another_object_place_or_author_is_refused()
+    public void An_entry_replayed_in_another_object_at_another_position_or_under_another_author_is_refused()
     {
         var (other, laptop) = Member.Begin("laptop", _ann, _bob);
         Assert.Null(laptop.Say("from elsewhere"));
@@ -40,7 +40,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Who_was_sent_away_says_and_gives_nothing_in_the_past()
+    public void Backdated_writes_and_grants_of_a_removed_member_have_no_effect()
     {
         var before = _laptop.Replica.Log.Frontier;
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
@@ -61,7 +61,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_lost_device_does_not_come_back_by_its_old_card_nor_by_a_link()
+    public void A_revoked_device_cannot_rejoin_with_its_old_card_or_with_an_invitation()
     {
         var link = Member.SecretOf("link");
         _laptop.Decide(_laptop.Opening(link, Right.Write));
@@ -75,7 +75,7 @@ public sealed class PrivateAttackTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_lost_device_reads_nothing_more_of_who_has_forgotten_it_when_his_store_was_put_back(bool isOwner)
+    public void A_revoked_device_cannot_read_new_writes_of_a_device_restored_from_a_backup_that_predates_it(bool isOwner)
     {
         var (device, person) = isOwner ? (_laptop, _ann) : (_phone, _bob);
         int before = device.Replica.Log.Count;
@@ -95,7 +95,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_lost_device_reads_nothing_more_of_others_either_who_have_never_heard_of_it()
+    public void A_revoked_device_cannot_read_new_writes_of_members_who_never_saw_it_added()
     {
         var tablet = new Member("tablet", _bob, _create);
         Assert.Null(_phone.Decide(new Change.AddDevice(tablet.Card)));
@@ -107,7 +107,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys()
+    public void Endless_revocations_of_invented_devices_cause_only_a_bounded_number_of_key_rotations()
     {
         var epochs = new HashSet<ContentHash>();
         for (int i = 0; i < 40; i++)
@@ -123,7 +123,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Nobody_comes_by_a_link_that_was_closed_and_who_says_he_came_before_writes_nothing()
+    public void A_closed_invitation_admits_nobody_and_a_backdated_join_gets_no_key()
     {
         var (link, guest) = (Member.SecretOf("link"), new Member("somebody's phone", Member.SecretOf("somebody"), _create));
         _laptop.Decide(_laptop.Opening(link, Right.Write));
@@ -141,7 +141,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Who_was_sent_away_does_not_shut_out_others_again_and_again()
+    public void A_removed_manager_cannot_lock_out_a_member_again_with_another_backdated_removal()
     {
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));   // as if she had not heard of it
@@ -155,7 +155,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void An_owner_undoes_all_whom_somebody_has_shut_out()
+    public void An_owner_can_undo_a_removal_that_a_removed_manager_backdated()
     {
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
@@ -169,7 +169,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void False_keys_of_who_was_sent_away_shut_out_nobody()
+    public void False_keys_from_a_manager_do_not_lock_out_a_member_after_that_manager_is_removed()
     {
         var eve = Member.SecretOf("eve's phone");
         var on = _mallory.Replica.Log.Frontier;
@@ -187,7 +187,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Who_was_sent_away_has_a_link_give_no_more_than_it_was_opened_for()
+    public void A_removed_manager_cannot_raise_the_right_that_an_invitation_gives()
     {
         var links = Enumerable.Range(0, 6).Select(i => Member.SecretOf($"link {i}")).ToArray();
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
@@ -207,7 +207,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void An_owner_undoes_that_somebody_came_by_a_link()
+    public void An_owner_can_undo_a_join_by_invitation()
     {
         var (link, guest) = (Member.SecretOf("link"), new Member("somebody's phone", Member.SecretOf("somebody"), _create));
         _laptop.Decide(_laptop.Opening(link, Right.Write));
@@ -220,7 +220,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Garbage_does_nothing_and_stops_nobody()
+    public void Malformed_encrypted_content_is_ignored_and_blocks_no_other_write()
     {
         foreach (var text in (string[])["", "no JSON", "{}", "{\"do\":{}}", "{\"do\":{\"action\":\"insert\"}}", "{\"do\":{},\"more\":1}", "{\"do\":{},\"on\":{}}"])
             Assert.Null(_mallory.Forge(_mallory.Replica.Log.Frontier, _mallory.Content(Encoding.UTF8.GetBytes(text))));
@@ -235,7 +235,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Whoever_keeps_a_key_back_or_hands_out_a_wrong_one_stops_nobody()
+    public void A_withheld_or_wrong_key_does_not_stop_other_members_from_writing_and_reading()
     {
         var none = ContentHash.Of("nobody has this key"u8).ToString();
         var boxes = Literal.Map.Of(("epoch", none), ("carries", Literal.Map.Empty), ("long", Convert.ToBase64String(new byte[3 * KeyBox.LongBytes])));
@@ -255,7 +255,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void Whose_keys_take_no_box_holds_up_nobody()
+    public void A_device_with_an_unusable_encryption_key_does_not_block_other_members()
     {
         MemberSecret person = Member.SecretOf("somebody"), device = Member.SecretOf("somebody's phone");
         var said = Literal.Map.Of(("boxes", Convert.ToBase64String(new byte[device.Boxes.Bytes.Length])), ("device", device.Signing.PublicKey.ToBase64()), ("person", person.Signing.PublicKey.ToBase64()));
@@ -269,7 +269,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_new_key_that_hides_the_older_ones_keeps_nobody_from_what_was_written_before()
+    public void A_new_key_that_falsely_claims_to_carry_older_keys_does_not_hide_earlier_content_from_new_members()
     {
         var made = ContentHash.Of("made"u8);
         var wrong = Literal.Map.FromPairs([.. _laptop.Replica.Log.Frontier.Select(_ => KeyValuePair.Create(made.ToString(), (Literal)made.ToString()))]);

@@ -12,14 +12,14 @@ public sealed class PrivateLimitTests
     private static readonly MemberSecret Ann = Member.SecretOf("ann's words"), Bob = Member.SecretOf("bob's words");
 
     [Fact]
-    public void An_entry_has_at_most_64_changes_and_needs_at_most_16_keys()
+    public void An_entry_has_at_most_64_membership_changes_and_16_key_requests()
     {
         AssertLimit(SealedEntry.ChangesMax, n => ("change", Array(n, i => Literal.Map.Of(("close", Hash(i))))));
         AssertLimit(SealedEntry.NeedsMax, n => ("need", Array(n, i => Hash(i))));
     }
 
     [Fact]
-    public void Keys_and_contents_are_bounded()
+    public void Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content()
     {
         AssertLimit(EpochKeys.CarriedMax, n => ("keys", Literal.Map.Of(
             ("epoch", Hash(0)), ("carries", Literal.Map.FromPairs([.. Enumerable.Range(0, n).Select(i => KeyValuePair.Create(Hash(i), (Literal)Hash(i)))])))));
@@ -29,7 +29,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void The_longest_text_fits_into_an_entry()
+    public void The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted()
     {
         string sealing = ContentCipher.Encrypt(new byte[ContentCipher.TextBytesMax], new byte[32], default, Ann.Id, default);
         Assert.InRange(sealing.Length, 900_000, 961_300);
@@ -37,7 +37,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void A_link_lets_in_at_most_1000()
+    public void An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length()
     {
         var signed = SignedStatement.Sign(Literal.Map.Empty, "", Ann.Signing);
         AssertLimit(Change.UsesMax, n => ("change", Array(1, _ => new Change.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, n, signed).ToLiteral())));
@@ -55,7 +55,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void A_person_brings_16_devices_and_who_manages_256()
+    public void A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member()
     {
         var (create, ann) = Member.Begin("laptop", Ann);
         var bob = new Member("bob's phone", Bob, create);
@@ -72,7 +72,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void However_many_take_rights_from_one_another_the_judge_needs_little_stack()
+    public void Evaluating_a_long_chain_of_removals_and_undos_does_not_overflow_a_small_stack()
     {
         const int Rounds = 500;
         Exception? failure = null;

@@ -26,7 +26,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void What_waited_for_a_key_is_shown_whoever_has_found_that_first()
+    public void Content_waiting_for_a_key_is_decrypted_even_if_the_keyring_has_already_processed_that_key()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         var phone = new Member("phone", _ann, create);
@@ -41,7 +41,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void The_words_alone_read_everything()
+    public void The_recovery_phrase_alone_decrypts_the_content()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         laptop.Say("kept");
@@ -51,7 +51,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void Who_was_removed_reads_what_he_had_and_nothing_that_comes()
+    public void A_removed_member_can_read_earlier_content_but_cannot_read_or_write_new_content()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         var bob = new Member("bob's phone", _bob, create);
@@ -67,7 +67,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void Who_is_given_a_key_beside_his_removal_does_not_read_what_comes_under_it()
+    public void A_member_given_a_key_concurrently_with_their_removal_cannot_read_later_content()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         Member carol = new("carol's phone", Member.SecretOf("carol's words"), create), bob = new("bob's phone", _bob, create);
@@ -85,7 +85,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void What_somebody_wrote_beside_his_removal_is_void()
+    public void A_write_concurrent_with_the_removal_of_its_author_is_ignored()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         var bob = new Member("bob's phone", _bob, create);
@@ -101,7 +101,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void Words_typed_into_a_device_that_was_months_behind_take_no_work_for_good()
+    public void The_recovery_phrase_can_undo_its_revocation_from_an_outdated_copy_and_so_restore_the_lost_writes()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         var phone = new Member("phone", _ann, create);
@@ -129,7 +129,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void Who_stole_a_tablet_and_comes_by_a_link_gets_no_right_of_its_person()
+    public void A_stolen_device_that_joins_by_invitation_does_not_get_the_rights_of_its_owner()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         Member bob = new("bob's phone", _bob, create), thief = new("bob's old tablet", _bob, create);
@@ -151,7 +151,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void Who_was_made_manager_beside_his_removal_by_another_one_manages()
+    public void A_member_promoted_to_manager_concurrently_with_a_removal_by_another_manager_can_still_write()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         MemberSecret eve = Member.SecretOf("eve's words");
@@ -168,7 +168,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void A_dismissed_manager_closes_no_link_by_opening_it_again_in_the_past()
+    public void A_removed_manager_cannot_invalidate_an_invitation_by_reopening_it_in_a_backdated_entry()
     {
         var (create, ann) = Member.Begin("laptop", _ann);
         Member manager = new("bob's phone", _bob, create), guest = new("phone", Member.SecretOf("somebody"), create);

@@ -6,7 +6,7 @@ public sealed class XWingTests
 {
     // The first test vector of draft-connolly-cfrg-xwing-kem.
     [Fact]
-    public void The_secret_is_that_of_the_published_vector()
+    public void The_XWing_shared_secret_matches_the_published_test_vector()
     {
         byte[] seed = Convert.FromHexString("7f9c2ba4e88f827d616045507605853ed73b8093f6efbc88eb1a6eacfa66ef26");
         byte[] random = Convert.FromHexString("3cb1eea988004b93103cfb0aeefd2a686e01fa4a58e8a3639ca8a1e3f9ae57e235b8cc873c23dc62b8d260169afa2f75ab916a58d974918835d25e6a435085b2");
@@ -17,7 +17,7 @@ public sealed class XWingTests
     }
 
     [Fact]
-    public void Keys_that_take_no_secret_are_refused()
+    public void XWing_encapsulation_refuses_invalid_public_keys()
     {
         byte[] key = XWing.PublicKeyOf(new byte[XWing.SeedBytes]);
         Assert.True(XWing.TryEncapsulate(key, new byte[XWing.RandomBytes], out _, out _));

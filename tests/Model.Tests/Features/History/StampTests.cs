@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Types;
 public sealed class StampTests
 {
     [Fact]
-    public void Stamps_are_written_and_read_as_the_vectors_say()
+    public void Stamps_are_written_and_parsed_as_in_the_test_vectors()
     {
         var vectors = Vector.File("stamps.json");
         foreach (var one in vectors.GetProperty("written").EnumerateArray())
@@ -23,11 +23,11 @@ public sealed class StampTests
     }
 
     [Fact]
-    public void A_time_that_does_not_fit_is_not_told() =>
+    public void A_time_outside_the_range_of_a_stamp_is_written_as_zero() =>
         Assert.All([-1, 1L << 48], time => Assert.Equal("AAAAAAAAAAECAwQF~", new Stamp(time, "AAECAwQF", null).ToNonce()));
 
     [Fact]
-    public void Any_name_becomes_one_that_fits_and_stays_as_it_is()
+    public void Any_author_name_is_normalized_to_safe_text_that_round_trips_through_a_stamp()
     {
         const string Units = "a ~\n\u001b\u0085\u0301\u200d\u202e\ud83d\ude00\"\\";
         var random = new Random(1);
@@ -41,7 +41,7 @@ public sealed class StampTests
     }
 
     [Fact]
-    public void Stamps_of_keystrokes_are_packed_to_half_of_random_nonces_and_come_back()
+    public void Stamps_of_keystrokes_compress_to_at_most_half_the_size_of_random_nonces_and_round_trip()
     {
         var random = new Random(1);
         long time = 1_800_007_200_000;

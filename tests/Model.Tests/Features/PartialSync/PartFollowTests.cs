@@ -26,25 +26,25 @@ public sealed class PartFollowTests
     public static TheoryData<string, bool> Kinds => new(RandomOperations.Types.SelectMany(type => new[] { (type, false), (type, true) }).Where(kind => kind != (SetType.Id, true)));
 
     [Theory, MemberData(nameof(Kinds))]
-    public void A_part_that_follows_has_what_the_same_range_of_the_whole_has(string typeId, bool isGuarded)
+    public void A_partial_copy_that_receives_new_entries_matches_the_same_range_of_the_full_copy(string typeId, bool isGuarded)
     {
         for (int seed = 0; seed < 8; seed++) Follow(typeId, isGuarded, seed, isLed: false);
     }
 
     [Theory, MemberData(nameof(Kinds))]
-    public void What_subscribers_are_told_of_the_next_base_leads_to_it(string typeId, bool isGuarded)
+    public void The_changes_reported_to_subscribers_lead_from_a_partial_copy_to_its_next_snapshot(string typeId, bool isGuarded)
     {
         for (int seed = 8; seed < 16; seed++) Follow(typeId, isGuarded, seed, isLed: true);
     }
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
-    public void So_it_has_in_hundreds_of_other_histories(string typeId, bool isGuarded)
+    public void A_partial_copy_matches_the_full_copy_in_hundreds_of_random_histories(string typeId, bool isGuarded)
     {
         for (int seed = 1_000; seed < 1_020; seed++) Follow(typeId, isGuarded, seed, isLed: true);
     }
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
-    public void So_it_has_in_thousands_of_other_histories(string typeId, bool isGuarded)
+    public void A_partial_copy_matches_the_full_copy_in_thousands_of_random_histories(string typeId, bool isGuarded)
     {
         for (int seed = 1_020; seed < 1_300; seed++) Follow(typeId, isGuarded, seed, isLed: true);
     }

@@ -20,7 +20,7 @@ namespace Hhs.Model.Tests.Parts;
 public sealed class PartLogTests
 {
     [Fact]
-    public void A_record_goes_on_from_its_state_with_what_people_disagree_about()
+    public void A_partial_copy_of_a_record_keeps_the_conflicts_of_its_snapshot_and_can_resolve_them()
     {
         var whole = MemoryReplica.Of(RecordPayloads.Create("r", Literal.Map.Of(("kept", "from the beginning"), ("both", "old"))));
         var start = whole.Log.Frontier;
@@ -44,7 +44,7 @@ public sealed class PartLogTests
     }
 
     [Fact]
-    public void Writes_to_an_original_s_set_count_by_what_its_state_says_of_the_authority()
+    public void A_partial_copy_of_a_TypeScript_set_checks_writes_against_the_permissions_in_its_snapshot()
     {
         var caps = new CapabilityScript(CapabilityType.Original, RuleSet.Newest, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -66,7 +66,7 @@ public sealed class PartLogTests
     }
 
     [Fact]
-    public void What_was_written_beside_the_state_waits()
+    public void A_partial_copy_defers_an_entry_that_is_concurrent_with_its_snapshot()
     {
         var whole = MemoryReplica.Of(LogPayloads.Create("l"));
         var start = whole.Log.Frontier;
@@ -76,7 +76,7 @@ public sealed class PartLogTests
     }
 
     [Fact]
-    public void Nobody_is_told_that_what_is_not_held_is_not_there()
+    public void Asking_a_partial_copy_about_an_element_outside_its_range_throws_NotHeldException()
     {
         var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["a", "b", "c"] }, forOriginals: false));
         var state = ObjectState.Of(whole.Replica.Object!, whole.Log.FrontierVersion);
@@ -92,7 +92,7 @@ public sealed class PartLogTests
     [Theory]
     [InlineData("d3c0937")]
     [InlineData("662b96b")]
-    public void Elements_tell_how_they_are_spelled(string version)
+    public void A_partial_copy_of_a_set_keeps_the_element_hashes_of_either_TypeScript_version(string version)
     {
         var rules = RuleSet.Find(version)!;
         var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: true), TypeRegistry.BuiltIn.WithAssumedRules(rules));
@@ -105,7 +105,7 @@ public sealed class PartLogTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Elements_under_a_wrong_hash_are_refused(bool isSet)
+    public void A_snapshot_with_an_element_under_a_wrong_hash_is_refused(bool isSet)
     {
         var whole = MemoryReplica.Of(isSet ? SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: false) : GrowSetPayloads.Create("s"));
         var state = ObjectState.Of(whole.Replica.Object!, whole.Log.FrontierVersion);
@@ -114,7 +114,7 @@ public sealed class PartLogTests
     }
 
     [Fact]
-    public void Ranges_overlap_and_have_fields_that_one_entry_wrote()
+    public void A_partial_copy_opens_with_overlapping_ranges_whose_fields_one_entry_wrote()
     {
         var whole = MemoryReplica.Of(RecordPayloads.Create("r"));
         whole.Append(RecordPayloads.Set(("a", 1), ("b", 2), ("c", 3)), whole.Log.Frontier);

@@ -13,13 +13,15 @@ public sealed class CapabilityDifferentialTests
     [Theory]
     [InlineData(false, 1500)]
     [InlineData(true, 1500)]
-    public void Verdicts_and_views_are_those_of_a_literal_reading(bool isOurs, int histories) => Compare(isOurs ? CapabilityType.Ours : CapabilityType.Original, null, histories);
+    public void Permission_verdicts_and_views_match_a_naive_implementation(bool isOurs, int histories) =>
+        Compare(isOurs ? CapabilityType.Ours : CapabilityType.Original, null, histories);
 
     [Fact]
-    public void Verdicts_and_views_of_slots_are_those_of_a_literal_reading() => Compare(CapabilityType.Original, RuleSet.Newest, 1500);
+    public void Permission_verdicts_and_views_under_the_newest_TypeScript_rules_match_a_naive_implementation() =>
+        Compare(CapabilityType.Original, RuleSet.Newest, 1500);
 
     [Fact]
-    public void Managers_who_contest_one_another_have_what_a_literal_reading_says()
+    public void Permissions_of_managers_who_revoke_each_other_match_a_naive_implementation()
     {
         int contests = 0;
         for (int seed = 0; seed < 3000; seed++)

@@ -35,7 +35,8 @@ public sealed class CapabilityLimitTests
     }
 
     [Theory, MemberData(nameof(Fields))]
-    public void A_text_field_of_an_operation_has_its_limit(bool isOurs, string action, string field, int units)
+    public void A_string_field_of_a_permission_operation_is_refused_when_too_long_missing_or_of_the_wrong_type(
+        bool isOurs, string action, string field, int units)
     {
         var operation = Operation(isOurs, action);
         AssertFormat(passes: true, isOurs, operation.With(field, new string('x', units)));
@@ -52,7 +53,7 @@ public sealed class CapabilityLimitTests
     [InlineData(true, "grant", "capOrigins", 16, 128)]
     [InlineData(true, "revoke", "capOrigins", 16, 128)]
     [InlineData(true, "delete-cap", "capOrigins", 16, 128)]
-    public void A_list_of_an_operation_has_its_limits(bool isOurs, string action, string field, int count, int units)
+    public void A_list_in_a_permission_operation_is_refused_with_too_many_or_too_long_items(bool isOurs, string action, string field, int count, int units)
     {
         var operation = Operation(isOurs, action);
         AssertFormat(passes: true, isOurs, operation.With(field, List(count, units)));
@@ -61,14 +62,14 @@ public sealed class CapabilityLimitTests
     }
 
     [Fact]
-    public void A_revoke_and_a_delete_cap_of_the_original_name_no_origins()
+    public void The_TypeScript_type_refuses_capOrigins_in_revoke_and_delete_cap_operations()
     {
         AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "revoke"));
         AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "delete-cap"));
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_create_payload_has_its_limits(bool isOurs)
+    public void The_create_payload_of_a_permissions_object_is_refused_beyond_each_limit(bool isOurs)
     {
         var type = isOurs ? CapabilityType.Ours : CapabilityType.Original;
         var keys = Enumerable.Range(1, 65).Select(i => Person(i).PublicKey).ToArray();
@@ -115,11 +116,11 @@ public sealed class CapabilityLimitTests
     [InlineData("add", 257, false)]
     [InlineData("delete", 256, true)]
     [InlineData("delete", 257, false)]
-    public void A_capability_requirement_of_a_set_has_its_limit(string operation, int units, bool valid) =>
+    public void A_set_is_refused_if_the_name_of_a_required_capability_is_too_long(string operation, int units, bool valid) =>
         AssertSet(valid, SetCreate(Literal.Map.Of((operation, new string('x', units)))));
 
     [Fact]
-    public void The_settings_of_a_permissioned_set_have_their_limits()
+    public void A_set_with_incomplete_or_oversized_permission_settings_is_refused()
     {
         var requirements = Literal.Map.Of(("add", "w"));
         AssertSet(valid: true, SetCreate(requirements.With("refAdvance", List(64, 256))));
@@ -134,7 +135,7 @@ public sealed class CapabilityLimitTests
     }
 
     [Fact]
-    public void A_set_under_what_is_no_capability_object_takes_nothing_and_a_missing_one_is_waited_for()
+    public void A_set_defers_writes_while_its_permissions_object_is_missing_and_refuses_them_if_the_reference_is_invalid()
     {
         var id = Original.Object.Id;
         var orphan = MemoryReplica.Of(SetCreate(Literal.Map.Of(("add", "w"))).With("capabilityRef", id.ToString()));

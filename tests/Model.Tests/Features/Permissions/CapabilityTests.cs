@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.Types.Capabilities;
 public sealed class CapabilityTests
 {
     [Fact]
-    public void In_the_original_type_anybody_can_bring_a_revoked_grant_back_by_appending_it_again()
+    public void In_the_TypeScript_type_anybody_can_restore_a_revoked_grant_by_replaying_its_payload()
     {
         var caps = new CapabilityScript(CapabilityType.Original, "s", Bob);
         var grant = caps.Make(Creator, caps.Grant(Bob, "write"));
@@ -24,7 +24,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_our_type_a_revoked_grant_cannot_be_appended_again()
+    public void In_the_native_type_a_revoked_grant_cannot_be_replayed()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var grant = caps.Make(Creator, caps.Grant(Bob, "write"));
@@ -40,7 +40,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_our_type_an_operation_counts_in_no_other_object()
+    public void In_the_native_type_a_signed_operation_is_refused_in_another_object()
     {
         var one = new CapabilityScript(CapabilityType.Ours, "one");
         var other = new CapabilityScript(CapabilityType.Ours, "other");
@@ -51,7 +51,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void No_capability_is_called_like_the_manager_that_stands_for_the_creators()
+    public void The_capability_name_creator_is_reserved_and_holding_it_gives_no_management_rights()
     {
         Assert.Throws<ArgumentException>(() => CapabilityPayloads.CreateCap("creator", "creator"));
         Assert.Throws<ArgumentException>(() => CapabilityPayloads.Create(CapabilityType.Ours, "s", [Creator.PublicKey], new Dictionary<string, string[]> { ["creator"] = [] }));
@@ -63,7 +63,7 @@ public sealed class CapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_revoke_of_what_is_no_key_id_is_taken_by_the_original_only(bool isOurs)
+    public void Only_the_TypeScript_type_admits_a_revoke_whose_grantee_is_not_a_key_id(bool isOurs)
     {
         var caps = new CapabilityScript(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var revoke = caps.Make(Creator, caps.Revoke(Bob, "write").With("grantee", "b:" + Bob.KeyId));
@@ -71,7 +71,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void A_capability_named_like_a_JavaScript_property_has_no_managers_in_the_original_type()
+    public void A_capability_named_like_a_JavaScript_property_has_no_managers_in_the_TypeScript_type()
     {
         var caps = new CapabilityScript(CapabilityType.Original, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -82,7 +82,7 @@ public sealed class CapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Who_is_not_enrolled_in_the_history_of_an_entry_is_refused_before_and_after_the_key_is_known(bool isOurs)
+    public void An_entry_whose_author_is_not_enrolled_in_its_history_is_refused_even_after_the_author_enrols(bool isOurs)
     {
         var caps = new CapabilityScript(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var root = caps.Replica.Replica.Id;
@@ -95,7 +95,7 @@ public sealed class CapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_use_before_the_revoke_stays_and_one_concurrent_with_it_is_void(bool isOurs)
+    public void A_grant_made_before_its_author_is_revoked_stays_valid_and_a_concurrent_grant_is_void(bool isOurs)
     {
         var caps = new CapabilityScript(isOurs ? CapabilityType.Ours : CapabilityType.Original, "s", Alice, Bob, Carol);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -108,7 +108,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_our_type_a_deletion_voids_what_is_concurrent_with_it()
+    public void Only_in_the_native_type_does_deleting_a_capability_void_its_concurrent_uses()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         var grant = caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -126,7 +126,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_our_type_a_deletion_removes_what_it_names_and_not_a_re_creation_that_it_did_not_know()
+    public void In_the_native_type_deleting_a_capability_does_not_remove_a_concurrent_recreation()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var start = caps.Replica.Log.Frontier[0];
@@ -139,7 +139,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void A_re_created_capability_revives_no_grant_and_obeys_its_new_managers()
+    public void A_recreated_capability_restores_no_old_grant_and_uses_its_new_managers()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -154,7 +154,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_our_type_the_managers_are_those_of_all_surviving_creations_in_any_order()
+    public void In_the_native_type_concurrent_creations_of_a_capability_merge_their_managers()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         var start = caps.Write(Creator, caps.Grant(Alice, "write"));
@@ -166,7 +166,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void Changes_between_two_versions_are_listed_with_those_who_lost_a_deleted_capability()
+    public void A_delta_lists_permission_changes_including_the_holders_of_a_deleted_capability()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice);
         caps.Write(Creator, caps.Grant(Alice, "write"));
@@ -184,7 +184,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void Views_need_no_payload_after_reopening()
+    public void Permissions_can_be_read_after_reopening_without_loading_operation_payloads()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));

@@ -25,7 +25,7 @@ public sealed class CapabilityVectorTests
         .ToDictionary(i => i.GetProperty("label").GetString()!, i => i.GetProperty("keyId").GetString()!);
 
     [Theory, MemberData(nameof(Creates))]
-    public void Create_payload_has_the_verdict_text_and_id_of_the_original(string note)
+    public void Validity_and_ids_of_create_payloads_match_the_TypeScript_vectors(string note)
     {
         var vector = Vectors.GetProperty("creates").EnumerateArray().Single(c => c.GetProperty("note").GetString() == note);
         var payload = vector.GetProperty("payload").AsLiteral();
@@ -34,7 +34,7 @@ public sealed class CapabilityVectorTests
     }
 
     [Theory, MemberData(nameof(Histories))]
-    public void History_has_the_verdicts_hashes_tags_and_views_of_the_original(string name)
+    public void Permission_histories_match_the_TypeScript_vectors_in_verdicts_hashes_tags_and_views(string name)
     {
         var vector = Vectors.GetProperty("rcap").EnumerateArray().Single(h => h.GetProperty("name").GetString() == name);
         var history = new ScriptedRows(vector.GetProperty("create"), vector.GetProperty("rows"), null, LocalKeysOfCapabilities);
@@ -55,7 +55,7 @@ public sealed class CapabilityVectorTests
     }
 
     [Theory, MemberData(nameof(Permissioned))]
-    public void Permissioned_set_has_the_verdicts_hashes_tags_and_views_of_the_original(string name)
+    public void Sets_with_permissions_match_the_TypeScript_vectors_in_verdicts_hashes_tags_and_views(string name)
     {
         var vector = Vectors.GetProperty("permissioned").EnumerateArray().Single(h => h.GetProperty("name").GetString() == name);
         var caps = new ScriptedRows(vector.GetProperty("capCreate"), vector.GetProperty("capRows"), null, LocalKeysOfCapabilities);

@@ -18,7 +18,7 @@ public sealed class HostileCapabilityTests
     private static readonly ContentHash[] NoHashes = [];
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Ten_thousand_concurrent_grants_and_revokes_of_one_pair_leave_it_revoked(bool isOurs)
+    public void Ten_thousand_concurrent_grants_and_revokes_of_one_permission_leave_it_revoked(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         string manager = Name(0), target = Name(1);
@@ -36,7 +36,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Ten_thousand_grants_and_revokes_in_a_row_are_answered_at_every_step(bool isOurs)
+    public void Permission_checks_stay_correct_and_fast_through_ten_thousand_alternating_grants_and_revokes(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         string manager = Name(0), target = Name(1);
@@ -53,7 +53,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_delegation_is_followed_to_its_limit_and_not_beyond(bool isOurs)
+    public void A_chain_of_delegations_is_followed_only_up_to_the_depth_limit(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var tip = log.Grant(CreatorId, Name(0), "admin", log.Root);
@@ -66,7 +66,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_ring_that_grants_itself_has_nothing_and_is_answered_in_time(bool isOurs)
+    public void Users_who_only_grant_each_other_a_permission_do_not_get_it_and_are_checked_in_time(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var tip = log.Root;
@@ -83,7 +83,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Managers_who_all_revoke_one_another_at_once_are_answered_in_time(bool isOurs)
+    public void Managers_who_all_revoke_each_other_concurrently_lose_the_permission_and_are_checked_in_time(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var start = log.Root;
@@ -102,7 +102,7 @@ public sealed class HostileCapabilityTests
     [Theory]
     [InlineData(CapabilityJudge.CutPairsMax, true)]
     [InlineData(CapabilityJudge.CutPairsMax + 1, false)]
-    public void Managers_who_all_grant_one_another_keep_what_a_creator_gave_while_they_are_few(int people, bool keep)
+    public void Managers_who_all_grant_each_other_keep_a_permission_from_a_creator_up_to_the_cycle_limit(int people, bool keep)
     {
         var log = new UnsignedLog(CapabilityType.Ours);
         var tip = log.Root;
@@ -120,7 +120,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void Entangled_answers_are_the_same_in_any_order_of_arrival()
+    public void Permissions_with_cyclic_grants_and_revokes_do_not_depend_on_the_order_of_arrival()
     {
         int held = 0, asked = 0;
         for (int seed = 0; seed < 60; seed++)
@@ -166,7 +166,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void Two_who_revoke_each_other_at_once_both_lose()
+    public void Two_managers_who_revoke_each_other_concurrently_both_lose_the_permission()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -178,7 +178,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void In_our_type_operations_elsewhere_in_the_same_object_and_loose_positions_are_refused()
+    public void The_native_type_refuses_an_operation_that_is_moved_or_has_redundant_or_no_predecessors()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var root = caps.Object.Id;
@@ -194,7 +194,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void Our_type_takes_one_spelling_of_keys_and_signatures()
+    public void The_native_type_refuses_noncanonical_keys_and_signatures()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s");
         var payload = caps.Make(Creator, CapabilityPayloads.AddIdentity(Bob.PublicKey));

@@ -12,7 +12,7 @@ public sealed class NestedSetDifferentialTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Nested_sets_and_their_deltas_are_those_of_a_literal_reading(bool areNewest)
+    public void Nested_sets_with_permissions_and_their_deltas_match_a_naive_implementation(bool areNewest)
     {
         for (int seed = 0; seed < 150; seed++)
         {

@@ -14,10 +14,11 @@ public sealed class PermissionedSetDifferentialTests
     [Theory]
     [InlineData(false, 300)]
     [InlineData(true, 300)]
-    public void Permissioned_sets_are_those_of_a_literal_reading(bool isOurs, int histories) => Compare(isOurs ? CapabilityType.Ours : CapabilityType.Original, null, histories);
+    public void Sets_with_permissions_match_a_naive_implementation(bool isOurs, int histories) =>
+        Compare(isOurs ? CapabilityType.Ours : CapabilityType.Original, null, histories);
 
     [Fact]
-    public void Permissioned_sets_that_judge_ref_advances_are_those_of_a_literal_reading() => Compare(CapabilityType.Original, RuleSet.Newest, 300);
+    public void Sets_with_permissions_under_the_newest_TypeScript_rules_match_a_naive_implementation() => Compare(CapabilityType.Original, RuleSet.Newest, 300);
 
     private static void Compare(CapabilityType type, RuleSet? rules, int histories)
     {

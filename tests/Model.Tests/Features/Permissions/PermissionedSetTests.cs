@@ -20,7 +20,7 @@ public sealed class PermissionedSetTests
     }), foreign: ForeignObjects.Of(_caps.Replica));
 
     [Fact]
-    public void As_in_the_original_a_signed_add_can_be_appended_again_in_another_set()
+    public void A_signed_add_can_be_replayed_in_another_set_as_in_TypeScript()
     {
         MemoryReplica one = Open("one"), other = Open("other");
         var add = SignedPayload.Sign(SetPayloads.Add("x"), Creator);
@@ -30,7 +30,7 @@ public sealed class PermissionedSetTests
     }
 
     [Fact]
-    public void Ten_thousand_adds_under_a_hundred_versions_of_the_authority_are_read_in_time()
+    public void Ten_thousand_adds_under_a_hundred_versions_of_the_permissions_are_read_in_time()
     {
         _caps.Write(Creator, _caps.Grant(Bob, "write"));
         var box = Open("big");

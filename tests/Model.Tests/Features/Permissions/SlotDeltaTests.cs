@@ -11,7 +11,7 @@ public sealed class SlotDeltaTests
     private static readonly string[] KeyIds = [.. RandomCapabilities.People.Select(person => person.KeyId.ToString())];
 
     [Fact]
-    public void A_delta_is_the_full_comparison_of_both_versions_and_nothing_differs_up_to_its_bound()
+    public void A_permissions_delta_matches_the_difference_of_two_views_and_nothing_changes_below_its_revision_bound()
     {
         int changed = 0, below = 0, madeAgain = 0;
         for (int seed = 0; seed < 200; seed++)

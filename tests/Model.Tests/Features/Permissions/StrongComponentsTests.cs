@@ -5,7 +5,7 @@ namespace Hhs.Model.Tests.Types.Capabilities;
 public sealed class StrongComponentsTests
 {
     [Fact]
-    public void Nodes_are_together_if_each_gets_to_the_other_and_come_after_what_they_link_to()
+    public void Strongly_connected_components_group_mutually_reachable_nodes_in_dependency_order()
     {
         for (int seed = 0; seed < 2000; seed++)
         {

@@ -14,7 +14,7 @@ public sealed class TwoRuleSetsTests
     private static readonly RuleSet[] Both = [RuleSet.D3c0937, RuleSet.Newest];
 
     [Theory, InlineData(0), InlineData(1)]
-    public void An_object_takes_and_answers_what_its_own_rules_say_and_nothing_of_the_other(int which)
+    public void A_permissions_object_follows_its_own_TypeScript_rule_set_and_refuses_entries_signed_for_the_other(int which)
     {
         var (rules, other) = (Both[which], Both[1 - which]);
         int taken = 0, held = 0;

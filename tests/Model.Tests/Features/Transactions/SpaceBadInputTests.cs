@@ -43,10 +43,10 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void What_is_meant_well_is_taken() => _home.Write(Bob, Sale(OnStock("atLeast", "1")));
+    public void A_well_formed_transaction_is_admitted() => _home.Write(Bob, Sale(OnStock("atLeast", "1")));
 
     [Fact]
-    public void A_member_that_is_not_in_the_history()
+    public void An_entry_is_refused_if_it_names_an_object_that_is_not_in_its_history()
     {
         Refuses(SpacePayloads.Op(Nobody.ToString(), CounterPayloads.Add(1)), RejectCode.InvalidOperation, "no such member");
         Refuses(Sale(OnStock("atLeast", "1"), on: Nobody), RejectCode.InvalidOperation, "no such member");
@@ -60,7 +60,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_condition_that_the_member_does_not_have()
+    public void A_transaction_with_a_malformed_or_unsupported_condition_is_refused()
     {
         Refuses(Sale(OnStock("atlest", "1")), RejectCode.InvalidOperation, "no condition 'atlest'");
         Refuses(Sale(OnStock("atLeast", 1)), RejectCode.InvalidOperation, "no condition 'atLeast'");
@@ -74,7 +74,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void An_operation_that_the_member_does_not_take()
+    public void An_operation_that_is_invalid_for_its_target_object_is_refused()
     {
         Refuses(SpacePayloads.Op(_stock.ToString(), RegisterPayloads.Set("a")), RejectCode.InvalidOperation, "a counter takes add");
         Refuses(Sale(OnStock("atLeast", "1"), RegisterPayloads.Clear), RejectCode.InvalidOperation, "operation 0: a counter takes add");
@@ -84,7 +84,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_member_of_a_type_that_cannot_be_one()
+    public void Adding_an_object_of_an_unsupported_type_or_with_invalid_settings_to_a_space_is_refused()
     {
         Refuses(SpacePayloads.Member("m", Literal.Map.Of(("action", "create"), ("type", "of somebody else"))), RejectCode.Unsupported, "is not known");
         Refuses(SpacePayloads.Member("m", SpacePayloads.Create(new() { Seed = "s", Creators = [Bob.PublicKey] })), RejectCode.InvalidOperation, "cannot be members");
@@ -96,7 +96,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_nested_object_with_an_authority_of_its_own()
+    public void A_nested_object_with_its_own_permissions_is_refused_in_a_space()
     {
         var create = SetPayloads.Create(new() { Seed = "s", ContentType = SetType.Id });
         var sets = _home.Write(Ann, SpacePayloads.Member("sets", create));
@@ -109,7 +109,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void What_is_no_entry_of_a_space()
+    public void Malformed_entries_unauthorized_seals_and_invalid_resolves_are_refused()
     {
         Refuses(Literal.Map.Of(("action", "create")), RejectCode.InvalidOperation, "an entry of a space is");
         Refuses(SpacePayloads.Seal.With("more", 1), RejectCode.InvalidOperation, "an entry of a space is");
@@ -122,7 +122,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_signature_that_is_not_the_author_s_or_not_for_here()
+    public void An_entry_is_refused_if_its_signature_is_for_another_author_payload_position_or_space()
     {
         var at = _home.Log.FrontierVersion;
         var good = _home.Space.Sign(Sale(OnStock("atLeast", "1")), at, Bob);
@@ -143,7 +143,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_bomb_of_conditions_is_refused_before_it_is_evaluated()
+    public void A_transaction_with_too_deep_too_many_or_too_large_conditions_is_refused()
     {
         Literal Deep(int levels) => Enumerable.Range(0, levels).Aggregate(OnStock("atLeast", "1"), (inner, _) => Literal.Map.Of(("anyOf", new Literal.Array(inner))));
         Literal Wide(int parts) => Literal.Map.Of(("allOf", new Literal.Array([.. Enumerable.Repeat(OnStock("atLeast", "1"), parts)])));

@@ -27,7 +27,7 @@ public class SpaceLimitTests
         Enumerable.Repeat((member.ToString(), CounterPayloads.Add(1)), ops), isReviewed: false);
 
     [Fact]
-    public void At_most_1024_members()
+    public void A_space_has_at_most_1024_objects()
     {
         for (int i = 0; i < Limits.SpaceMembersMax; i++) _home.AddCounter(Ann, "m", 0);
         Over(_home.Try(Ann, SpacePayloads.Member("m", CounterPayloads.Create("m"))), "1024 members");
@@ -35,7 +35,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void At_most_64_conditions()
+    public void A_transaction_has_at_most_64_conditions()
     {
         var stock = _home.AddCounter(Ann, "stock", 5);
         _home.Write(Ann, Transact(stock, Limits.TransactionConditionsMax, 1));
@@ -43,7 +43,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void At_most_1024_operations()
+    public void A_transaction_has_at_most_1024_operations()
     {
         var stock = _home.AddCounter(Ann, "stock", 0);
         _home.Write(Ann, Transact(stock, 0, Limits.TransactionOperationsMax));
@@ -52,7 +52,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void A_name_has_at_most_64_units()
+    public void The_name_of_an_object_in_a_space_has_at_most_64_characters()
     {
         _home.AddCounter(Ann, new string('n', SpaceFormats.NameUnitsMax), 0);
         Over(_home.Try(Ann, SpacePayloads.Member(new string('n', SpaceFormats.NameUnitsMax + 1), CounterPayloads.Create("m"))), "out of bounds", RejectCode.InvalidOperation);
@@ -74,7 +74,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void Conditions_have_at_most_131072_bytes_together()
+    public void The_conditions_of_a_transaction_have_at_most_131072_bytes_together()
     {
         var note = _home.AddRegister(Ann, "note");
         string value = new('v', 60_000);
@@ -86,7 +86,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void At_most_16_winners_are_named_and_all_are_counted()
+    public void A_review_item_names_at_most_16_winning_entries_but_counts_all_of_them()
     {
         var stock = _home.AddCounter(Ann, "stock", 20);
         var other = _home.Copy();

@@ -12,7 +12,7 @@ public sealed class SpaceOracleLaws
     private static IEnumerable<SpaceHistories> Histories(int count) => All.Value.Take(count);
 
     [Fact]
-    public void Replaying_the_live_entries_makes_conditions_hold_and_those_of_the_void_ones_fail()
+    public void In_a_serial_replay_the_conditions_of_live_entries_hold_and_those_of_rolled_back_entries_fail()
     {
         foreach (var history in Histories(24))
         {
@@ -39,7 +39,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void The_outcome_does_not_depend_on_the_order_in_which_entries_came()
+    public void The_settled_outcome_does_not_depend_on_the_order_in_which_entries_arrived()
     {
         foreach (var history in Histories(12))
         {
@@ -51,7 +51,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void The_outcome_of_a_version_does_not_depend_on_what_else_is_known()
+    public void The_settled_outcome_of_a_version_does_not_depend_on_entries_outside_that_version()
     {
         foreach (var history in Histories(12))
         {
@@ -63,7 +63,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void What_is_final_stays_as_it_is_whatever_arrives_while_the_authority_does_not_equivocate()
+    public void Final_entries_keep_their_order_and_verdicts_unless_seals_contradict_each_other()
     {
         int compared = 0;
         foreach (var history in Histories(72))
@@ -89,7 +89,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Without_seals_entries_keep_their_order_among_themselves_when_others_come()
+    public void Without_seals_entries_keep_their_relative_order_when_more_entries_arrive()
     {
         foreach (var history in Histories(72).Where(h => h.Writer.Create.Text("sealAuthority") == "none"))
         {
@@ -99,7 +99,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void A_transaction_is_done_once_at_most()
+    public void A_transaction_is_applied_at_most_once()
     {
         foreach (var history in Histories(72))
         {
@@ -111,7 +111,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Without_what_is_beside_it_every_entry_is_live()
+    public void Every_entry_is_live_when_settled_without_concurrent_entries()
     {
         foreach (var history in Histories(12))
         {
@@ -120,7 +120,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Histories_come_to_everything_that_the_page_speaks_of()
+    public void The_random_histories_cover_all_expected_kinds_of_outcome()
     {
         var met = new SortedDictionary<string, int>(StringComparer.Ordinal);
         void Meet(string what) => met[what] = met.GetValueOrDefault(what) + 1;

@@ -14,7 +14,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceRuleTests
 {
     [Fact]
-    public void Who_was_voided_by_a_revoke_that_a_later_one_voids_comes_back()
+    public void A_transaction_voided_by_a_revoke_is_revived_when_the_author_of_that_revoke_is_concurrently_revoked()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -32,7 +32,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void What_a_seal_closed_is_judged_without_the_revoke_that_came_later()
+    public void A_sealed_transaction_is_unaffected_by_a_concurrent_revoke_that_arrives_later()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -49,7 +49,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void Two_concurrent_seals_are_listed_and_make_nothing_final_but_what_both_build_on()
+    public void Concurrent_seals_are_reported_and_make_only_their_common_history_final()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -69,7 +69,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_transaction_supersedes_what_comes_before_it_and_a_plain_write_only_what_it_has_seen()
+    public void A_transaction_overwrites_all_writes_ordered_before_it_but_a_plain_write_only_those_it_has_seen()
     {
         for (int i = 0; i < 8; i++)
         {
@@ -92,7 +92,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void To_delete_what_has_become_void_does_nothing_and_is_refused_only_where_it_never_was()
+    public void Deleting_an_element_whose_add_is_voided_later_stays_live_but_deleting_an_absent_element_is_refused()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -110,7 +110,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_delete_takes_an_add_away_that_an_add_which_it_has_seen_had_superseded()
+    public void Deleting_an_element_added_by_a_transaction_also_removes_concurrent_adds_ordered_before_that_transaction()
     {
         for (int i = 0; i < 8; i++)
         {
@@ -125,7 +125,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void What_was_given_up_does_not_come_back_when_its_rival_goes()
+    public void A_dismissed_transaction_is_not_revived_when_its_rival_is_rolled_back()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -147,7 +147,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void What_was_void_where_one_wrote_and_came_back_since_is_a_winner_too()
+    public void A_revived_transaction_is_named_as_the_winner_over_a_later_transaction_that_it_makes_fail()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -169,7 +169,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void What_names_a_void_member_is_void()
+    public void Writes_to_an_object_are_void_if_the_entry_that_added_the_object_is_void()
     {
         var space = WithAuthority();
         space.Enroll(Alice);
@@ -187,7 +187,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void Who_was_granted_something_earlier_is_the_senior_however_the_hashes_fall()
+    public void The_author_with_the_earlier_grant_is_ordered_first_regardless_of_hashes()
     {
         for (int i = 0; i < 8; i++)
         {
@@ -208,7 +208,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_senior_who_builds_on_what_a_junior_wrote_waits_for_it()
+    public void An_entry_of_a_senior_author_is_ordered_after_the_junior_entry_that_it_is_based_on()
     {
         // By the page's rule, and not by anybody's wish: a junior's entry kept back can so come before the creator's.
         var winners = new HashSet<string>();

@@ -12,7 +12,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceScenarioTests
 {
     [Fact]
-    public void One_seat_and_two_buyers_come_to_one_ticket_and_one_item_for_review_that_names_the_winner()
+    public void When_two_buyers_take_one_seat_the_loser_is_listed_for_review_with_the_winner_named()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -31,7 +31,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void Stock_goes_to_nothing_and_not_below_whoever_sells()
+    public void Concurrent_sales_reduce_the_stock_to_zero_but_not_below()
     {
         var space = Open();
         var stock = space.Write(Creator, Member("stock", CounterPayloads.Create("stock", 6)));
@@ -47,7 +47,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_transfer_keeps_the_sum_and_no_half_of_it_is_ever_seen()
+    public void Concurrent_transfers_between_two_counters_preserve_the_sum()
     {
         var space = Open();
         var mine = space.Write(Creator, Member("mine", CounterPayloads.Create("mine", 10)));
@@ -64,7 +64,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_rename_requires_the_old_name_so_the_second_one_is_void()
+    public void The_second_of_two_concurrent_renames_that_require_the_old_name_is_void()
     {
         var space = Open();
         var names = space.Write(Creator, Member("names", RecordPayloads.Create("names", Literal.Map.Of(("boat", "Anna")))));
@@ -80,7 +80,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_revoke_concurrent_with_the_purchase_voids_it_and_one_after_it_does_not()
+    public void A_revoke_voids_a_concurrent_purchase_but_not_an_earlier_purchase()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -101,7 +101,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_back_dated_sale_of_a_senior_wins_until_a_seal_closes_that()
+    public void A_backdated_transaction_of_a_senior_author_wins_unless_its_rival_is_sealed()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -122,7 +122,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_retry_counts_until_its_transaction_is_live_again_and_then_is_void()
+    public void A_retry_becomes_void_when_the_original_transaction_is_revived()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -150,7 +150,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void Of_two_answers_to_one_transaction_the_first_in_the_order_counts()
+    public void Only_the_first_of_two_concurrent_resolutions_of_a_transaction_counts()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -168,7 +168,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void What_counted_on_a_void_entry_is_void_too_and_names_it_as_lost()
+    public void A_transaction_that_relied_on_a_rolled_back_entry_is_void_and_names_that_entry_as_lost()
     {
         var space = Open();
         var stock = space.Write(Creator, Member("stock", CounterPayloads.Create("stock")));

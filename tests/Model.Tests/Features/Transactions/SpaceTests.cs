@@ -72,7 +72,7 @@ public class SpaceTests
     }
 
     [Fact]
-    public void A_transaction_that_does_not_hold_where_it_is_written_is_refused()
+    public void A_transaction_is_refused_if_its_condition_fails_at_the_version_where_it_is_written()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 2);
@@ -82,7 +82,7 @@ public class SpaceTests
     }
 
     [Fact]
-    public void What_is_settled_after_a_restart_is_what_was_settled_before()
+    public void A_reopened_space_has_the_same_settled_order_and_verdicts()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 5);

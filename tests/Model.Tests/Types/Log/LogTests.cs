@@ -38,7 +38,7 @@ public sealed class LogTests : ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void What_was_seen_comes_before_what_answers_it(int seed, bool guarded)
+    public void A_log_record_is_ordered_after_the_records_that_its_author_had_seen(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var replica = history.Replicas[0];
@@ -51,7 +51,7 @@ public sealed class LogTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_page_is_a_part_of_all()
+    public void Page_returns_the_requested_slice_of_the_log()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("l"));
         for (int i = 0; i < 50; i++) replica.Append(LogPayloads.Append(i));

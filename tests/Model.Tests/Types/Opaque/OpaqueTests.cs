@@ -12,7 +12,7 @@ public sealed class OpaqueTests
     private static readonly TypeRegistry Unknowing = new();
 
     [Fact]
-    public void An_object_of_an_unknown_type_is_kept_unread()
+    public void An_object_of_an_unknown_type_stores_entries_without_interpreting_them()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"), Unknowing);
         Assert.Equal(CounterType.Id, Assert.IsType<OpaqueObject>(replica.Replica.Object).TypeId);
@@ -26,7 +26,7 @@ public sealed class OpaqueTests
     }
 
     [Fact]
-    public void What_was_stored_unread_stays_so_when_the_type_becomes_known()
+    public void An_object_stored_as_opaque_stays_opaque_when_its_type_becomes_known()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"), Unknowing);
         replica.Append(Literal.Map.Of(("action", "add"), ("amount", "not a number")));

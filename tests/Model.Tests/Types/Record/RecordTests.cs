@@ -98,7 +98,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Writes_of_different_fields_do_not_disturb_each_other_and_one_field_keeps_all_its_candidates()
+    public void Concurrent_writes_to_different_fields_merge_and_writes_to_the_same_field_conflict()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("open"));
         var record = (ReplicatedRecord)replica.Replica.Object!;
@@ -115,7 +115,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Of_two_nested_objects_added_at_once_either_can_be_kept_with_what_was_done_to_it()
+    public void Either_of_two_nested_objects_added_concurrently_to_a_field_can_be_kept_with_its_edits()
     {
         foreach (int choice in (int[])[0, 1])
         {
@@ -136,7 +136,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_conflict_within_nested_objects_is_listed_and_settled_from_the_outermost()
+    public void A_conflict_in_a_nested_object_is_listed_and_resolved_through_the_outermost_object()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "set", ContentType = RecordType.Id }));
         var set = (ReplicatedSet)replica.Replica.Object!;
@@ -192,7 +192,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Names_values_and_counts_have_bounds()
+    public void Record_operations_with_invalid_names_values_counts_or_nested_objects_are_refused()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("open"));
         var many = Enumerable.Range(0, 65).Select(i => ($"f{i}", (Literal)i)).ToArray();
@@ -228,7 +228,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Records_nest_in_records()
+    public void Edits_to_nested_records_survive_reopening_and_appear_in_deltas()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("outer"));
         var record = (ReplicatedRecord)replica.Replica.Object!;

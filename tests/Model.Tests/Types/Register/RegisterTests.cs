@@ -29,7 +29,7 @@ public sealed class RegisterTests : ReplicatedTypeContract
     private static string Text(RegisterView view) => $"{view.Value}: {string.Join(", ", view.Candidates.Select(c => $"{c.Entry.Short}={c.Value}"))}";
 
     [Fact]
-    public void Concurrent_writes_are_all_candidates_and_the_highest_hash_is_shown()
+    public void Concurrent_writes_are_all_candidates_and_the_write_with_the_highest_hash_wins()
     {
         var (replica, at) = (MemoryReplica.Of(RegisterPayloads.Create("r")), MemoryReplica.Of(RegisterPayloads.Create("r")).Log.Frontier);
         Assert.Null(View(replica).Value);
@@ -41,7 +41,7 @@ public sealed class RegisterTests : ReplicatedTypeContract
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Resolving_a_conflict_leaves_the_chosen_value_alone(int choice)
+    public void Resolving_a_conflict_keeps_only_the_chosen_value(int choice)
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var at = replica.Log.Frontier;

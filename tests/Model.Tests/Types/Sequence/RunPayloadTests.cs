@@ -11,7 +11,7 @@ namespace Hhs.Model.Tests.Types.Sequence;
 public sealed class RunPayloadTests
 {
     [Theory, InlineData(1), InlineData(2), InlineData(3)]
-    public void A_delete_names_its_elements_in_the_one_way_there_is(int seed)
+    public void Delete_payloads_are_canonical_and_match_a_naive_implementation(int seed)
     {
         var random = new Random(seed);
         ContentHash[] entries = [.. Enumerable.Range(0, seed == 1 ? 2500 : 20).Select(i => CanonicalJson.Hash($"entry {i}"))];
@@ -22,7 +22,7 @@ public sealed class RunPayloadTests
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
-    public void A_part_is_deleted_by_the_names_of_its_elements_at_any_version(int seed)
+    public void Deleting_an_index_range_at_any_version_names_the_elements_in_that_range(int seed)
     {
         var random = new Random(seed);
         var replica = MemoryReplica.Of(SequencePayloads.Create("s"));
@@ -41,7 +41,7 @@ public sealed class RunPayloadTests
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
-    public void Operations_are_judged_alike_by_who_has_shown_the_object_and_who_has_not(int seed)
+    public void Admission_of_list_and_text_operations_does_not_depend_on_whether_a_view_was_read(int seed)
     {
         bool isText = seed % 2 == 0;
         var random = new Random(seed);

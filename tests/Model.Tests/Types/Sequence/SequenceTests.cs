@@ -59,7 +59,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(NaiveSeeds))]
-    public void It_shows_what_a_literal_reading_of_the_rules_shows(int seed)
+    public void List_contents_match_a_naive_implementation_in_random_histories(int seed)
     {
         var history = Generate(seed, operations: 150);
         var random = new Random(seed * 53);
@@ -74,7 +74,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_near_snapshot_says_what_a_flat_one_says_also_while_the_log_grows(int seed, bool guarded)
+    public void A_recent_snapshot_of_a_list_matches_a_flat_snapshot_while_the_log_grows(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 59);
@@ -103,7 +103,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     public static TheoryData<int> NaiveSeeds => [.. Enumerable.Range(1, 40)];
 
     [Fact]
-    public void An_element_moved_by_two_is_in_one_place_and_the_conflict_can_be_settled_either_way()
+    public void An_item_moved_concurrently_appears_once_and_the_conflict_can_be_resolved_either_way()
     {
         foreach (int choice in (int[])[0, 1])
         {

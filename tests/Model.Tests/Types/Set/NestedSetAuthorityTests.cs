@@ -14,7 +14,7 @@ namespace Hhs.Model.Tests.Types.Set;
 public sealed class NestedSetAuthorityTests
 {
     [Fact]
-    public void What_a_revoked_author_added_to_a_set_in_a_record_is_void_and_the_delta_says_so()
+    public void An_add_by_a_revoked_author_to_a_set_in_a_record_is_void_and_the_delta_reports_its_removal()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Bob);
         people.Write(Creator, people.Grant(Bob, "write"));

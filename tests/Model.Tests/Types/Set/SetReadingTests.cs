@@ -10,7 +10,7 @@ public class SetReadingTests
 {
     /// <summary>A store unpacks many payloads to read one, and has the next ones at hand.</summary>
     [Fact]
-    public void Payloads_are_read_in_the_order_in_which_they_were_stored()
+    public void Listing_a_set_reads_payloads_in_storage_order()
     {
         var payloads = new Recorder();
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "reading" }), Position.Empty);

@@ -16,7 +16,7 @@ public sealed class SetRulesTests
     private static readonly SetOptions WithBarriers = new() { Seed = "s", SupportBarrierDelete = true, InitialElements = ["old"] };
 
     [Fact]
-    public void A_delete_without_a_barrier_tells_the_rules_of_d3c0937()
+    public void A_delete_without_a_barrier_identifies_the_old_TypeScript_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers), Newest);
         Assert.Equal(RuleSet.Newest, replica.Replica.Rules);
@@ -29,7 +29,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_delete_in_a_nested_set_tells_them_too()
+    public void A_delete_without_a_barrier_in_a_nested_set_identifies_the_old_TypeScript_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new() { Seed = "outer", ContentType = SetType.Id }), Newest);
         var child = replica.Append(SetPayloads.Add(SetPayloads.Create(WithBarriers)));
@@ -38,7 +38,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_text_with_a_line_break_tells_who_has_written_it_before_the_index_has_its_hash()
+    public void An_element_with_a_line_break_identifies_the_TypeScript_rules_before_it_is_indexed()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers), Newest);
         Literal text = "two\nlines";
@@ -51,7 +51,7 @@ public sealed class SetRulesTests
     [Theory]
     [InlineData("d3c0937", "662b96b", 0), InlineData("662b96b", "d3c0937", 0)]
     [InlineData("d3c0937", "662b96b", 12), InlineData("662b96b", "d3c0937", 12)]
-    public void A_text_with_a_line_break_is_one_element_for_those_who_assume_different_rules(string writes, string deletes, int beside)
+    public void An_element_with_a_line_break_can_be_deleted_by_a_peer_that_uses_other_TypeScript_rules(string writes, string deletes, int beside)
     {
         var create = SetPayloads.Create(new SetOptions { Seed = "s" });
         MemoryReplica writer = Chosen(create, RuleSet.Find(writes)), deleter = Chosen(create, RuleSet.Find(deletes));
@@ -69,7 +69,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void What_is_refused_tells_nothing()
+    public void A_refused_entry_does_not_change_the_detected_TypeScript_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers), Newest);
         Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(SetPayloads.Delete(CanonicalJson.Hash("never there")), replica.Log.Frontier)));
@@ -77,7 +77,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void Where_the_newest_rules_were_chosen_each_delete_has_to_be_a_barrier()
+    public void A_barrier_set_under_the_newest_TypeScript_rules_refuses_a_delete_without_a_barrier()
     {
         var replica = Chosen(SetPayloads.Create(WithBarriers));
         var delete = SetPayloads.Delete(CanonicalJson.Hash("old"));
@@ -88,7 +88,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_delete_is_a_barrier_until_the_rules_are_found_and_plain_where_they_are_the_old_ones()
+    public void CreateDelete_uses_a_barrier_until_the_old_TypeScript_rules_are_detected()
     {
         var old = CanonicalJson.Hash("old");
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
@@ -98,7 +98,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_delete_that_anybody_could_write_does_not_part_those_who_were_told_the_rules()
+    public void A_delete_without_a_barrier_cannot_override_explicitly_configured_TypeScript_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
         replica.Replica.Assume(RuleSet.Newest, isExplicit: true);
@@ -107,7 +107,7 @@ public sealed class SetRulesTests
     }
 
     [Theory, InlineData("d3c0937"), InlineData("662b96b")]
-    public void A_set_with_an_authority_goes_with_its_capability_object_whatever_was_chosen(string name)
+    public void A_set_uses_the_TypeScript_rules_of_its_permissions_object_regardless_of_the_chosen_rules(string name)
     {
         var rules = RuleSet.Find(name)!;
         var caps = new CapabilityScript(CapabilityType.Original, rules, "s", Bob);
@@ -127,7 +127,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void Elements_are_hashed_as_the_rules_spell_them_and_in_a_set_of_ours_as_ever()
+    public void A_TypeScript_set_hashes_elements_by_its_rule_set_and_a_native_set_by_the_native_encoding()
     {
         const string Lines = "one\ntwo";
         Literal.Map original = SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = [Lines] }), ours = SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = [Lines] }, forOriginals: false);

@@ -20,7 +20,7 @@ public sealed class GuardedTextTests
     public GuardedTextTests() => _foreign.Add(_caps.Object.Id, _caps.Object);
 
     [Fact]
-    public void Only_editors_may_rename()
+    public void Only_users_with_the_required_permission_may_set_a_record_field()
     {
         _caps.Write(Creator, _caps.Grant(Bob, "write"));
         // The one line: whoever sets the name needs the capability.
@@ -38,7 +38,7 @@ public sealed class GuardedTextTests
     }
 
     [Fact]
-    public void What_was_typed_while_being_revoked_is_not_shown_and_what_hangs_on_it_stays()
+    public void Text_typed_concurrently_with_a_revoke_is_hidden_and_text_anchored_to_it_stays()
     {
         var granted = _caps.Write(Creator, _caps.Grant(Bob, "write"));
         _caps.Write(Creator, _caps.Revoke(Bob, "write"));

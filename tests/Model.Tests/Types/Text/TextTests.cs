@@ -35,7 +35,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Opened_with_what_was_kept_it_reads_no_operation_again()
+    public void A_text_reopened_with_its_saved_index_reads_no_payloads()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -103,7 +103,7 @@ public sealed class TextTests : ReplicatedTypeContract
     [InlineData(false, 2)]
     [InlineData(true, 1)]
     [InlineData(true, 2)]
-    public void Runs_typed_concurrently_at_one_place_stay_whole(bool backward, int seed)
+    public void Words_typed_concurrently_at_one_position_do_not_interleave(bool backward, int seed)
     {
         var random = new Random(seed);
         for (int round = 0; round < 20; round++)
@@ -133,7 +133,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_cursor_stays_with_its_character_through_edits_and_falls_to_its_place_when_it_is_deleted()
+    public void A_cursor_follows_its_character_through_edits_and_stays_in_place_when_the_character_is_deleted()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -152,7 +152,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_view_keeps_what_it_shows_when_the_log_grows()
+    public void A_text_view_is_unchanged_by_later_edits()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -184,7 +184,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void An_insert_has_1_to_65536_units_and_an_anchor_in_its_history()
+    public void Malformed_oversized_or_wrongly_anchored_text_operations_are_refused()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -241,7 +241,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Thousands_of_concurrent_inserts_at_one_place_stand_in_the_order_of_their_hashes()
+    public void Thousands_of_concurrent_inserts_at_one_position_are_ordered_by_hash()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var root = replica.Log.Frontier;
@@ -251,7 +251,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_deep_chain_made_to_slow_siblings_down_is_walked_within_seconds()
+    public void A_text_with_a_hostile_deep_chain_of_inserts_is_read_within_seconds()
     {
         // Typed backward, each character is a left child of the one before: the walk to the edge of the subtree is the whole chain.
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
@@ -270,7 +270,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(NaiveSeeds))]
-    public void Edits_by_one_writer_are_those_of_a_plain_string(int seed)
+    public void Edits_by_one_writer_give_the_same_result_as_on_a_plain_string(int seed)
     {
         var random = new Random(seed);
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));

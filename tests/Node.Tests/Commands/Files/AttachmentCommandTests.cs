@@ -13,7 +13,7 @@ public sealed class AttachmentCommandTests : IDisposable
     private readonly DataFolder _ann = new(), _bob = new(), _pictures = new();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Files_become_values_of_every_type_and_are_shown_without_their_keys()
+    public async Task Files_can_be_attached_to_records_registers_sets_logs_and_lists_and_are_shown_without_their_encryption_keys()
     {
         string fern = Photo("fern.jpg", 70_000), empty = Photo("empty.txt", 0);
         foreach (string type in (string[])["record", "register", "set", "log", "list"]) await Do(_ann, "create", type, $"a-{type}");
@@ -70,7 +70,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Mistakes_are_explained_and_leave_no_file_in_the_store()
+    public async Task Invalid_attachment_commands_are_explained_and_leave_no_unused_file_in_the_store()
     {
         string fern = Photo("fern.jpg", 100);
         await Do(_ann, "create", "record", "plants");
@@ -96,7 +96,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_archive_has_the_attachments_and_no_other_object_that_a_reference_names()
+    public async Task An_archive_includes_attachments_but_not_another_object_that_a_forged_reference_names()
     {
         string archive = Path.Combine(_ann.Path, "album.hhs"), secret = await _ann.CreateSetAsync("secret");
         await _ann.CreateSetAsync("album");
@@ -117,7 +117,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_archive_of_a_store_without_attachments_loads_no_object()
+    public async Task Archiving_a_store_without_attachments_loads_no_object_into_memory()
     {
         var id = Model.Hashing.ContentHash.Parse(await _ann.CreateSetAsync("album"));
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = _ann.Path });
@@ -127,7 +127,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Joining_brings_small_files_both_ways_and_fetching_the_large_ones()
+    public async Task Join_transfers_small_attachments_both_ways_and_fetch_downloads_the_large_ones()
     {
         string id = await _ann.CreateSetAsync("album"), config = _bob.Write("small.conf", $$"""
             hhs.attachments { fetch-max = 100000, free-min = 0 }   # the machine's disk may be nearly full

@@ -20,7 +20,7 @@ public sealed class BackupAttachmentTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_backup_warns_of_the_files_that_current_values_name_and_it_lacks_also_while_an_app_has_the_store(bool isPrivate)
+    public async Task A_backup_of_a_store_that_an_app_has_open_warns_of_missing_attachments_only_while_a_value_refers_to_them(bool isPrivate)
     {
         await using var app = await HhsNode.StartAsync(new() { DataDirectory = _laptop.Path });
         var album = isPrivate ? await app.Objects.CreateAsync<RecordHandle>(isPrivate: true) : await app.Objects.CreateAsync<RecordHandle>();
@@ -35,7 +35,7 @@ public sealed class BackupAttachmentTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_backup_needs_no_identity_and_says_that_it_could_not_read_private_objects()
+    public async Task A_backup_without_the_identity_file_succeeds_and_warns_that_it_may_lack_attachments_of_private_objects()
     {
         await Do(_laptop, "create", "log", "album", "--private");
         await Do(_laptop, "add", "album", "--file", _laptop.Write("fern.jpg", "green"));

@@ -10,7 +10,7 @@ public sealed class FileCommandTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_table_goes_in_and_comes_out(bool served)
+    public async Task An_imported_CSV_table_is_exported_with_the_same_rows_and_a_repeated_import_changes_only_edited_rows(bool served)
     {
         using var data = new DataFolder();
         await data.HhsAsync("create", "log", "cash");
@@ -30,7 +30,7 @@ public sealed class FileCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_imports_at_once_make_one_map()
+    public async Task Concurrent_imports_into_one_name_create_one_map()
     {
         using var data = new DataFolder();
         await using var serving = await ServeAsync(data);
@@ -40,7 +40,7 @@ public sealed class FileCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_folder_that_is_missing_is_named()
+    public async Task Export_and_backup_into_a_missing_folder_fail_and_name_the_folder()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("list");
@@ -53,7 +53,7 @@ public sealed class FileCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_file_with_a_longer_name_than_an_id_makes_a_map_of_that_name()
+    public async Task Importing_a_file_whose_name_is_longer_than_an_object_id_creates_a_map_of_that_name()
     {
         using var data = new DataFolder();
         const string Name = "Answers to the survey about the summer festival of 2026";
@@ -62,7 +62,7 @@ public sealed class FileCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_archive_does_not_go_to_standard_output()
+    public async Task Exporting_an_archive_to_standard_output_is_refused()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("list");
@@ -71,7 +71,7 @@ public sealed class FileCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_of_an_app_is_shown_in_its_order()
+    public async Task Show_prints_the_items_of_a_list_that_an_app_created_in_list_order()
     {
         using var data = new DataFolder();
         await using (var node = await Actors.Node.HhsNode.StartAsync(new() { DataDirectory = data.Path }))
@@ -89,7 +89,7 @@ public sealed class FileCommandTests
     [InlineData("-", true)]
     [InlineData("/dev/stdin", true)]
     [Trait("Category", "Release")]
-    public async Task Standard_input_is_a_file_like_others(string name, bool served)
+    public async Task Import_reads_standard_input_and_deletes_only_its_own_leftover_temporary_files(string name, bool served)
     {
         if (name != "-") Platform.NeedsUnix(name);
         using var data = new DataFolder();
@@ -112,7 +112,7 @@ public sealed class FileCommandTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Release")]
-    public async Task One_that_is_interrupted_says_what_is_stored_and_goes_on(bool served)
+    public async Task An_interrupted_import_reports_the_stored_rows_and_can_be_resumed(bool served)
     {
         using var data = new DataFolder();
         await using var serving = served ? await ServeAsync(data) : null;
@@ -141,7 +141,7 @@ public sealed class FileCommandTests
     [InlineData("id,First name,\n1,01/02/2024,\n", "add --dates day-first, or --dates month-first")]
     [InlineData("id;km\n1;1.234\n", "add --decimal point, or --decimal comma")]
     [InlineData("1;2\n3;4\n", "add --header 0 if there are none")]
-    public async Task What_decides_is_told_as_it_is_typed_and_nothing_is_made(string text, string told)
+    public async Task An_ambiguous_CSV_file_creates_no_object_and_the_error_names_the_option_to_add(string text, string told)
     {
         using var data = new DataFolder();
         var refused = await data.HhsAsync("import", data.Write("a.csv", text));
@@ -151,7 +151,7 @@ public sealed class FileCommandTests
     }
 
     [Fact]
-    public async Task Lines_that_are_not_taken_are_told_and_make_the_exit_code()
+    public async Task Import_reports_rejected_lines_and_exits_with_a_failure_code()
     {
         using var data = new DataFolder();
         string file = data.Write("a.csv", "id,name\n1,Ann\n,Bob\n1,Cid\n");

@@ -8,7 +8,7 @@ namespace Hhs.Node.Tests.Commands.Files;
 public sealed class GuardedFileTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_node_writes_into_no_file_of_its_own_or_of_another_node()
+    public async Task Commands_beside_a_running_node_refuse_to_overwrite_the_files_of_that_node_or_of_another_node()
     {
         using DataFolder ann = new(), bob = new();
         await ann.CreateSetAsync("s", "--element", "bread");
@@ -31,7 +31,7 @@ public sealed class GuardedFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Links_to_the_files_of_a_node_are_refused_too()
+    public async Task Commands_refuse_to_write_through_links_to_the_files_of_a_node()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "links take a privilege there");
         using DataFolder ann = new(), links = new();
@@ -59,7 +59,7 @@ public sealed class GuardedFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Databases_and_drafts_of_other_programs_stay_and_ordinary_files_are_written()
+    public async Task Export_overwrites_ordinary_files_but_not_SQLite_databases_or_part_files_of_other_programs()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s", "--element", "bread");

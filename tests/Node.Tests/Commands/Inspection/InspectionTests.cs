@@ -50,7 +50,7 @@ public sealed class InspectionTests
     }
 
     [Fact]
-    public void What_others_named_reaches_no_terminal_as_a_command()
+    public void Control_characters_in_actor_descriptions_do_not_reach_the_terminal()
     {
         var session = new ActorInfo("session-1", "one connection to one peer", "Open", "\u001b[2J\u009b31m from afar",
             Waiting: 0, Restarts: 0, Age: TimeSpan.Zero, ChildCount: 0, Children: []);
@@ -60,7 +60,7 @@ public sealed class InspectionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_is_followed_from_one_node_to_the_other_at_a_collector()
+    public async Task The_OpenTelemetry_collector_receives_the_trace_of_a_write_from_one_node_to_another_without_the_object_id()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("shopping");
@@ -89,7 +89,7 @@ public sealed class InspectionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task What_a_node_does_is_shown_once_where_there_is_no_terminal()
+    public async Task Top_without_a_terminal_prints_the_activity_of_the_node_once()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("shopping");

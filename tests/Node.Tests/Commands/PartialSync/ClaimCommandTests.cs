@@ -13,7 +13,7 @@ namespace Hhs.Node.Tests.Commands.Parts;
 public sealed class ClaimCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_claim_is_made_and_found_true_where_the_log_is()
+    public async Task A_signed_snapshot_is_created_and_verified_by_a_full_copy_but_not_by_a_partial_copy()
     {
         using DataFolder alice = new(), bob = new();
         string id = await PartCommandTests.CreateLogAsync(alice, 3);
@@ -50,7 +50,7 @@ public sealed class ClaimCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_that_were_set_aside_are_listed_until_the_object_is_deleted()
+    public async Task Set_aside_changes_are_listed_by_log_and_deleted_with_their_object()
     {
         using DataFolder alice = new();
         string id = await PartCommandTests.CreateLogAsync(alice, 1);
@@ -66,7 +66,7 @@ public sealed class ClaimCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_false_claim_is_shown_with_the_truth_and_its_author_is_believed_no_more()
+    public async Task Checking_a_false_snapshot_names_its_signer_and_prints_the_true_root_hash()
     {
         using DataFolder alice = new(), bob = new();
         string id = await PartCommandTests.CreateLogAsync(alice, 3);

@@ -8,7 +8,7 @@ namespace Hhs.Node.Tests.Commands.Parts;
 public sealed class PartAnswerTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_a_part_are_removed_and_answers_about_it_come_with_a_warning()
+    public async Task A_partial_copy_removes_only_its_own_rows_and_reading_commands_warn_that_it_is_partial()
     {
         using DataFolder desk = new(), phone = new();
         await Do(desk, "import", desk.Write("costs.csv", "id,total\nann,10\nbob,20\nzoe,900\n"));

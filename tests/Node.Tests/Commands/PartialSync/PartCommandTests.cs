@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands.Parts;
 public sealed class PartCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_end_of_a_log_is_joined_written_offline_and_handed_over()
+    public async Task A_partial_copy_with_the_last_records_of_a_log_is_written_offline_and_synced_later()
     {
         using DataFolder alice = new(), bob = new();
         string id = await CreateLogAsync(alice, 50);
@@ -52,7 +52,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_is_usable_by_its_state_until_its_history_is_here()
+    public async Task Join_with_state_first_opens_a_snapshot_and_ends_with_the_full_history()
     {
         using DataFolder alice = new(), bob = new();
         string id = await CreateLogAsync(alice, 50);
@@ -70,7 +70,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Some_items_of_a_map_are_taken_by_an_invitation_and_what_is_not_here_is_never_said_to_be_absent()
+    public async Task A_partial_copy_of_a_map_is_joined_by_invitation_and_commands_say_that_the_other_items_are_not_here()
     {
         using DataFolder alice = new(), bob = new();
         string rows = alice.Write("people.csv", "key,town\n" + string.Join('\n', Enumerable.Range(0, 26).Select(i => $"{(char)('a' + i)}nn,town {i}")) + "\n");
@@ -115,7 +115,7 @@ public sealed class PartCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Who_is_not_named_is_not_believed_and_the_message_has_the_key()
+    public async Task A_snapshot_from_an_untrusted_peer_is_not_used_and_the_message_names_the_key_to_trust()
     {
         using DataFolder tracking = new(), alice = new(), bob = new();
         string id = await CreateLogAsync(alice, 3);
@@ -139,7 +139,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_field_with_an_object_is_shown_and_said_to_be_elsewhere()
+    public async Task A_partial_copy_shows_a_nested_object_as_not_here()
     {
         using DataFolder alice = new(), bob = new();
         string id = (await alice.HhsAsync("create", "record", "page", "--json")).Json[0].GetProperty("id").GetString()!;
@@ -158,7 +158,7 @@ public sealed class PartCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_part_comes_with_its_capability_object_and_is_read_and_written_offline()
+    public async Task A_partial_copy_comes_with_its_permissions_object_and_is_read_and_written_offline()
     {
         using DataFolder alice = new(), bob = new();
         var own = (await bob.HhsAsync("id", "--json")).Json[0];
@@ -180,7 +180,7 @@ public sealed class PartCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_part_is_kept_up_by_whoever_is_named_next()
+    public async Task A_partial_copy_is_updated_from_another_peer_that_a_later_join_names()
     {
         using DataFolder alice = new(), bob = new(), carol = new();
         string id = (await alice.HhsAsync("create", "record", "notes", "--json")).Json[0].GetProperty("id").GetString()!;
@@ -209,7 +209,7 @@ public sealed class PartCommandTests
     [InlineData("--trust is for --part", "--trust", Somebody)]
     [InlineData("'me' is not a key id", "--part", "all", "--trust", "me")]
     [InlineData("'nonsense' is not a key id", "--part", "all", "--trust", "nonsense")]
-    public async Task A_mistake_is_refused_before_anything_is_fetched(string message, params string[] options)
+    public async Task Invalid_part_or_trust_options_are_refused_before_a_store_is_created(string message, params string[] options)
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync(["join", Somebody, "--peer", $"{Somebody}@ws://127.0.0.1:1", .. options]);
@@ -219,7 +219,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Of_an_object_that_is_here_whole_no_part_is_taken_or_dropped()
+    public async Task A_full_copy_refuses_a_partial_join_and_a_drop_without_the_whole_option()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");

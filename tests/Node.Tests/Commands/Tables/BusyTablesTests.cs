@@ -13,7 +13,7 @@ public sealed class BusyTablesTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task No_edit_is_lost_doubled_or_misplaced(string kind)
+    public async Task Concurrent_SQL_edits_are_not_lost_duplicated_or_misplaced_when_the_node_and_the_database_are_killed(string kind)
     {
         using var ann = new DataFolder();
         using var bob = new DataFolder();

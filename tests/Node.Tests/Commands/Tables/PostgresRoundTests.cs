@@ -8,7 +8,7 @@ public sealed class PostgresRoundTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Triggers_note_our_columns_as_they_stand_for_every_role_and_nothing_else()
+    public async Task PostgreSQL_triggers_record_the_final_values_of_synced_columns_for_every_role_and_ignore_user_columns()
     {
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, "postgres");

@@ -8,7 +8,7 @@ public sealed class ReleasedTablesTests
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task They_go_on_and_each_edit_counts_once(string kind)
+    public async Task Tables_created_by_an_earlier_release_keep_working_and_each_pending_edit_is_applied_once(string kind)
     {
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, kind);

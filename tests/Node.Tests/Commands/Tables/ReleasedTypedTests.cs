@@ -12,7 +12,7 @@ public sealed class ReleasedTypedTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_released_version_is_refused_and_this_one_takes_the_edits_by_their_types(string kind)
+    public async Task An_older_release_refuses_typed_tables_and_the_current_release_applies_their_edits_by_column_type(string kind)
     {
         string released = ReleasedProgram.Before(1542, "typed tables");
         using var folder = new DataFolder();

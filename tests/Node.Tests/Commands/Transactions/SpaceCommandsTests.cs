@@ -9,7 +9,7 @@ public sealed class SpaceCommandsTests
     private static readonly string[] BuySeat12 = ["--require", "seats absent 12", "--require", "stock atLeast 1", "--do", "stock add -1", "--on-conflict", "review"];
 
     [Fact]
-    public async Task Of_two_processes_that_sell_one_seat_one_wins_and_the_other_is_reviewed_explained_and_answered()
+    public async Task When_two_nodes_sell_one_seat_the_losing_transaction_can_be_reviewed_explained_and_resolved()
     {
         using DataFolder alice = new(), bob = new();
         string id = await Theatre(alice);
@@ -50,7 +50,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Members_of_each_type_are_added_written_in_words_and_shown()
+    public async Task Objects_of_several_types_are_added_to_a_space_written_by_text_operations_and_shown()
     {
         using var data = new DataFolder();
         await Do(data, "create", "space", "all");
@@ -71,7 +71,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task A_transaction_is_read_from_a_file_also_by_a_node_that_runs_elsewhere()
+    public async Task A_transaction_is_read_from_a_file_with_and_without_a_running_node()
     {
         using var data = new DataFolder();
         await Theatre(data);
@@ -87,7 +87,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Capabilities_of_a_space_are_given_and_taken_by_the_same_commands()
+    public async Task Enroll_and_grant_give_a_permission_of_a_space_that_transactions_then_require()
     {
         using DataFolder alice = new(), bob = new();
         string id = await Theatre(alice, "--capability", "sell", "--capability", "help=sell", "--requires", "transact=sell");
@@ -102,7 +102,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Mistakes_say_what_to_do()
+    public async Task Invalid_space_commands_are_explained()
     {
         using var data = new DataFolder();
         await Fails(data, ExitCode.BadInput, "needs a --capability", "create", "space", "s", "--requires", "transact=buy");

@@ -9,7 +9,7 @@ public sealed class SpaceTablesTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task The_last_seat_is_sold_once_and_who_has_lost_reads_to_whom()
+    public async Task When_two_nodes_sell_one_seat_by_SQL_the_losing_node_finds_the_winner_in_hhs_refused()
     {
         using var ann = new DataFolder();
         using var bob = new DataFolder();

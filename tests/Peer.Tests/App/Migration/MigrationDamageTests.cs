@@ -8,7 +8,7 @@ namespace Hhs.Peer.Tests.App.Migration;
 public sealed class MigrationDamageTests : OldFolders
 {
     [Fact]
-    public void A_torn_last_write_is_reported_and_the_rest_arrives()
+    public void A_torn_last_write_is_reported_and_all_other_data_is_migrated()
     {
         var files = WriteOld("ann", old => old.Append(Notes, SampleLog.Entry("torn")));
         File.WriteAllBytes(files.Marker, File.ReadAllBytes(files.Marker)[..^3]);
@@ -34,7 +34,7 @@ public sealed class MigrationDamageTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_key_is_reported()
+    public async Task Migration_warns_of_a_lost_device_key_and_keeps_a_copy_of_the_damaged_store()
     {
         var files = WriteOld("ann");
         Damage(files.Marker, bytes => bytes.AsSpan().IndexOf("identity"u8));
@@ -46,7 +46,7 @@ public sealed class MigrationDamageTests : OldFolders
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_file_ends_before_its_first_damaged_or_missing_piece_and_can_be_completed(bool isMissing)
+    public void An_attachment_is_migrated_up_to_its_first_damaged_or_missing_piece_and_can_be_completed_later(bool isMissing)
     {
         var (files, photo) = (WriteOld("ann"), Photo(1, pieces: 3));
         if (isMissing) File.Delete(files.OldPieces);
@@ -75,7 +75,7 @@ public sealed class MigrationDamageTests : OldFolders
     }
 
     [Fact]
-    public void A_damaged_marker_is_written_again()
+    public void A_damaged_marker_file_of_a_migrated_folder_is_rewritten()
     {
         var files = WriteOld("ann");
         string[] expected = ReadOld(files);

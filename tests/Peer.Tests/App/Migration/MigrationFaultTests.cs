@@ -78,7 +78,7 @@ public sealed class MigrationFaultTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_disk_that_fills_at_any_point_is_named_and_leaves_the_folder_unchanged()
+    public async Task A_full_disk_at_any_step_is_reported_and_leaves_the_folder_unchanged()
     {
         string disk = Directory.CreateDirectory(FolderOf("disk")).FullName;
         bool isMounted = OperatingSystem.IsLinux() && (await AppProcess.RunAsync("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk)).Code == 0;

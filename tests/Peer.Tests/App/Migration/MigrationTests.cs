@@ -12,7 +12,7 @@ public sealed class MigrationTests : OldFolders
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void All_data_arrives_and_deleted_data_does_not(bool hasSecondHeader)
+    public void Migration_copies_all_data_except_deleted_data(bool hasSecondHeader)
     {
         var files = WriteOld("ann", old =>
         {
@@ -42,7 +42,7 @@ public sealed class MigrationTests : OldFolders
     [Theory]
     [InlineData(3, false)]
     [InlineData(long.MaxValue, true)]
-    public void An_unfinished_search_for_attachments_starts_again_because_objects_get_new_numbers(long next, bool isKept)
+    public void Migration_discards_an_unfinished_search_for_attachments_and_keeps_a_finished_one(long next, bool isKept)
     {
         var files = WriteOld("ann", old => old.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(next)));
         Migrate(files);
@@ -51,7 +51,7 @@ public sealed class MigrationTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_old_format_refuses_a_migrated_folder_and_a_new_one()
+    public async Task The_old_store_format_cannot_open_a_migrated_or_newly_created_folder()
     {
         Migrate(WriteOld("migrated"));
         await using (var app = Start("new")) await app.Map("todos", TodoJson.Default.Todo).CountAsync();
@@ -60,7 +60,7 @@ public sealed class MigrationTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_old_release_keeps_its_folder_and_a_migration_locks_out_both_releases()
+    public async Task Migration_is_refused_while_an_old_release_has_the_folder_open_and_locks_the_folder_while_it_runs()
     {
         var files = WriteOld("ann");
         using (var old = OpenOld(files))
@@ -98,7 +98,7 @@ public sealed class MigrationTests : OldFolders
     }
 
     [Fact]
-    public void A_draft_does_not_bring_back_a_user_whom_an_old_release_has_signed_out()
+    public void A_leftover_migration_draft_does_not_restore_the_data_of_a_user_who_has_signed_out()
     {
         var files = WriteOld("ann");
         Migrate(files);

@@ -26,7 +26,7 @@ public sealed class TransferTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_device_fetches_what_a_peer_has_and_nothing_else_under_that_name(bool isPage)
+    public async Task A_device_fetches_an_attachment_from_a_peer_but_not_an_unknown_id_an_ordinary_object_or_a_file_of_the_wrong_size(bool isPage)
     {
         var ann = await NodeAsync(new());
         var heard = new ConcurrentQueue<DiscoveryProtocol.Carried>();
@@ -59,7 +59,7 @@ public sealed class TransferTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_relay_takes_what_is_offered_and_fits_and_keeps_what_is_still_needed(bool isPage)
+    public async Task A_relay_accepts_offered_attachments_within_its_quota_and_expires_those_that_no_peer_still_needs(bool isPage)
     {
         var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * PieceCodec.Bytes, ObjectBytesMax = PieceCodec.Bytes, ObjectsPerKeyMax = 2 };
         var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(50) }, Clock = _clock });
@@ -90,7 +90,7 @@ public sealed class TransferTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_fetch_and_an_offer_that_cross_both_end_whole(bool isPage)
+    public async Task A_simultaneous_fetch_and_offer_of_one_attachment_both_complete(bool isPage)
     {
         var ann = await NodeAsync(new());
         var bob = await DeviceAsync(isPage, ann);

@@ -13,7 +13,7 @@ public sealed class LoginMessageTests
     private static readonly SecretKey Device = SecretKey.FromSeed(new byte[32]), Writer = SecretKey.FromSeed([.. Enumerable.Repeat((byte)1, 32)]);
 
     [Fact]
-    public void Each_message_is_written_as_the_page_says_and_read_again()
+    public void Each_login_message_has_the_documented_format_and_round_trips()
     {
         var id = ContentHash.Of("a board"u8);
         (LoginMessage Message, string Json)[] all =
@@ -57,7 +57,7 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void A_writers_proof_holds_for_one_device_only()
+    public void The_proof_of_a_writer_key_is_valid_for_one_device_only()
     {
         Assert.True(LoginMessage.TryRead(LoginMessage.Open.By("boards/a", Writer, Device.KeyId).ToBytes(), out var read));
         var open = Assert.IsType<LoginMessage.Open>(read);
@@ -66,7 +66,7 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void A_store_keeps_its_owner_when_the_server_has_a_new_version() =>
+    public void Welcome_messages_that_differ_only_in_protocol_version_are_equal() =>
         Assert.Equal(new LoginMessage.Welcome("u", Device.KeyId), new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 });
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class LoginMessageTests
         Assert.True(LoginMessage.TryRead(new LoginMessage.Schema(new('\u20ac', 129), new('"', LoginMessage.Schema.JsonBytesMax)).ToBytes(), out _));
 
     [Fact]
-    public void A_report_of_saved_writes_is_cut_to_fit_the_size_limit()
+    public void A_report_of_saved_writes_is_truncated_to_fit_the_size_limit()
     {
         ContentHash[] many = [.. Enumerable.Range(0, 2000).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))];
         Assert.True(LoginMessage.TryRead(new LoginMessage.Saved(new('\u20ac', 128), many, many).ToBytes(), out var read));
@@ -93,7 +93,7 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void The_widest_receipt_is_read_again_and_holds_only_for_its_server_object_and_heads()
+    public void The_largest_receipt_round_trips_and_verifies_only_for_its_server_object_and_heads()
     {
         var heads = Position.Of([.. Enumerable.Range(0, LoginMessage.Receipt.HeadsMax).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))]);
         var id = ContentHash.Of("a board"u8);
@@ -119,10 +119,10 @@ public sealed class LoginMessageTests
     [InlineData("""["opened","a","3","map","x"]""")]
     [InlineData("""["opened","a","2","map"]""")]
     [InlineData("""{"open":"a"}""")]
-    public void Anything_else_is_no_message(string json) => Assert.False(LoginMessage.TryRead(Marked(json), out _));
+    public void Parsing_refuses_a_malformed_login_message(string json) => Assert.False(LoginMessage.TryRead(Marked(json), out _));
 
     [Fact]
-    public void A_message_has_a_largest_size() => Assert.False(LoginMessage.TryRead(new LoginMessage.Open(new('a', 4096)).ToBytes(), out _));
+    public void Parsing_refuses_an_oversized_open_message() => Assert.False(LoginMessage.TryRead(new LoginMessage.Open(new('a', 4096)).ToBytes(), out _));
 
     private static byte[] Marked(string json) => [LoginMessage.Mark, .. Encoding.UTF8.GetBytes(json)];
 }

@@ -25,7 +25,7 @@ public sealed class PartMessageTests
     ];
 
     [Fact]
-    public void Every_message_is_read_as_it_was_written()
+    public void Every_partial_sync_message_round_trips()
     {
         foreach (var message in All)
         {
@@ -38,7 +38,7 @@ public sealed class PartMessageTests
     }
 
     [Fact]
-    public void The_bytes_are_those_of_the_page()
+    public void Partial_sync_messages_have_the_documented_byte_format()
     {
         string a = Convert.ToHexStringLower(A.ToBytes());
         Assert.Equal("0401", Hex(new PartMessage.Follow()));
@@ -53,7 +53,7 @@ public sealed class PartMessageTests
     }
 
     [Fact]
-    public void Rubbish_is_refused_and_nothing_is_thrown()
+    public void Parsing_corrupted_partial_sync_messages_never_throws()
     {
         var random = new Random(18);
         byte[][] good = [.. All.Select(BytesOf)];
@@ -69,7 +69,7 @@ public sealed class PartMessageTests
     }
 
     [Fact]
-    public void A_name_that_is_no_UTF8_is_refused()
+    public void A_collection_name_that_is_not_valid_UTF8_is_refused()
     {
         byte[] bytes = BytesOf(new PartMessage.Ask(1, A, "items", StateRange.All));
         bytes[bytes.AsSpan().IndexOf("items"u8)] = 0xc0;
@@ -78,7 +78,7 @@ public sealed class PartMessageTests
     }
 
     [Fact]
-    public void Proofs_that_come_to_more_than_they_say_or_may_are_refused()
+    public void Proofs_larger_than_the_limit_or_than_their_declared_length_are_refused()
     {
         byte[] bytes = BytesOf(new PartMessage.Answer(1, new byte[PartMessage.ProofBytesMax]));
         Assert.True(PartMessage.TryRead(bytes, out _, out _));

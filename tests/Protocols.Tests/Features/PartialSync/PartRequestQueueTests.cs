@@ -16,7 +16,7 @@ public sealed class PartRequestQueueTests
     private readonly Host _host = new();
 
     [Fact]
-    public void Questions_go_to_the_object_and_its_answers_to_the_peer()
+    public void Partial_sync_requests_are_passed_to_the_object_and_its_responses_to_the_peer()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         _host.Hear(peer, new PartMessage.Follow());
@@ -31,7 +31,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Who_asks_too_much_at_a_time_or_answers_what_nobody_asked_is_charged()
+    public void A_peer_is_penalized_for_too_many_pending_range_requests_and_for_unrequested_responses()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         for (int i = 0; i < 8; i++) _host.Hear(peer, Ask(i));
@@ -43,7 +43,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Whose_questions_are_much_work_and_little_to_read_waits_for_the_next_answer()
+    public void A_peer_whose_range_requests_are_expensive_waits_for_the_next_response()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         for (int i = 0; i < 4; i++) _host.Hear(peer, Ask(i));
@@ -54,7 +54,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void A_peer_that_does_not_read_is_answered_no_further_and_then_hears_the_newest_claim_alone()
+    public void A_peer_that_does_not_read_gets_no_more_responses_and_later_only_the_newest_snapshot()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         _host.Drains = false;
@@ -76,7 +76,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Short_answers_are_not_sent_without_limit_to_a_peer_that_does_not_read()
+    public void Small_responses_to_a_peer_that_does_not_read_are_limited_too()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         _host.Drains = false;
@@ -92,7 +92,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Questions_that_have_come_together_are_not_answered_all_to_a_peer_that_does_not_read()
+    public void Queued_range_requests_are_answered_one_at_a_time_as_the_peer_reads()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         _host.Drains = false;
@@ -110,7 +110,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void A_peer_that_holds_a_part_is_sent_what_is_new_and_asked_for_nothing()
+    public void A_peer_with_a_partial_copy_is_sent_new_entries_but_is_never_asked_for_history()
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         _host.Hear(peer, new PartMessage.Stands(_host.Replica.Frontier));
@@ -141,7 +141,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void A_peer_whose_part_has_become_whole_is_told_anew_and_asked_like_any_other()
+    public void A_peer_that_upgrades_to_a_full_copy_is_sent_the_heads_and_is_asked_for_history()
     {
         _host.Write("ours");
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
@@ -161,7 +161,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void An_original_has_nothing_to_say_of_parts()
+    public void A_partial_sync_message_from_a_TypeScript_peer_is_ignored_and_penalized()
     {
         var peer = _host.Join("original", PeerKind.Original);
         _host.Hear(peer, new PartMessage.Follow());
@@ -170,7 +170,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Peers_that_hold_parts_give_way_in_turn_and_are_told_of_claims_again_when_they_are_back()
+    public void Peers_with_partial_copies_yield_their_sync_slots_in_turn_and_are_resubscribed_on_return()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 2 });
         host.Write("ours");

@@ -21,7 +21,7 @@ public sealed class PartServerTests
     public PartServerTests() => _copy = new(_entries);
 
     [Fact]
-    public void Nothing_is_claimed_while_nobody_follows()
+    public void No_snapshot_is_built_while_there_are_no_subscribers()
     {
         _entries.Write("a");
         _server.OnChanged(_now);
@@ -31,7 +31,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void Who_follows_hears_the_claim_and_each_new_one_when_it_has_been_quiet_or_after_two_seconds()
+    public void A_subscriber_gets_a_snapshot_at_once_and_a_new_one_after_writes_pause_or_after_two_seconds()
     {
         var first = Follow(Ann);
         Assert.Equal(_entries.Frontier, first.Head.Tips);
@@ -59,7 +59,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void What_is_asked_while_a_large_state_is_made_is_answered_between()
+    public void Requests_are_answered_while_a_large_snapshot_is_being_built()
     {
         for (int i = 0; i < 20_000; i++) _entries.Write($"{i:D5}");
         Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
@@ -81,7 +81,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void Who_comes_and_goes_has_a_state_made_no_sooner_and_no_more_often_than_who_stays()
+    public void Resubscribing_repeatedly_does_not_make_snapshots_build_sooner_or_more_often()
     {
         for (int i = 0; i < 20_000; i++) _entries.Write($"{i:D5}");
         _server.RecordDuration(TimeSpan.FromSeconds(1), _now);
@@ -106,7 +106,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void A_claim_that_took_long_is_followed_by_the_next_one_after_ten_times_that()
+    public void After_a_slow_snapshot_build_the_next_build_waits_ten_times_as_long()
     {
         Follow(Ann);
         Write("a");
@@ -123,7 +123,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void A_range_is_shown_piece_by_piece_until_it_is_whole_with_values_longer_than_a_piece()
+    public void A_large_range_with_long_values_is_downloaded_completely_in_several_responses()
     {
         for (int i = 0; i < 4_000; i++) _entries.Write($"{i:D5}");
         for (int i = 0; i < 9; i++) _entries.Write($"{1_000 + i:D5}*{60_000 + i}");
@@ -151,7 +151,7 @@ public sealed class PartServerTests
     }
 
     [Fact]
-    public void Old_states_are_kept_while_they_are_asked_about_and_declined_when_they_are_gone()
+    public void An_old_snapshot_is_kept_while_it_is_queried_and_requests_are_declined_after_its_eviction()
     {
         _entries.Write("a");
         var old = Follow(Ann).Head;

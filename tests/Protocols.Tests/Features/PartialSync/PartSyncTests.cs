@@ -37,7 +37,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_peer_that_knows_nothing_of_parts_hears_nothing()
+    public void A_partial_copy_sends_nothing_to_peers_without_partial_sync()
     {
         Do(new SyncInput.PeerJoined(Ann, PeerKind.Original, _now));
         Do(new SyncInput.PeerJoined(Bob, PeerKind.Native, _now) { TakesEntries = true });
@@ -48,7 +48,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_part_is_taken_from_a_claim_that_is_believed()
+    public void A_partial_copy_is_downloaded_from_a_trusted_snapshot()
     {
         Join(Ann, Key);
         Answer(Ann);
@@ -59,7 +59,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_claim_of_another_key_than_the_senders_is_no_claim()
+    public void A_snapshot_signed_by_another_key_than_the_sender_is_ignored_and_penalized()
     {
         Join(Ann, Other);
         Answer(Ann);
@@ -68,7 +68,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_claim_of_somebody_who_is_not_believed_is_left_alone()
+    public void A_snapshot_from_an_untrusted_key_is_ignored_without_a_penalty()
     {
         _part.Liar = Key.KeyId;
         Join(Ann, Key);
@@ -78,7 +78,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void Who_falls_silent_or_shows_nonsense_loses_its_turn_to_another()
+    public void A_peer_that_sends_an_invalid_proof_is_penalized_and_another_peer_is_asked()
     {
         Join(Ann, Key);
         Join(Bob, Key);
@@ -93,7 +93,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void Who_claims_states_that_no_object_has_is_to_blame_and_keeps_nobody_from_another_state()
+    public void A_peer_that_sends_invalid_snapshots_is_penalized_and_does_not_block_an_honest_snapshot()
     {
         _nonsenseOf = Other.KeyId;
         Join(Bob, Other);
@@ -118,7 +118,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void What_is_written_here_is_sent_to_each_peer_and_no_state_without_it_is_taken()
+    public void A_partial_copy_sends_its_writes_to_every_peer_and_accepts_only_a_snapshot_that_includes_them()
     {
         Join(Ann, Key);
         Answer(Ann);
@@ -147,7 +147,7 @@ public sealed class PartSyncTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_one_peer_has_told_nobody_else_gets_to_the_others_below_what_is_written_on_top_of_it(bool haveWrittenBeside)
+    public void A_partial_copy_forwards_an_entry_from_one_peer_to_the_others_before_its_own_write_on_top(bool haveWrittenBeside)
     {
         Join(Ann, Key);
         Join(Bob, Other);
@@ -167,7 +167,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_peer_that_sends_the_same_again_and_again_is_read_no_more_for_a_while()
+    public void A_peer_that_repeats_the_same_large_entry_is_ignored_for_a_while()
     {
         Join(Ann, Key);
         Join(Bob, Other);
@@ -182,7 +182,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void A_crowd_that_came_first_gives_way_to_who_is_believed()
+    public void Untrusted_peers_that_joined_first_yield_a_sync_slot_to_a_trusted_peer()
     {
         for (int i = 0; i < SyncSettings.Default.PeersMax; i++) Join(new($"stranger {i}"), Other);
         Join(Ann, Key);
@@ -202,7 +202,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void Who_is_believed_does_not_wait_for_strangers_who_announce_and_never_answer()
+    public void Fetching_from_a_trusted_peer_does_not_wait_for_untrusted_peers_that_never_answer()
     {
         Join(Ann, Key);
         Answer(Ann);
@@ -219,7 +219,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void Who_had_no_place_for_a_part_is_asked_for_its_claims_as_soon_as_it_speaks()
+    public void A_peer_that_ignored_the_subscription_is_asked_again_as_soon_as_it_sends_a_message()
     {
         Join(Ann, Key);
         Pass(TimeSpan.FromSeconds(5));
@@ -232,7 +232,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void An_entry_that_is_refused_costs_no_look_at_all_others()
+    public void Refusing_one_of_many_pending_entries_allocates_little_memory()
     {
         Join(Ann, Key);
         Answer(Ann);

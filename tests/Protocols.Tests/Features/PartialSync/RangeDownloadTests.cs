@@ -13,7 +13,7 @@ public sealed class RangeDownloadTests
         Enumerable.Range(0, 1_000).Select(key => new StateItem(Key(key), CanonicalJson.Write(key))));
 
     [Fact]
-    public void A_true_proof_of_something_else_is_refused_and_leaves_nothing_behind()
+    public void A_valid_proof_of_another_range_is_refused_and_does_not_affect_the_download()
     {
         var wish = new RangeDownload(new("notes", IsKeyed: true, new StateRange.Keys(Key(500), Key(505))));
         Assert.False(wish.TryTake(Show(0, 1), out _));

@@ -20,7 +20,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_newcomer_sees_everybody_at_once_and_nothing_is_sent_back()
+    public void A_new_peer_sees_all_present_users_at_once_and_no_state_is_echoed_to_its_sender()
     {
         var cy = _net.Person(null);
         _net.Connect(cy, _relay);
@@ -32,7 +32,7 @@ public sealed class PresenceMachineTests
 
     // y-protocols, issue 4: users vanished after 30 seconds, as heartbeats without a change were not passed on.
     [Fact]
-    public void Somebody_who_does_nothing_for_an_hour_stays_and_watchers_hear_no_heartbeats()
+    public void A_user_who_is_idle_for_an_hour_stays_present_and_heartbeats_do_not_notify_watchers()
     {
         int told = _bob.Shown.Count;
         _net.Pass(3600);
@@ -43,7 +43,7 @@ public sealed class PresenceMachineTests
     // y-protocols, issue 7: after a restart of the server the list stayed empty.
     [Theory]
     [InlineData(1), InlineData(10), InlineData(200)]
-    public void After_a_restart_of_the_relay_everybody_is_back_at_once(int seconds)
+    public void All_users_are_present_again_at_once_after_a_relay_restart(int seconds)
     {
         _anns.Cut();
         _bobs.Cut();
@@ -58,7 +58,7 @@ public sealed class PresenceMachineTests
     // y-websocket, issue 122: after a reconnect both sides waited for the next heartbeat, as they knew the states already.
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void Somebody_who_comes_back_sees_and_is_seen_at_once(bool hasAnotherLink)
+    public void A_user_who_reconnects_sees_the_others_and_is_seen_at_once(bool hasAnotherLink)
     {
         if (hasAnotherLink) _net.Connect(_bob, new(_net));
         _bobs.Cut();
@@ -76,7 +76,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void The_late_end_of_an_old_connection_takes_nobody_away()
+    public void A_late_close_of_an_old_connection_does_not_remove_a_reconnected_user()
     {
         int told = _ann.Shown.Count;
         _bobs.Cut(noticedAfterSeconds: 30);
@@ -86,7 +86,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Somebody_with_another_way_is_not_missed_for_a_moment_when_a_link_ends()
+    public void A_user_with_a_second_route_stays_present_when_one_connection_closes()
     {
         var direct = _net.Connect(_ann, _bob, milliseconds: 1);
         _net.Pass(1);
@@ -97,7 +97,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Somebody_goes_at_once_who_says_so_and_no_earlier_state_brings_that_back()
+    public void A_user_who_leaves_disappears_at_once_and_a_replayed_state_does_not_bring_them_back()
     {
         var earlier = _anns.Sent[^1].Frame;
         _ann.Leave();
@@ -114,7 +114,7 @@ public sealed class PresenceMachineTests
 
     [Theory]
     [InlineData(0, 4.9, 6.1), InlineData(1000, 39, 40.2)]
-    public void Somebody_goes_5_seconds_after_the_link_or_40_after_the_last_word(int noticedAfter, double stillThere, double gone)
+    public void A_user_disappears_5_seconds_after_a_disconnect_or_40_seconds_after_their_last_message(int noticedAfter, double stillThere, double gone)
     {
         _anns.Cut(noticedAfter);
         _net.Pass(stillThere);
@@ -124,7 +124,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_page_whose_store_another_tab_takes_over_is_never_shown_twice()
+    public void A_user_is_not_shown_twice_when_another_tab_takes_over_their_presence_session()
     {
         _anns.Cut();
         var next = new PresenceNode(_net) { Speaker = _ann.Speaker };
@@ -136,7 +136,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Somebody_takes_a_new_session_when_a_liar_speaks_in_the_old_one()
+    public void A_user_switches_to_a_new_presence_session_when_the_old_one_is_forged()
     {
         Liar().Send(Frame(new PresenceState(_ann.Speaker, (1L << 48) - 1, 0, default)));
         _net.Pass(0.5);
@@ -148,7 +148,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_lie_that_somebody_has_never_heard_does_not_keep_them_out()
+    public void A_state_forged_while_a_user_is_offline_does_not_hide_that_user_after_reconnecting()
     {
         _anns.Cut();
         Liar().Send(Frame(State() with { Session = _ann.Speaker, When = (1L << 48) - 1, Age = 39 }));
@@ -159,7 +159,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Values_that_are_no_small_map_are_not_shown()
+    public void Presence_values_that_are_not_small_JSON_objects_are_not_shown()
     {
         string[] values = ["[]", "null", "{", "\"Eve\"", $$"""{"name":"{{new string('e', 1014)}}"}""",
             $"{{\"a\":{new string('[', 500)}{new string(']', 500)}}}"];
@@ -170,7 +170,7 @@ public sealed class PresenceMachineTests
 
     [Theory]
     [InlineData(0, 11), InlineData(98, 3)]
-    public void Changes_are_paced_by_the_size_of_the_crowd_and_the_last_one_arrives(int others, int saidInASecond)
+    public void Presence_updates_are_throttled_by_the_number_of_users_and_the_last_update_arrives(int others, int saidInASecond)
     {
         if (others > 0) Liar().Send(Frame([.. Enumerable.Range(0, others).Select(_ => State())]));
         _net.Pass(1);
@@ -182,7 +182,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_slow_link_gets_nothing_before_the_last_frame_has_left_and_then_the_newest_state_alone()
+    public void A_slow_connection_gets_only_the_newest_presence_state_after_its_last_frame_is_sent()
     {
         var toBob = _bobs.Far;
         toBob.IsStuck = true;
@@ -195,7 +195,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_flood_is_charged_to_its_sender_alone_and_pushes_nobody_out()
+    public void A_presence_flood_penalizes_only_its_sender_and_evicts_no_other_user()
     {
         var (liar, cy) = (Liar(), _net.Person("Cy"));
         for (int i = 0; i < 100; i++, _net.Pass(0.1)) liar.Send(Frame([.. Enumerable.Range(0, 500).Select(_ => State())]));
@@ -213,7 +213,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Several_floods_together_do_not_get_the_relay_charged_for_passing_them_on()
+    public void A_relay_is_not_penalized_for_forwarding_several_presence_floods()
     {
         var liars = Enumerable.Range(0, 3).Select(_ => (Wire: Liar(), States: Enumerable.Range(0, 100).Select(_ => State()).ToArray())).ToArray();
         for (int round = 1; round <= 100; round++, _net.Pass(0.2))
@@ -225,7 +225,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void All_objects_together_take_16_MiB_and_the_link_that_brought_most_makes_room()
+    public void Presence_uses_at_most_16_MiB_and_evicts_states_of_the_connection_that_sent_most()
     {
         var (relay, greedy, modest) = (new PresenceNode(_net), new object(), new object());
         relay.Ask(new PresenceRequest.Watch(PresenceNet.Notes, relay, null));
@@ -242,7 +242,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Full_nodes_in_a_circle_come_to_rest()
+    public void Full_nodes_connected_in_a_cycle_stop_forwarding_presence_states()
     {
         var third = new PresenceNode(_net);
         PresenceWire[] circle = [_bobs, _net.Connect(_relay, third), _net.Connect(third, _bob)];
@@ -256,7 +256,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void When_everybody_has_left_nothing_is_kept_and_no_timer_runs()
+    public void No_presence_state_or_timer_remains_after_all_users_have_left()
     {
         _ann.Leave();
         _ann.Ask(new PresenceRequest.Unwatch(PresenceNet.Notes, _ann));
@@ -270,7 +270,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_private_value_is_said_twice_a_second_under_the_newest_keys_and_not_at_all_without_any()
+    public void Private_presence_is_encrypted_with_the_newest_key_throttled_and_not_sent_without_a_key()
     {
         PresenceKeys first = Keys("first", 1), second = Keys("second", 3);
         var (relay, ann, bob, removed) = (_net.Person(null), _net.Person("Ann", first), _net.Person(null, first), _net.Person(null, first));

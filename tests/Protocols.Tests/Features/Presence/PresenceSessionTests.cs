@@ -12,7 +12,7 @@ public sealed class PresenceSessionTests
 
     [Theory]
     [InlineData(PeerKind.Native), InlineData(PeerKind.Original)]
-    public void A_released_node_or_an_original_is_never_sent_presence(PeerKind kind)
+    public void An_older_node_or_a_TypeScript_peer_is_never_sent_presence(PeerKind kind)
     {
         var pair = new SessionPair([Shared], [Shared], kind);
         pair.Pass(1);
@@ -28,7 +28,7 @@ public sealed class PresenceSessionTests
     }
 
     [Fact]
-    public void Presence_passes_only_for_objects_in_which_both_take_part()
+    public void Presence_is_exchanged_only_for_objects_that_both_peers_sync()
     {
         var pair = new SessionPair([Shared], [Shared, Unshared], listenerIsNew: true);
         Assert.False(pair.Listener.Session.TrySend([Frame(Unshared)], this));
@@ -42,7 +42,7 @@ public sealed class PresenceSessionTests
     }
 
     [Fact]
-    public void Ten_malformed_frames_end_the_connection()
+    public void Ten_malformed_presence_frames_end_the_connection()
     {
         var pair = new SessionPair([Shared], [Shared], listenerIsNew: true);
         for (int i = 0; i < 10; i++)

@@ -13,7 +13,7 @@ public sealed class PresenceVectorTests
         JsonDocument.Parse(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Vectors", "presence.json"))).RootElement;
 
     [Fact]
-    public void Frames_are_read_and_written_as_the_vectors_have_them()
+    public void Presence_frames_are_read_and_written_as_in_the_test_vectors()
     {
         foreach (var vector in Vectors.GetProperty("frames").EnumerateArray())
         {
@@ -36,10 +36,11 @@ public sealed class PresenceVectorTests
     }
 
     [Fact]
-    public void The_hello_says_it_by_the_bit_0x20() => Assert.Equal(0x20, MuxCodec.Write(new MuxFrame.Hello(default) { TakesPresence = true })[^1]);
+    public void The_hello_frame_announces_presence_support_with_bit_0x20() =>
+        Assert.Equal(0x20, MuxCodec.Write(new MuxFrame.Hello(default) { TakesPresence = true })[^1]);
 
     [Fact]
-    public void A_sealed_value_opens_only_for_its_object_session_and_time()
+    public void An_encrypted_presence_value_decrypts_only_for_its_object_session_and_time()
     {
         foreach (var vector in Vectors.GetProperty("sealed").EnumerateArray())
         {

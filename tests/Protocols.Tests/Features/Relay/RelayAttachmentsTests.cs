@@ -22,11 +22,11 @@ public sealed class RelayAttachmentsTests
     }
 
     [Fact]
-    public void A_bound_for_each_key_that_was_set_holds_for_allowed_keys_too() =>
+    public void An_explicit_byte_quota_per_key_also_applies_to_allowed_keys() =>
         Assert.Equal(RelayStop.KeyBytes, Begin(new(new HashSet<KeyId> { Ann }, new() { BytesPerKeyMax = 1L << 30 }), 0, 16_384));
 
     [Fact]
-    public void Small_attachments_count_a_piece_each_take_no_place_and_leave_a_fifth_to_lists()
+    public void Small_attachments_count_as_one_piece_use_no_object_quota_and_leave_a_fifth_of_the_space_free()
     {
         var book = new RelayBook(null, new() { BytesMax = 10 * Piece, ObjectsMax = 2, ObjectsPerKeyMax = 2 });
         for (int i = 0; i < 8; i++) Assert.Null(Begin(book, i, pieces: 1));
@@ -38,7 +38,7 @@ public sealed class RelayAttachmentsTests
     }
 
     [Fact]
-    public void Nothing_is_reserved_so_of_two_that_fit_alone_the_later_one_stops()
+    public void A_relay_reserves_no_space_so_the_later_of_two_attachments_stops_when_both_do_not_fit()
     {
         var book = new RelayBook(null, new() { BytesMax = 100 * Piece });
         Assert.Null(Begin(book, 0, pieces: 60));

@@ -13,7 +13,7 @@ public sealed class RelayBookTests
     private static readonly RelayQuotaSettings Small = new() { ObjectsMax = 5, ObjectsPerKeyMax = 3, BytesMax = 500, BytesPerKeyMax = 300, ObjectBytesMax = 200, Retain = TimeSpan.FromDays(90) };
 
     [Fact]
-    public void Who_is_not_allowed_has_nothing_hosted()
+    public void A_relay_hosts_nothing_for_a_key_that_is_not_on_its_allow_list()
     {
         var book = new RelayBook(new HashSet<KeyId> { Key(1) }, Small);
         Assert.Equal(RejectCode.Declined, Assert.IsType<RelayVerdict.Refused>(book.Ask(Id(1), Key(2), At(0))).Why.Code);
@@ -22,7 +22,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void An_object_counts_for_who_asked_first_and_for_nobody_once_it_is_gone()
+    public void An_object_counts_against_the_quota_of_its_first_requester_until_the_object_is_dropped()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(i), Key(1), At(0)));
@@ -36,7 +36,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void What_nobody_uses_makes_room_oldest_first_and_never_what_a_peer_takes_part_in()
+    public void A_full_relay_drops_expired_objects_oldest_first_and_never_an_object_in_use()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 5; i++) book.Ask(Id(i), Key(i), At(i));
@@ -51,7 +51,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void An_unused_home_goes_last_and_only_where_that_makes_room()
+    public void An_unused_home_object_is_dropped_last_and_only_if_that_makes_room()
     {
         var book = new RelayBook(null, Small) { IsHome = id => id == Id(0) };
         book.Ask(Id(0), Key(0), At(0));
@@ -64,7 +64,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void An_unused_home_makes_room_for_what_grows_unless_that_has_filled_its_own_share()
+    public void An_unused_home_object_is_dropped_for_a_growing_object_unless_that_one_exceeds_its_key_quota()
     {
         var book = new RelayBook(null, Small) { IsHome = id => id == Id(0) };
         book.Restore(new(Id(0), Key(0), At(0)) { Bytes = 150 });
@@ -77,7 +77,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void Growth_beyond_a_bound_is_told_once_and_ends_when_there_is_room()
+    public void Exceeding_a_byte_quota_is_reported_once_and_sync_resumes_when_there_is_room()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) book.Ask(Id(i), Key(i / 2), At(0));
@@ -97,7 +97,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void What_was_hosted_before_a_restart_counts()
+    public void Objects_restored_after_a_restart_count_against_the_quotas()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) book.Restore(new(Id(i), Key(1), At(0)) { Bytes = 60 + (100 * i) });
@@ -108,7 +108,7 @@ public sealed class RelayBookTests
 
     /// <summary>Whatever is asked, used and grown: the bounds hold, and the sums are those of what is hosted.</summary>
     [Fact]
-    public void No_order_of_requests_gets_beyond_the_bounds()
+    public void No_sequence_of_requests_exceeds_the_relay_quotas()
     {
         var step = from what in Gen.Choose(0, 4) from id in Gen.Choose(0, 12) from key in Gen.Choose(0, 4) from bytes in Gen.Choose(0, 260) from days in Gen.Choose(0, 60) select (what, id, key, bytes, days);
         Check.QuickThrowOnFailure(Prop.ForAll(step.ListOf().ToArbitrary(), steps =>
@@ -137,7 +137,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void Keys_take_turns_to_be_fetched_for()
+    public void The_fetch_queue_of_a_relay_serves_keys_in_turn()
     {
         var queue = new FetchQueue(max: 3, perKeyMax: 2);
         for (int i = 0; i < 10; i++) queue.Add(Key(1), Id(i));

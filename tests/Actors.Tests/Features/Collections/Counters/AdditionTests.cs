@@ -12,7 +12,7 @@ public sealed class AdditionTests
     private readonly Device _ann = Shops.Open();
 
     [Fact]
-    public void An_addition_is_one_set_with_the_item_the_number_and_the_amount()
+    public void Adding_to_a_counter_writes_the_item_the_new_total_and_the_amount_in_one_entry()
     {
         _ann.Add(-1);
         var written = _ann.Look((record, at) => record.Scope.PayloadOf(at.Tips[0])["fields"]!);
@@ -20,7 +20,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void Decimals_are_added_exactly_and_end_in_no_zeros()
+    public void Decimal_counters_add_exactly_and_drop_trailing_zeros()
     {
         var bob = _ann.Another();
         _ann.Add(0.10m);
@@ -33,7 +33,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_missing_property_begins_at_0_and_another_case_finds_the_stored_name()
+    public void A_missing_counter_starts_at_0_and_counter_names_match_in_any_case()
     {
         var bob = _ann.Another();
         _ann.Write(Shops.Adding(2, "Sold"));
@@ -45,7 +45,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void Nothing_is_added_to_null_and_a_property_that_was_taken_away_begins_at_0()
+    public void Adding_to_a_null_counter_does_nothing_and_a_removed_counter_starts_at_0()
     {
         var (bob, cid) = (_ann.Another(), _ann.Another());
         _ann.Count(ItemJson.Null);
@@ -66,14 +66,14 @@ public sealed class AdditionTests
     [InlineData("pen", "Stock", "999999999999990", "15 digits before the point")]
     [InlineData("pen", "Stock", "0.0000000001", "9 behind it")]
     [InlineData("pen", "Stock", "79228162514264337593543950335", "15 digits before the point")]
-    public void A_bad_addition_is_refused(string key, string property, string amount, string says)
+    public void An_invalid_addition_to_a_counter_is_refused_with_the_reason(string key, string property, string amount, string says)
     {
         var add = new AdditionMessages.Add(key, [(property, decimal.Parse(amount, System.Globalization.CultureInfo.InvariantCulture))]);
         Assert.Contains(says, _ann.TryWrite(add).Refused?.Why.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Key_and_name_have_125_characters_and_one_operation_has_31_additions()
+    public void An_addition_is_refused_above_125_characters_of_key_and_name_or_31_counters_in_one_operation()
     {
         _ann.Write(Shops.Adding(1, new('x', 122)), Many(31));
         Assert.Equal(RejectCode.OverLimit, _ann.TryWrite(Shops.Adding(1, new('x', 123))).Refused?.Why.Code);
@@ -83,7 +83,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_item_that_takes_several_operations_adds_once()
+    public void A_counter_is_changed_only_once_when_its_item_is_written_in_several_operations()
     {
         var wide = Literal.Map.Of([.. Enumerable.Range(0, 130).Select(i => ($"p{i}", (Literal)i))]);
         _ann.Write([.. ItemBatches.Of([new StoredItem("pen", true, wide).Adding("Stock", -1)]).Select(batch => new MapMessages.Put(batch))]);
@@ -97,7 +97,7 @@ public sealed class AdditionTests
     [InlineData("\"0.00000000000000000000000000001\"")]
     [InlineData("[\"-1\", \"-1\"]")]
     [InlineData("{\"a\": 1}")]
-    public void A_number_with_an_amount_that_is_none_is_a_count(string amount)
+    public void A_counter_write_with_a_malformed_amount_sets_the_counter_instead_of_adding(string amount)
     {
         var bob = _ann.Another();
         Assert.True(LiteralReader.TryRead(System.Text.Encoding.UTF8.GetBytes(amount), 100, out var written, out _));
@@ -110,7 +110,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_item_whose_key_has_a_slash_keeps_its_property_called_plus()
+    public void A_property_named_plus_of_an_item_with_a_slash_in_its_key_is_not_read_as_a_counter_amount()
     {
         foreach (string key in (string[])["pen/Stock", "a/b"])
         {
@@ -123,7 +123,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_addition_brings_back_an_item_that_was_removed_at_the_same_time()
+    public void Adding_to_a_counter_restores_an_item_that_was_removed_concurrently()
     {
         var bob = _ann.Another();
         _ann.Add(-1);
@@ -137,7 +137,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_copy_has_the_sum_and_no_amounts()
+    public void A_copy_of_a_map_has_the_total_of_a_counter_and_no_amounts()
     {
         SellApart(2);
         var copy = _ann.Ask<ObjectCopy>(new ObjectCopy.Get(null));
@@ -148,7 +148,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_addition_on_more_tips_than_an_entry_names_counts_once()
+    public void An_addition_counts_once_when_there_are_more_heads_than_one_entry_can_reference()
     {
         SellApart(7);
         _ann.TipsMax = 2;
@@ -162,7 +162,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_part_shows_one_of_the_totals_until_a_whole_copy_writes_and_its_additions_count()
+    public void A_partial_copy_misses_concurrent_additions_until_a_full_copy_writes_but_its_own_additions_count()
     {
         SellApart(2);
         var part = new ShopWithPart(_ann);
@@ -180,7 +180,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_part_lists_counts_as_conflicts_and_no_additions()
+    public void A_partial_copy_lists_concurrent_assignments_to_a_counter_as_a_conflict_but_not_additions()
     {
         var bob = _ann.Another();
         _ann.Add(-1);
@@ -194,7 +194,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_undo_adds_the_opposite_whatever_others_have_written()
+    public void Undoing_an_addition_adds_the_opposite_amount_and_keeps_the_writes_of_other_devices()
     {
         var bob = _ann.Another();
         var sale = _ann.Write(new MapMessages.Put([new StoredItem("pen", true, Literal.Map.Of(("Name", "Sold"))).Adding("Stock", -3)]));
@@ -210,7 +210,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_undo_of_a_count_and_of_a_removal_brings_back_the_sum()
+    public void Undoing_a_counter_assignment_or_an_item_removal_restores_the_earlier_total()
     {
         SellApart(2);
         _ann.Undo([_ann.Add(-1), _ann.Count(50), _ann.Add(-1)]);
@@ -221,7 +221,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_undo_of_a_count_keeps_the_sales_beside_and_after_it_and_leaves_a_later_count()
+    public void Undoing_a_counter_assignment_keeps_concurrent_and_later_additions_and_a_later_assignment()
     {
         var bob = _ann.Another();
         var mistyped = _ann.Count(200);
@@ -240,7 +240,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_restore_is_a_count_so_two_come_to_one_and_a_sale_beside_them_stays()
+    public void Two_concurrent_restores_of_a_counter_count_once_and_keep_a_concurrent_addition()
     {
         SellApart(2);
         var version = _ann.Version;

@@ -16,7 +16,7 @@ public sealed class CounterOracleTests
     [Theory]
     [InlineData(/* isPrivate */ false, /* first */ 0, /* seeds */ 12)]
     [InlineData(/* isPrivate */ true, /* first */ 100, /* seeds */ 1)]
-    public void A_number_is_the_last_count_and_each_addition_after_or_beside_it(bool isPrivate, int first, int seeds)
+    public void A_counter_equals_its_last_assignment_plus_all_later_and_concurrent_additions_in_random_histories(bool isPrivate, int first, int seeds)
     {
         foreach (int seed in Enumerable.Range(first, seeds)) new History(seed, isPrivate).Run(steps: 70);
     }
@@ -24,7 +24,7 @@ public sealed class CounterOracleTests
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(/* isPrivate */ false, /* first */ 1_000, /* seeds */ 500)]
     [InlineData(/* isPrivate */ true, /* first */ 10_000, /* seeds */ 30)]
-    public void So_it_is_in_many_longer_histories(bool isPrivate, int first, int seeds)
+    public void A_counter_equals_its_last_assignment_plus_all_later_and_concurrent_additions_in_many_long_histories(bool isPrivate, int first, int seeds)
     {
         foreach (int seed in Enumerable.Range(first, Edition.Of(seeds, inCi: seeds / 10))) new History(seed, isPrivate).Run(steps: 150);
     }

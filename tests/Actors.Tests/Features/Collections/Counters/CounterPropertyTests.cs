@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Counters;
 public sealed class CounterPropertyTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_shops_that_are_apart_both_sell_and_only_their_counts_are_a_conflict()
+    public async Task Concurrent_additions_to_a_counter_merge_and_only_concurrent_assignments_conflict()
     {
         var (gent, rome) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
         await gent.PutAsync("pen", new("Pen", 10));
@@ -46,7 +46,7 @@ public sealed class CounterPropertyTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sale_or_removal_finds_an_item_whose_put_was_not_awaited()
+    public async Task An_update_or_removal_finds_an_item_whose_put_was_not_awaited()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         await Task.WhenAll(products.PutAsync("pen", new("Pen", 10)), products.UpdateAsync("pen", Sell));
@@ -58,7 +58,7 @@ public sealed class CounterPropertyTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_shop_with_a_part_or_in_a_private_map_sells_beside_another(bool isPrivate)
+    public async Task Concurrent_additions_to_a_counter_merge_with_a_partial_copy_and_in_a_private_map(bool isPrivate)
     {
         var (gent, rome) = (await OpenAsync(), await OpenAsync());
         await gent.PutAsync("pen", new("Pen", 10));
@@ -86,7 +86,7 @@ public sealed class CounterPropertyTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Updates_are_additions_in_lists_under_former_names_and_from_a_default()
+    public async Task Counter_updates_are_additions_in_lists_under_former_property_names_and_from_a_default_value()
     {
         var node = await StartAsync();
         var (old, products, renamed) = (await node.MapAsync<Bare>("p"), await node.MapAsync<Product>("p"), await node.MapAsync<Renamed>("p"));
@@ -112,7 +112,7 @@ public sealed class CounterPropertyTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Updates_at_once_all_count_and_limits_are_kept()
+    public async Task Parallel_counter_updates_all_count_and_invalid_counter_values_and_declarations_are_refused()
     {
         var node = await StartAsync();
         var products = await node.MapAsync<Product>("products");

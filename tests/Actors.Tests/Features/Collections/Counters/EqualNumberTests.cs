@@ -14,7 +14,7 @@ public sealed class EqualNumberTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Two_sales_that_count_as_one_are_a_conflict_until_it_is_resolved_also_by_both(bool isPrivate)
+    public void Concurrent_changes_of_a_plain_number_to_the_same_value_are_a_conflict_until_resolved(bool isPrivate)
     {
         var ann = Shops.Open(isPrivate);
         var bob = Apart(ann, shop => shop.Count(9));
@@ -33,7 +33,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void A_third_sale_that_arrives_after_the_conflict_was_resolved_is_listed_too()
+    public void A_third_equal_write_that_arrives_after_the_conflict_was_resolved_is_a_new_conflict()
     {
         var cleo = _ann.Another();
         cleo.Count(9);
@@ -46,7 +46,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void A_conflict_of_different_numbers_goes_with_its_item_and_is_back_when_an_edit_brings_the_item_back()
+    public void A_conflict_disappears_with_its_removed_item_and_returns_when_an_edit_restores_the_item()
     {
         int sold = 0;
         var bob = Apart(_ann, shop => shop.Count(10 - ++sold));
@@ -58,7 +58,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void Of_more_than_64_equal_writes_those_with_the_highest_hashes_are_looked_at()
+    public void Conflict_detection_considers_only_the_64_equal_writes_with_the_highest_hashes()
     {
         var (bob, cleo) = (_ann.Another(), _ann.Another());
         var lowest = new[] { _ann.Count(9), bob.Count(9) }.Min();
@@ -75,7 +75,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void Two_who_choose_the_same_of_different_numbers_agree()
+    public void Two_devices_that_resolve_a_conflict_to_the_same_number_cause_no_new_conflict()
     {
         int sold = 0;
         Apart(_ann, shop => shop.Count(10 - ++sold));
@@ -94,7 +94,7 @@ public sealed class EqualNumberTests
     [InlineData("[10]", "[9]", false)]
     [InlineData("{\"null\": true}", "9", false)]
     [InlineData("10", "{\"null\": true}", false)]
-    public void Only_a_number_that_replaces_a_number_is_listed(string before, string after, bool isListed)
+    public void Equal_concurrent_writes_conflict_only_if_a_number_replaces_a_number(string before, string after, bool isListed)
     {
         _ann.Count(Read(before));
         Apart(_ann, shop => shop.Count(Read(after)));
@@ -105,7 +105,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void An_item_that_is_a_number_is_listed_when_it_is_changed_and_not_when_it_is_added()
+    public void Equal_concurrent_writes_of_a_numeric_item_conflict_when_they_change_it_but_not_when_they_add_it()
     {
         Apart(_ann, shop => shop.Write(new MapMessages.Put([new("ink", 10, Literal.Map.Empty)])));
         Assert.Empty(_ann.Conflicts());
@@ -114,7 +114,7 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
-    public void Counters_new_properties_items_that_are_added_again_and_plain_fields_are_not_listed()
+    public void Equal_concurrent_writes_to_counters_new_properties_new_items_and_record_fields_do_not_conflict()
     {
         Apart(_ann, shop => shop.Add(-1));
         Assert.Empty(_ann.Conflicts());

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Tests.Collections.Indexes;
 public sealed class ItemIndexTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_type_missing_is_null_spelling_counts_and_ranges_keep_to_one_kind()
+    public async Task Untyped_queries_treat_missing_as_null_match_names_by_case_and_compare_only_values_of_one_JSON_type()
     {
         var record = await (await (await StartAsync()).MapAsync<string>("things")).RecordAsync();
         string[] items =
@@ -52,7 +52,7 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_keeps_eight_indexes_and_drops_those_that_many_changes_have_outdated()
+    public async Task A_map_keeps_at_most_eight_indexes_and_drops_outdated_ones_after_many_changes()
     {
         var map = await (await StartAsync()).MapAsync<int>("numbers");
         var handle = (await map.RecordAsync()).Object;
@@ -72,7 +72,7 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_to_items_that_do_not_meet_its_conditions_are_not_told_to_a_live_query()
+    public async Task A_live_query_is_not_notified_of_changes_to_items_that_do_not_match_its_conditions()
     {
         var record = await (await (await StartAsync()).MapAsync<string>("todos")).RecordAsync();
         await record.SetAsync(("1/", Literal.Map.Of(("owner", "ann"))), ("2/", Literal.Map.Of(("owner", "bob"))));
@@ -90,7 +90,7 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact]
-    public void The_bytes_of_values_are_in_the_order_of_the_values()
+    public void Index_keys_sort_in_the_same_order_as_the_values_that_they_encode()
     {
         object[][] ascending =
         [
@@ -104,7 +104,7 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact]
-    public void Rows_stay_sorted_while_blocks_split_and_empty()
+    public void Index_rows_stay_sorted_while_their_blocks_split_and_become_empty()
     {
         var random = new Random(1);
         var expected = new SortedSet<IndexRow>(Comparer<IndexRow>.Create(IndexRow.Compare));

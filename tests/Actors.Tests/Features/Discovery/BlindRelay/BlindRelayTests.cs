@@ -15,7 +15,7 @@ namespace Hhs.Actors.Tests.BlindRelay;
 public sealed class BlindRelayTests
 {
     [Fact]
-    public async Task Two_homes_sync_through_a_relay_that_has_nothing_of_it()
+    public async Task Two_nodes_sync_through_a_blind_relay_that_stores_no_objects()
     {
         await using var relay = await StartRelayAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [relay.Address()] }, LogProbe.Config);
@@ -31,7 +31,7 @@ public sealed class BlindRelayTests
     }
 
     [Fact]
-    public async Task A_node_is_called_at_the_same_address_after_both_have_started_again()
+    public async Task A_node_keeps_its_blind_relay_address_after_the_node_and_the_relay_restart()
     {
         var (key, at, store) = (SecretKey.Generate(SystemRandom.Instance), new Uri("ws://127.0.0.1:0"), Directory.CreateTempSubdirectory("hhs-door-").FullName);
         PeerAddress door;
@@ -53,7 +53,7 @@ public sealed class BlindRelayTests
     }
 
     [Fact]
-    public async Task Who_cannot_be_called_is_told_where_and_why_until_the_relay_is_back()
+    public async Task A_node_reports_an_unreachable_blind_relay_until_the_relay_is_back()
     {
         var key = SecretKey.Generate(SystemRandom.Instance);
         var relay = await StartRelayAsync(key);
@@ -67,7 +67,7 @@ public sealed class BlindRelayTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Crowds_of_callers_and_one_who_reads_nothing_hold_up_nobody_else()
+    public async Task A_flood_of_callers_and_a_peer_that_never_reads_do_not_block_other_users_of_a_blind_relay()
     {
         await using var relay = await StartRelayAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [relay.Address()] }, LogProbe.Config);
@@ -103,7 +103,7 @@ public sealed class BlindRelayTests
     }
 
     [Fact]
-    public async Task Who_calls_in_vain_is_told_why()
+    public async Task Dialling_an_offline_peer_through_a_blind_relay_fails_with_the_reason()
     {
         await using var relay = await StartRelayAsync();
         var transport = new WebSocketTransport(new());

@@ -31,7 +31,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_place_of_an_answer_whose_connection_has_broken_is_given_back()
+    public async Task A_blind_relay_frees_the_slot_of_an_answer_whose_connection_has_broken()
     {
         Assert.IsType<BlindRelayMessage.Standing>(await _node.ReceiveAsync(Hang.Wait));
         for (int i = 0; i < 20; i++)
@@ -44,7 +44,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_place_of_a_caller_whose_connection_has_broken_is_given_back()
+    public async Task A_blind_relay_frees_the_slot_of_a_caller_whose_connection_has_broken()
     {
         Assert.IsType<BlindRelayMessage.Standing>(await _node.ReceiveAsync(Hang.Wait));
         for (int i = 0; i < 3; i++)
@@ -60,7 +60,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_connection_that_comes_for_an_actor_is_closed_at_its_end_unless_it_was_taken(bool isTaken)
+    public async Task A_dialled_connection_is_closed_when_its_actor_stops_unless_the_actor_has_taken_it(bool isTaken)
     {
         var transport = new MemoryTransport(new());
         var relay = Inbox.Create(_system);

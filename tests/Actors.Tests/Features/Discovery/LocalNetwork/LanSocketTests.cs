@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.LocalDiscovery;
 public sealed class LanSocketTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Empty_short_and_long_packets_are_passed_over_and_the_next_announcement_is_heard()
+    public async Task Packets_of_the_wrong_length_are_ignored_and_the_next_announcement_is_received()
     {
         using Socket hearing = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp), saying = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         hearing.Bind(new IPEndPoint(IPAddress.Loopback, 0));

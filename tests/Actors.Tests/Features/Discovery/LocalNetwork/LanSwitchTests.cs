@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.LocalDiscovery;
 public sealed class LanSwitchTests
 {
     [Fact]
-    public async Task With_HHS_LAN_off_nothing_is_opened_whatever_else_says_so()
+    public async Task HHS_LAN_off_prevents_LAN_discovery_even_if_the_settings_enable_it()
     {
         Assert.Equal("off", Environment.GetEnvironmentVariable("HHS_LAN"));
         Assert.Throws<InvalidOperationException>(() => new LanSocket(AddressFamily.InterNetwork));

@@ -13,7 +13,7 @@ public sealed class LateStartTests
     [Theory(Timeout = Hang.Test)]
     [InlineData("discovery")]
     [InlineData("introductions")]
-    public async Task A_node_introduces_itself_to_a_peer_that_it_met_before_an_actor_started(string actor)
+    public async Task A_node_sends_its_address_to_a_peer_that_connected_before_the_discovery_actors_started(string actor)
     {
         var store = new MemoryJournal();
         var noTcp = new DialRecorder { Scheme = "tcp" };   // so nobody dials the announced address

@@ -23,7 +23,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     [Theory]
     [InlineData("ws://127.0.0.1:0")]
     [InlineData("mem://tracker")]
-    public async Task What_one_carries_another_finds_until_it_is_not_carried_any_more(string listen)
+    public async Task An_announced_topic_is_found_by_other_clients_until_it_is_withdrawn(string listen)
     {
         var tracker = await _bench.TrackAsync(listen);
         var one = _bench.Connect(tracker.Pinned);
@@ -41,7 +41,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_programs_with_one_key_are_both_found_and_each_says_its_own_goodbye()
+    public async Task Two_clients_with_one_key_are_both_found_and_both_announcements_survive_a_tracker_restart()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName;
         var tracker = await _bench.TrackAsync("mem://one", data);
@@ -61,7 +61,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_looks_whether_a_tracker_is_there_and_leaves_without_a_word_has_done_nothing_wrong()
+    public async Task A_connection_that_closes_without_a_request_is_not_counted_as_a_fault()
     {
         var tracker = await _bench.TrackAsync();
         long before = _bench.Metrics["hhs.tracker.faults Remote"];
@@ -74,7 +74,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Many_questions_at_a_time_are_all_answered_over_few_connections()
+    public async Task Many_parallel_lookups_are_answered_with_few_tracker_requests()
     {
         var tracker = await _bench.TrackAsync();
         var one = _bench.Connect(tracker.Pinned);
@@ -90,7 +90,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_announcement_survives_a_restart_of_the_tracker_and_expires_when_it_would_have()
+    public async Task An_announcement_survives_a_tracker_restart_and_expires_at_its_original_time()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName;
         var identity = SecretKey.Generate(SystemRandom.Instance);
@@ -112,7 +112,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Damaged_lines_of_the_snapshot_are_left_out()
+    public async Task The_tracker_skips_damaged_lines_of_its_snapshot_file()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName, file = Path.Combine(data, TrackerStore.Name);
         var tracker = await _bench.TrackAsync("mem://one", data);
@@ -145,7 +145,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_outlives_its_tracker_and_announces_to_the_next()
+    public async Task A_client_announces_new_topics_after_its_tracker_is_back()
     {
         var identity = SecretKey.Generate(SystemRandom.Instance);
         var tracker = await _bench.TrackAsync("mem://away", identity: identity);
@@ -163,7 +163,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_tracker_is_held_to_the_key_that_it_proved_first()
+    public async Task A_client_pins_the_first_key_of_a_tracker_and_refuses_another_key()
     {
         using var journal = new MemoryJournal();
         var first = await _bench.TrackAsync("mem://trusted");
@@ -184,7 +184,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_tracker_with_another_key_than_the_pinned_one_is_told_nothing()
+    public async Task A_client_announces_nothing_to_a_tracker_whose_key_differs_from_the_pinned_key()
     {
         var tracker = await _bench.TrackAsync();
         var one = _bench.Connect(tracker.Pinned with { KeyId = new KeyId(Topic) });
@@ -194,7 +194,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_address_without_a_transport_is_named_and_stops_nothing()
+    public async Task A_tracker_address_with_an_unsupported_scheme_is_reported_in_the_log()
     {
         var one = _bench.Connect(new(null, new Uri("http://127.0.0.1:1")));
         one.Carry(Topic);
@@ -206,7 +206,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     [InlineData("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=@ws://h:1", null)]
     [InlineData("nonsense", "KEYID@ws://HOST:PORT, or ws://HOST:PORT")]
     [InlineData("short@ws://h:1", "is not a key id")]
-    public void Addresses_of_trackers_are_read(string text, string? complaint)
+    public void Tracker_addresses_are_parsed_and_invalid_ones_are_refused_with_the_reason(string text, string? complaint)
     {
         Assert.Equal(complaint is null, TrackerAddress.TryParse(text, out var address, out string why));
         if (complaint is null) Assert.Equal(text, address.ToString());
@@ -214,7 +214,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Announced_is_what_was_set_or_what_others_can_dial()
+    public void A_node_announces_its_configured_addresses_or_else_its_listening_addresses_without_wildcards()
     {
         Uri[] listening = [new("ws://0.0.0.0:4000"), new("ws://127.0.0.1:4000/"), new("ws://[::]:4000")];
         Assert.Equal(["ws://127.0.0.1:4000"], AnnouncedAddresses.Of([], listening));
@@ -228,6 +228,6 @@ public sealed class TrackerClientTests : IAsyncLifetime
     [InlineData("[2001:db8:1:2:3::7]:4000", "2001:db8:1:2::/64", "2001:db8:1::/48")]
     [InlineData("mem:inbound", "mem", "mem")]
     [InlineData("", "", "")]
-    public void Sources_are_told_apart_by_host_and_network(string remote, string host, string network) =>
+    public void Remote_addresses_are_grouped_by_host_and_by_network(string remote, string host, string network) =>
         Assert.Equal(new SourceAddress(host, network), SourceAddress.Of(remote));
 }

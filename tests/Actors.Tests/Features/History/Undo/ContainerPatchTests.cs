@@ -19,7 +19,7 @@ public sealed class ContainerPatchTests
     [Theory]
     [InlineData(2, """["b","a","c"]""")]   // the same item, moved on
     [InlineData(0, """["a","c","b"]""")]
-    public void An_item_is_moved_back_unless_somebody_has_moved_it_on(int movedLater, string undone)
+    public void Undo_moves_a_list_item_back_unless_the_item_was_moved_again_since(int movedLater, string undone)
     {
         var list = Device.Of(SequencePayloads.Create("list"));
         list.Write(new SequenceMessages.Insert(0, "a", "b", "c"));
@@ -30,7 +30,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void An_item_that_another_has_changed_stays_in_its_place_and_the_order_outlives_the_step_that_made_it()
+    public void Undoing_an_insertion_keeps_an_item_that_was_changed_since_and_keeps_the_list_order()
     {
         var added = _record.Write(new ListMessages.Begin(), new ListMessages.Insert(0, ["z", "mine"]), Put("z", "text", "milk"), Put("mine", "text", "tea"));
         _record.Write(Put("z", "done", true), new ListMessages.Insert(2, ["a"]), Put("a", "text", "bread"));
@@ -39,7 +39,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void A_nested_object_goes_with_the_step_that_made_it_and_comes_back_with_its_contents()
+    public void Undo_removes_a_created_nested_object_and_redo_restores_it_with_its_contents()
     {
         var text = _record.Write(new RecordMessages.Add("notes", TextPayloads.Create("notes")))[0];
         var undone = _record.Undo([text, .. _record.Write(new ObjectMessages.Update(text, new TextMessages.Insert(0, "mine")))]);
@@ -51,7 +51,7 @@ public sealed class ContainerPatchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_nested_object_stays_if_another_has_written_into_it(bool isWithinTheStep)
+    public void Undo_keeps_a_created_nested_object_that_another_writer_has_edited(bool isWithinTheStep)
     {
         var text = _record.Write(new RecordMessages.Add("notes", TextPayloads.Create("notes")))[0];
         var (first, second) = (Type(0, isWithinTheStep ? "Bob" : "Ann"), Type(3, isWithinTheStep ? "Ann" : "Bob"));
@@ -62,7 +62,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void A_nested_log_that_has_grown_refuses_the_restore_of_its_record_and_is_passed_over_by_an_undo()
+    public void A_nested_log_with_new_records_blocks_a_restore_of_its_parent_and_is_skipped_by_undo()
     {
         var log = _record.Write(new RecordMessages.Add("log", LogPayloads.Create("log")))[0];
         var version = _record.Version;
@@ -75,7 +75,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void Objects_in_a_set_do_not_come_and_go_and_what_is_written_in_them_is_undone()
+    public void Undo_in_a_set_of_objects_reverts_edits_inside_the_objects_but_not_their_addition()
     {
         var set = Device.Of(SetPayloads.Create(new() { Seed = "texts", ContentType = TextType.Id }, forOriginals: false));
         var empty = set.Version;
@@ -90,7 +90,7 @@ public sealed class ContainerPatchTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_set_of_the_original_with_barriers_is_restored(bool ofAdds)
+    public void A_set_in_the_format_of_the_TypeScript_version_with_barrier_operations_can_be_restored(bool ofAdds)
     {
         var set = Device.Of(SetPayloads.Create(new() { Seed = "s", InitialElements = ["milk"], SupportBarrierAdd = ofAdds, SupportBarrierDelete = !ofAdds }));
         set.Write(SetMessages.RemoveAny("milk"), new SetMessages.Add("tea"));
@@ -99,7 +99,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void Fields_with_slashes_that_are_of_no_item_are_restored_as_they_were()
+    public void Record_fields_with_slashes_in_their_names_are_restored_exactly()
     {
         _record.Write(new RecordMessages.Set(("docs/", 1), ("docs/a.md", 2), ("src/b.cs", 3)));
         var (version, shown) = (_record.Version, ValueOf(_record));
@@ -109,7 +109,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void An_undo_settles_a_conflict_if_its_value_is_shown_and_leaves_it_if_not()
+    public void Undoing_the_winning_write_of_a_conflict_resolves_it_and_undoing_the_losing_write_does_nothing()
     {
         _record.Write(new RecordMessages.Set(("title", "old")));
         var other = _record.Another();
@@ -122,7 +122,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void More_fields_items_and_bytes_than_an_operation_holds_come_back_in_a_private_object()
+    public void Undo_in_a_private_object_restores_more_data_than_fits_in_one_operation()
     {
         var (record, list) = (Device.Of(RecordPayloads.Create("r"), isPrivate: true), Device.Of(SequencePayloads.Create("l"), isPrivate: true));
         Literal[] values = [.. Enumerable.Range(0, 1_100).Select(i => (Literal)new string('x', i < 12 ? 60_000 : 1))];
@@ -139,7 +139,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void A_counter_goes_back_by_more_than_one_operation_adds()
+    public void Undo_reverts_a_counter_change_that_is_too_large_for_one_operation()
     {
         var counter = Device.Of(CounterPayloads.Create("c", 1));
         counter.Undo(counter.Write(new CounterMessages.Increment(long.MinValue), new CounterMessages.Increment(long.MinValue)));

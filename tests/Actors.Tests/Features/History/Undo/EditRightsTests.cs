@@ -23,7 +23,7 @@ public sealed class EditRightsTests : IAsyncLifetime
     [InlineData("granted since")]
     [InlineData("revoked since")]
     [InlineData("revoked since, and a restore")]
-    public async Task A_replacement_is_written_only_if_its_author_may_delete_now(string right)
+    public async Task A_text_replacement_is_written_only_if_its_author_currently_has_the_delete_permission(string right)
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
         var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
@@ -52,7 +52,7 @@ public sealed class EditRightsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_edit_that_is_refused_after_it_has_written_something_is_not_tried_again()
+    public async Task An_edit_that_is_refused_after_a_partial_write_is_not_retried()
     {
         var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"] });
         var text = await _node.Objects.CreateAsync<TextHandle>(authority: caps.Require(("insert", "write")));

@@ -19,12 +19,12 @@ public sealed class PatchOracleTests
     [InlineData(2_057, 1)]   // another's write has won against the step's
     [InlineData(4_300, 1)]   // an item without a place is moved
     [InlineData(5_153, 1)]   // the removal of an absent field hides another's write
-    public void Undo_redo_revert_and_restore_give_what_the_oracle_does(int first, int count) => Run(first, count);
+    public void Undo_redo_revert_and_restore_match_a_reference_model_in_random_histories(int first, int count) => Run(first, count);
 
     [Fact]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public void So_they_do_in_many_histories() => Run(1_000, Edition.Of(3_600, inCi: 200));
+    public void Undo_redo_revert_and_restore_match_a_reference_model_in_many_random_histories() => Run(1_000, Edition.Of(3_600, inCi: 200));
 
     private static void Run(int first, int count)
     {

@@ -13,7 +13,7 @@ public sealed class RepeatedDeleteTests
     private readonly Device _ann = Device.Of(TextPayloads.Create("notes"));
 
     [Fact]
-    public void A_restore_and_the_changes_since_get_past_ten_thousand_deletes_of_the_same_text()
+    public void Restore_and_changes_since_a_version_handle_10000_deletes_of_the_same_text_range()
     {
         string half = string.Concat(Enumerable.Repeat("0123456789", 5_000));
         _ann.Write(new TextMessages.Insert(0, half), new TextMessages.Insert(half.Length, half));
@@ -29,7 +29,7 @@ public sealed class RepeatedDeleteTests
     }
 
     [Fact]
-    public void Ranges_answer_what_single_places_do()
+    public void RangeSet_behaves_like_a_set_of_single_positions()
     {
         var random = new Random(1);
         for (int round = 0; round < 50; round++)

@@ -24,7 +24,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_nested_object_is_restored_alone_and_once_when_two_ask_at_the_same_time(bool isPrivate)
+    public async Task Two_simultaneous_restores_of_a_nested_object_write_once_and_leave_its_siblings_unchanged(bool isPrivate)
     {
         var record = new RecordHandle(await _node.Objects.CreateAsync(RecordPayloads.Create("r"), isPrivate));
         var empty = await VersionOf(record.Object);
@@ -45,7 +45,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restore_on_what_was_shown_leaves_what_came_since()
+    public async Task A_restore_at_an_earlier_version_keeps_later_writes()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         await text.InsertAsync(0, "one");
@@ -61,7 +61,7 @@ public sealed class RestoreTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_write_that_comes_to_nothing_leaves_a_handle_at_its_version(bool isAboutMembers)
+    public async Task A_write_without_effect_leaves_a_handle_at_its_version(bool isAboutMembers)
     {
         var text = await _node.Objects.CreateAsync<TextHandle>(isPrivate: true);
         await text.InsertAsync(0, "one");
@@ -74,7 +74,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_in_a_step_keeps_all_of_its_byline()
+    public async Task A_write_inside_Writer_DoAsync_keeps_the_prefix_and_mark_of_its_byline()
     {
         var text = (await _node.Objects.CreateAsync<TextHandle>()).Object;
         await new Writer("Ann").DoAsync(() => text.ApplyAsync(new TextMessages.Insert(0, "x"), new Byline(Mark: "AAAAAAAB") { Prefix = "line1" }), Cancel);
@@ -83,7 +83,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Types_without_undo_and_unknown_versions_are_refused_by_name()
+    public async Task Restore_is_refused_with_the_reason_for_types_without_undo_and_for_unknown_versions()
     {
         var log = await _node.Objects.CreateAsync<LogHandle>(isPrivate: true);
         ObjectHandle[] all =
@@ -106,7 +106,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_restore_that_lacks_one_of_its_rights_writes_nothing()
+    public async Task A_restore_that_lacks_one_required_permission_writes_nothing()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
         var caps = await _node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
@@ -130,7 +130,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_that_is_void_by_now_has_nothing_to_undo_and_a_restore_brings_it_back()
+    public async Task Undoing_a_rejected_write_does_nothing_and_a_restore_applies_it_again()
     {
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
         var counter = await _node.Objects.CreateAsync<CounterHandle>(isPrivate: true);

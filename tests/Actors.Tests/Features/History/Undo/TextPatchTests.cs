@@ -11,7 +11,7 @@ public sealed class TextPatchTests
     private readonly Device _ann = Device.Of(TextPayloads.Create("notes"));
 
     [Fact]
-    public void An_undo_takes_no_equal_letters_out_of_what_another_has_typed_in_their_place()
+    public void Undoing_an_insertion_does_not_delete_equal_letters_that_were_typed_later_in_its_place()
     {
         var typed = Insert(_ann, 0, "hello");
         Delete(_ann, 0, 5);
@@ -21,7 +21,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void Equal_letters_that_were_deleted_one_by_one_all_come_back_and_go_with_the_step_that_typed_them()
+    public void Undo_restores_equal_letters_that_were_deleted_one_by_one_and_then_removes_their_insertion()
     {
         IReadOnlyList<ContentHash>[] steps = [Insert(_ann, 0, "aaa"), Delete(_ann, 2, 1), Delete(_ann, 1, 1), Delete(_ann, 0, 1)];
         Assert.Equal(["a", "aa", "aaa", ""], Enumerable.Reverse(steps).Select(step => _ann.Undo(step).Count == 1 ? TextOf(_ann) : "nothing").ToArray());
@@ -31,7 +31,7 @@ public sealed class TextPatchTests
     [InlineData("two", "one two three")]
     [InlineData("to", "one totwo three")]
     [InlineData("no two", "one no twotwo three")]
-    public void A_deletion_that_somebody_has_typed_again_exactly_does_not_come_back(string typed, string undone)
+    public void Undo_does_not_restore_deleted_text_that_was_retyped_exactly(string typed, string undone)
     {
         Insert(_ann, 0, "one two three");
         var deleted = Delete(_ann, 4, 3);
@@ -41,7 +41,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void Of_a_deletion_that_two_have_made_only_what_is_still_missing_comes_back_and_at_its_place()
+    public void Undoing_a_deletion_that_two_devices_made_restores_only_the_missing_characters_in_place()
     {
         Insert(_ann, 0, "abc");
         var bob = _ann.Another();
@@ -54,7 +54,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void Two_who_undo_one_deletion_apart_have_it_twice_and_the_deletion_of_either_can_be_undone()
+    public void Two_concurrent_undos_of_a_deletion_restore_the_text_twice_and_deleting_one_copy_can_be_undone()
     {
         Insert(_ann, 0, "ab");
         var deleted = Delete(_ann, 0, 2);
@@ -67,7 +67,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void A_step_that_deletes_what_it_typed_comes_to_nothing_also_with_writes_of_others_in_between()
+    public void Undoing_a_step_that_deleted_its_own_insertion_writes_nothing_despite_interleaved_writes()
     {
         var typed = Insert(_ann, 0, "oops");
         Insert(_ann, 2, "Bob");
@@ -75,7 +75,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void A_restore_leaves_what_an_undo_has_brought_back()
+    public void A_restore_does_not_rewrite_text_that_an_undo_has_brought_back()
     {
         Insert(_ann, 0, "one two");
         var version = _ann.Version;
@@ -87,7 +87,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void More_than_an_insert_holds_comes_back_in_several_of_which_none_parts_a_character()
+    public void Undo_restores_a_long_text_in_several_inserts_without_splitting_a_surrogate_pair()
     {
         var ann = Device.Of(TextPayloads.Create("diary"), isPrivate: true);
         string half = string.Concat(Enumerable.Repeat("😀", 20_000));
@@ -99,7 +99,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void Undo_and_redo_in_a_text_of_sixteen_times_the_history_take_no_more_memory()
+    public void Undo_and_redo_allocate_about_the_same_memory_with_a_history_sixteen_times_as_long()
     {
         Allocated(10);   // what is allocated once
         Assert.InRange(Allocated(3_200), 1, Allocated(200) * 3 / 2);

@@ -12,7 +12,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class CapabilityStateTests
 {
     [Theory, InlineData(false), InlineData(true)]
-    public void It_has_who_is_known_which_capabilities_there_are_and_who_holds_them(bool isOurs)
+    public void A_snapshot_of_a_permissions_object_lists_identities_capabilities_and_holders(bool isOurs)
     {
         var caps = new CapabilityScript(TypeOf(isOurs), "s", Alice, Bob, Creator);
         var made = caps.Write(Creator, CapabilityPayloads.CreateCap("read", "write", "admin"));
@@ -32,7 +32,7 @@ public sealed class CapabilityStateTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Who_was_granted_something_by_one_who_is_revoked_at_the_same_time_does_not_hold_it(bool isOurs)
+    public void A_snapshot_omits_a_grant_whose_author_was_concurrently_revoked(bool isOurs)
     {
         var caps = new CapabilityScript(TypeOf(isOurs), "s", Alice, Bob);
         var at = caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -46,7 +46,7 @@ public sealed class CapabilityStateTests
 
     // "a" + ":" + "b:key" is "a:b" + ":" + "key": the original has one index key for both.
     [Fact]
-    public void A_revoke_that_the_original_takes_for_another_one_is_seen_in_a_state_made_from_an_earlier_one()
+    public void An_incremental_snapshot_reflects_a_revoke_whose_TypeScript_index_key_collides_with_another_grant()
     {
         var caps = new CapabilityScript(CapabilityType.Original, "s", Bob);
         caps.Write(Creator, CapabilityPayloads.CreateCap("a:b", "admin"));
@@ -62,7 +62,7 @@ public sealed class CapabilityStateTests
     }
 
     [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
-    public void A_state_is_the_same_however_it_came_about(bool isOurs, bool hasSlots)
+    public void A_snapshot_of_a_permissions_object_does_not_depend_on_the_order_in_which_entries_arrived(bool isOurs, bool hasSlots)
     {
         int holders = 0;
         for (int seed = 0; seed < 60; seed++)

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class CounterStateTests
 {
     [Fact]
-    public void The_total_is_there_from_the_beginning()
+    public void A_counter_snapshot_has_a_total_from_creation_on_and_the_total_can_exceed_64_bits()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"));
         Assert.Equal(["=\"0\""], replica.Keyed("sums"));
@@ -18,7 +18,7 @@ public sealed class CounterStateTests
     }
 
     [Fact]
-    public void Authors_have_their_sums_unless_these_are_0_and_what_a_revoked_one_added_is_void()
+    public void A_counter_snapshot_lists_nonzero_sums_by_author_and_omits_additions_of_a_revoked_author()
     {
         var writer = new RevokedWriter(CounterPayloads.Create("c", 10), "add");
         writer.Write(CounterPayloads.Add(5));

@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class GrowSetStateTests
 {
     [Fact]
-    public void Elements_are_all_that_were_ever_added_each_once()
+    public void A_snapshot_of_a_grow_only_set_lists_each_added_element_once()
     {
         var replica = MemoryReplica.Of(GrowSetPayloads.Create("s", "a"));
         var at = replica.Log.Frontier;
@@ -20,7 +20,7 @@ public sealed class GrowSetStateTests
     }
 
     [Fact]
-    public void What_a_revoked_author_added_is_void_unless_others_added_it()
+    public void A_snapshot_omits_elements_that_only_a_revoked_author_added()
     {
         var writer = new RevokedWriter(GrowSetPayloads.Create("s", "a"), "add");
         writer.Write(GrowSetPayloads.Add("a", "b"));
@@ -30,7 +30,7 @@ public sealed class GrowSetStateTests
     }
 
     [Fact]
-    public void What_many_added_side_by_side_is_looked_for_once()
+    public void Updating_a_snapshot_after_many_concurrent_adds_of_the_same_elements_allocates_little_memory()
     {
         var replica = MemoryReplica.Of(GrowSetPayloads.Create("s"));
         var (at, before) = (replica.Log.Frontier, ObjectState.Of(replica.Replica.Object!, replica.Log.FrontierVersion));

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class LogStateTests
 {
     [Fact]
-    public void Records_are_in_the_order_of_the_log_by_generation_and_entry()
+    public void A_log_snapshot_orders_its_records_by_generation_and_entry_hash()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("l"));
         var at = replica.Log.Frontier;
@@ -21,7 +21,7 @@ public sealed class LogStateTests
     }
 
     [Fact]
-    public void What_a_revoked_author_appended_is_void()
+    public void A_log_snapshot_omits_the_records_of_a_revoked_author()
     {
         var writer = new RevokedWriter(LogPayloads.Create("l"), "append");
         writer.Write(LogPayloads.Append("mine"));

@@ -11,19 +11,20 @@ public sealed class RandomStatesTests
     public static TheoryData<string> Kinds => [.. StateHistories.Kinds];
 
     [Theory, MemberData(nameof(Kinds))]
-    public void States_are_those_that_the_page_describes_whatever_the_way_to_them(string kind) => Compare(kind, 0, 10);
+    public void Snapshots_match_the_reference_implementation_however_they_are_built(string kind) => Compare(kind, 0, 10);
 
     [Theory, InlineData("space of all", 1281), InlineData("space of all", 1778)]
-    public void So_are_those_of_histories_on_which_the_two_once_disagreed(string kind, int seed) => Compare(kind, seed, 1);
+    public void Snapshots_match_the_reference_implementation_for_seeds_that_once_failed(string kind, int seed) => Compare(kind, seed, 1);
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Hundreds_of_histories_come_to_the_states_that_the_page_describes(string kind) => Compare(kind, 1000, 50);
+    public void Snapshots_match_the_reference_implementation_in_hundreds_of_random_histories(string kind) => Compare(kind, 1000, 50);
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
-    public void So_do_twenty_thousand(string kind) => Compare(kind, 1050, 20_000 / StateHistories.Kinds.Length);
+    public void Snapshots_match_the_reference_implementation_in_twenty_thousand_random_histories(string kind) =>
+        Compare(kind, 1050, 20_000 / StateHistories.Kinds.Length);
 
     [Theory, MemberData(nameof(Kinds))]
-    public void While_a_state_is_made_the_object_can_grow(string kind)
+    public void A_snapshot_built_in_steps_is_unaffected_by_entries_that_arrive_meanwhile(string kind)
     {
         for (int seed = 0; seed < 20; seed++)
         {

@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class RecordStateTests
 {
     [Fact]
-    public void A_field_has_all_writes_that_no_other_supersedes_removals_too()
+    public void A_record_snapshot_keeps_all_concurrent_writes_to_a_field_including_removals()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r", Literal.Map.Of(("name", "ann"), ("old", 1))));
         var at = replica.Log.Frontier;
@@ -20,7 +20,7 @@ public sealed class RecordStateTests
     }
 
     [Fact]
-    public void A_nested_object_has_its_collections_while_a_field_holds_it_and_again_when_it_is_kept()
+    public void A_record_snapshot_includes_a_nested_object_only_while_a_field_refers_to_that_object()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r"));
         var obj = replica.Replica.Object!;
@@ -50,7 +50,7 @@ public sealed class RecordStateTests
     }
 
     [Fact]
-    public void Whether_many_nested_objects_of_one_field_are_held_is_looked_up_once()
+    public void Updating_a_snapshot_after_many_concurrent_nested_objects_in_one_field_allocates_little_memory()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r"));
         var (at, before) = (replica.Log.Frontier, ObjectState.Of(replica.Replica.Object!, replica.Log.FrontierVersion));
@@ -62,7 +62,7 @@ public sealed class RecordStateTests
     }
 
     [Fact]
-    public void What_a_revoked_author_wrote_is_void()
+    public void A_record_snapshot_omits_the_writes_of_a_revoked_author()
     {
         var writer = new RevokedWriter(RecordPayloads.Create("r", Literal.Map.Of(("name", "ann"))), "set", "add");
         var write = writer.Write(RecordPayloads.Set(("name", "bob"))).Hash;

@@ -6,7 +6,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class RegisterStateTests
 {
     [Fact]
-    public void The_value_is_all_writes_that_no_other_supersedes_and_nothing_once_it_is_cleared()
+    public void A_register_snapshot_keeps_all_concurrent_writes_and_is_empty_after_a_clear()
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         Assert.Empty(replica.Keyed("value"));
@@ -20,7 +20,7 @@ public sealed class RegisterStateTests
     }
 
     [Fact]
-    public void What_a_revoked_author_wrote_is_void()
+    public void A_register_snapshot_omits_the_writes_of_a_revoked_author()
     {
         var writer = new RevokedWriter(RegisterPayloads.Create("r", 1), "set");
         var write = writer.Write(RegisterPayloads.Set(2)).Hash;

@@ -13,7 +13,7 @@ public sealed class SequenceStateTests
     private SequenceView View => ((ReplicatedSequence)_replica.Replica.Object!).View(_replica.Log.FrontierVersion);
 
     [Fact]
-    public void Items_are_where_they_are_shown_under_the_names_that_they_were_inserted_with()
+    public void A_list_snapshot_has_its_items_in_display_order_under_the_ids_from_their_insertion()
     {
         var first = _replica.Append(SequencePayloads.Insert(View, 0, "a", 2, "c"));
         Assert.Equal([$"[\"{first}\",0,\"a\"]", $"[\"{first}\",1,2]", $"[\"{first}\",2,\"c\"]"], _replica.Values("items"));
@@ -25,7 +25,7 @@ public sealed class SequenceStateTests
     }
 
     [Fact]
-    public void What_two_inserted_at_one_place_stands_one_after_the_other()
+    public void Concurrent_inserts_at_one_index_do_not_interleave_in_a_list_snapshot()
     {
         var at = _replica.Log.Frontier;
         var view = View;
@@ -36,7 +36,7 @@ public sealed class SequenceStateTests
     }
 
     [Fact]
-    public void A_question_about_one_of_many_long_items_does_not_have_all_of_them_read()
+    public void Answering_a_request_for_one_of_many_long_items_does_not_load_all_items()
     {
         for (int i = 0; i < 20; i++) _replica.Append(SequencePayloads.Insert(View, 0, [.. Enumerable.Range(0, 100).Select(n => (Literal)$"{i} {n} {new string('a', 300)}")]));
         var state = ObjectState.Of(_replica.Replica.Object!, _replica.Log.FrontierVersion);

@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class SetStateTests
 {
     [Theory, InlineData(true), InlineData(false)]
-    public void Elements_are_those_that_are_in_each_under_its_hash(bool forOriginals)
+    public void A_set_snapshot_lists_the_current_elements_by_hash(bool forOriginals)
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["first"] }, forOriginals));
         var at = replica.Log.Frontier;
@@ -25,7 +25,7 @@ public sealed class SetStateTests
     }
 
     [Fact]
-    public void Nested_objects_have_their_collections_while_they_are_in()
+    public void A_set_snapshot_includes_the_data_of_a_nested_object_until_that_object_is_deleted()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         var obj = replica.Replica.Object!;
@@ -43,7 +43,7 @@ public sealed class SetStateTests
     }
 
     [Fact]
-    public void Only_the_nested_objects_that_somebody_touched_are_looked_at_again()
+    public void Updating_a_set_snapshot_revisits_only_the_nested_objects_that_changed()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         ContentHash[] all = [.. Enumerable.Range(0, 50).Select(i => replica.Append(SetPayloads.Add(RecordPayloads.Create($"{i}"))))];
@@ -56,7 +56,7 @@ public sealed class SetStateTests
     }
 
     [Fact]
-    public void A_nested_object_whose_capability_object_nobody_has_does_not_keep_the_set_from_having_a_state()
+    public void A_set_has_a_snapshot_even_if_the_permissions_object_of_a_nested_object_is_missing()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RecordType.Id }, forOriginals: false));
         var missing = ContentHash.Of("nothing"u8);
@@ -68,7 +68,7 @@ public sealed class SetStateTests
     }
 
     [Fact]
-    public void What_a_revoked_author_added_or_deleted_is_void()
+    public void A_set_snapshot_ignores_the_adds_and_deletes_of_a_revoked_author()
     {
         var writer = new RevokedWriter(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["first"] }, forOriginals: false), "add", "delete");
         writer.Write(SetPayloads.Add("mine"));
@@ -79,7 +79,7 @@ public sealed class SetStateTests
     }
 
     [Fact]
-    public void An_original_set_under_what_can_be_no_capability_object_keeps_the_state_that_it_began_with()
+    public void A_TypeScript_set_with_an_invalid_permissions_id_has_a_snapshot_of_its_initial_elements()
     {
         var rules = new Model.Types.Authority.AuthorityRules("no id", new Dictionary<string, string> { ["add"] = "write" }, [], true);
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["first"], Authority = rules }));

@@ -14,7 +14,7 @@ public sealed class StateChangesTests
     public static TheoryData<string> Kinds => [.. StateHistories.Kinds];
 
     [Theory, MemberData(nameof(Kinds))]
-    public void What_has_changed_and_what_was_there_come_to_the_same_as_a_full_answer(string kind)
+    public void Applying_snapshot_changes_to_the_earlier_items_gives_the_same_items_as_a_full_answer(string kind)
     {
         for (int seed = 0; seed < 6; seed++)
         {
@@ -45,7 +45,7 @@ public sealed class StateChangesTests
     }
 
     [Fact]
-    public void A_hundred_changes_among_ten_thousand_fields_take_a_hundredth_of_them()
+    public void Sending_100_changes_among_10000_fields_takes_a_small_fraction_of_the_bytes_of_a_full_answer()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("s"));
         for (int i = 0; i < 10_000; i += 50) replica.Append(RecordPayloads.Set([.. Enumerable.Range(i, 50).Select(field => ($"{field:D5}", (Literal)$"value {field}"))]));
@@ -62,7 +62,7 @@ public sealed class StateChangesTests
     }
 
     [Fact]
-    public void Changes_that_were_tampered_with_lead_nowhere_and_throw_nothing()
+    public void Tampered_snapshot_changes_never_yield_wrong_items_and_never_throw()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("s"));
         for (int i = 0; i < 300; i++) replica.Append(RecordPayloads.Set(($"{i:D5}", $"value {i}")));

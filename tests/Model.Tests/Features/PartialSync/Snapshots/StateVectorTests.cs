@@ -17,7 +17,7 @@ public sealed class StateVectorTests
     public static TheoryData<string> Names => [.. Cases("states").Select(c => c.Text("name")!)];
 
     [Fact]
-    public void The_file_is_what_the_oracle_makes()
+    public void The_snapshot_vectors_file_equals_the_output_of_the_reference_implementation()
     {
         string made = StateVectors.Write(StateVectors.Make()) + "\n";
         if (Environment.GetEnvironmentVariable("HHS_APPROVE") == "1") System.IO.File.WriteAllText(Source(), made);
@@ -25,7 +25,7 @@ public sealed class StateVectorTests
     }
 
     [Theory, MemberData(nameof(Names))]
-    public void An_object_comes_to_the_state_of_its_vector(string name)
+    public void The_snapshot_of_each_object_matches_its_test_vector(string name)
     {
         var vector = Cases("states").Single(c => c.Text("name") == name);
         var foreign = vector["capabilityObject"] is { } capabilities ? ForeignObjects.Of(Open(capabilities, null)) : null;
@@ -36,7 +36,7 @@ public sealed class StateVectorTests
     }
 
     [Fact]
-    public void The_claim_is_taken_and_none_with_another_state_or_signature_is()
+    public void The_signed_snapshot_vector_is_accepted_and_altered_copies_are_refused()
     {
         var claim = (Literal.Map)File["claim"]!;
         Assert.True(StateClaim.TryRead(claim, out _, out var why), why.ToString());
@@ -50,7 +50,7 @@ public sealed class StateVectorTests
     }
 
     [Fact]
-    public void The_trees_have_three_levels_and_the_oracle_takes_their_proofs_and_no_other()
+    public void The_reference_implementation_accepts_the_proof_vectors_and_refuses_altered_proofs()
     {
         Assert.Contains(Cases("trees"), t => ((Literal.Array)t["levels"]!).Items.Length > 2);
         foreach (var tree in VectorTree.All())

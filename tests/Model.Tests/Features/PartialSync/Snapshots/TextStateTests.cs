@@ -14,7 +14,7 @@ public sealed class TextStateTests
     private TextView View => Text.View(_replica.Log.FrontierVersion);
 
     [Fact]
-    public void What_one_entry_inserted_is_one_run_as_long_as_it_stands_together()
+    public void A_text_snapshot_has_one_run_for_adjacent_characters_of_the_same_insert()
     {
         var first = _replica.Append(TextPayloads.Insert(View, 0, "he said \"no\""));
         Assert.Equal([$"[\"{first}\",0,\"he said \\\"no\\\"\"]"], _replica.Values("runs"));
@@ -32,7 +32,7 @@ public sealed class TextStateTests
     }
 
     [Fact]
-    public void An_earlier_version_has_the_runs_that_it_had()
+    public void The_snapshot_of_an_earlier_text_version_is_unchanged_by_later_edits()
     {
         _replica.Append(TextPayloads.Insert(View, 0, "abcdef"));
         var (then, was) = (_replica.Log.FrontierVersion, ObjectState.Of(Text, _replica.Log.FrontierVersion));
@@ -43,7 +43,7 @@ public sealed class TextStateTests
     }
 
     [Fact]
-    public void Its_size_is_that_of_the_text()
+    public void The_size_of_a_text_snapshot_equals_the_length_of_the_text()
     {
         for (int i = 0; i < 300; i++) _replica.Append(TextPayloads.Insert(View, i * 7 % (View.Count + 1), i % 3 == 0 ? "word " : "x"));
         Assert.True(ObjectState.Of(Text, _replica.Log.FrontierVersion).TryGet("runs", out var tree));

@@ -20,7 +20,7 @@ public sealed class HoldsConditionTests
     private static Literal.Map Holds(string keyId, string capability) => Literal.Map.Of(("holds", Literal.Map.Of(("keyId", keyId), ("capability", capability))));
 
     [Theory, MemberData(nameof(Histories))]
-    public void The_laws_of_conditions_hold_of_capability_objects(int seed, bool isOurs)
+    public void Holds_conditions_on_permissions_are_deterministic_predict_falsification_and_survive_fuzzing(int seed, bool isOurs)
     {
         var random = new Random(seed);
         var history = new RandomCapabilities(random, isOurs ? CapabilityType.Ours : CapabilityType.Original, 40);
@@ -44,7 +44,7 @@ public sealed class HoldsConditionTests
     }
 
     [Theory, MemberData(nameof(Histories))]
-    public void Entries_that_are_void_with_all_above_them_are_as_if_never_written(int seed, bool isOurs)
+    public void Ignoring_permission_entries_and_their_descendants_gives_the_same_view_as_never_writing_them(int seed, bool isOurs)
     {
         var random = new Random(seed * 7);
         var history = new RandomCapabilities(random, isOurs ? CapabilityType.Ours : CapabilityType.Original, 40);
@@ -65,7 +65,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void A_creator_holds_everything_for_ever_and_enrolling_takes_nothing_away()
+    public void A_holds_condition_can_be_falsified_by_a_revoke_but_not_for_a_creator_or_by_an_enrolment()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var grant = caps.Grant(Bob, "write");
@@ -88,7 +88,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void An_object_under_an_authority_answers_by_the_version_that_counts_for_it_and_waits_while_that_is_not_here()
+    public void A_holds_condition_uses_the_referenced_permissions_version_and_waits_while_that_version_is_missing()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Bob);
         people.Write(Creator, people.Grant(Bob, "write"));
@@ -123,7 +123,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void Nothing_holds_of_an_object_whose_authority_is_none()
+    public void Conditions_fail_on_an_object_whose_permissions_reference_is_not_a_permissions_object()
     {
         var counter = MemoryReplica.Of(CounterPayloads.Create("not caps"));
         var rules = new AuthorityRules(counter.Replica.Id.ToString(), new Dictionary<string, string>(), [], true);

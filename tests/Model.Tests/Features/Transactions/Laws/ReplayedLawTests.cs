@@ -20,7 +20,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
     private protected override IReadOnlyList<SpaceLawHistory> Histories => All.Value;
 
     [Fact]
-    public void What_refers_to_something_rolled_back_is_not_applicable_and_comes_back_with_it()
+    public void An_operation_that_depends_on_a_rolled_back_entry_is_inapplicable_and_can_be_revived()
     {
         var (inapplicable, revived) = (0, 0);
         foreach (var history in Histories)
@@ -45,7 +45,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
 
     // Three on one version, in the order of their ranks: the gate is shut; the last one is sold while the gate is open; the last one is sold, and a link made.
     [Fact]
-    public void A_link_on_one_that_lost_is_not_applicable_until_what_had_won_has_lost_too()
+    public void An_operation_that_depends_on_a_losing_transaction_is_revived_when_the_winner_is_rolled_back()
     {
         SecretKey ann = SpaceWriter.Person(0), bob = SpaceWriter.Person(1);
         var writer = new SpaceWriter(SpaceWriter.CreatePayload("revived", [ann]));
@@ -93,7 +93,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
     }
 
     [Fact]
-    public void A_log_shows_the_live_appends_by_generation_and_then_by_hash()
+    public void A_log_in_a_space_orders_its_live_appends_by_generation_and_then_by_hash()
     {
         int records = 0;
         foreach (var history in Histories)

@@ -18,7 +18,7 @@ public sealed class SpaceHostileTests
     private static readonly SecretKey Ann = SpaceReplica.Key(1), Bob = SpaceReplica.Key(2), Cyd = SpaceReplica.Key(3);
 
     [Fact]
-    public void A_junior_who_tries_10_000_nonces_does_not_get_the_seat_of_a_senior()
+    public void A_junior_author_cannot_beat_the_transaction_of_a_senior_author_by_trying_10000_nonces()
     {
         var home = SpaceReplica.Create(SpaceWriter.CreatePayload("s", [Ann], null, [("buy", ["buy"])], [("transact", "buy")]));
         var seat = home.AddRegister(Ann, "seat");
@@ -39,7 +39,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void Between_equals_whoever_tries_more_nonces_wins_until_it_is_sealed()
+    public void An_author_of_equal_seniority_can_win_by_trying_nonces_but_not_against_a_sealed_transaction()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
@@ -61,7 +61,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void Two_seals_on_one_version_prove_an_equivocation_and_only_what_both_build_on_is_final()
+    public void Concurrent_seals_are_reported_as_equivocation_and_only_their_common_history_is_final()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
@@ -85,7 +85,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void A_branch_of_2_000_entries_of_spam_costs_what_is_beside_it_once_and_below_a_seal_nothing()
+    public void A_spam_branch_of_2000_entries_causes_only_bounded_reevaluation_of_concurrent_entries()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 1_000_000);
@@ -111,7 +111,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void A_transaction_with_all_conditions_and_operations_that_there_may_be_is_void_as_a_whole_for_its_last_condition()
+    public void A_transaction_of_the_maximum_size_is_rolled_back_as_a_whole_if_its_last_condition_fails()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");

@@ -10,7 +10,7 @@ public abstract class SpaceLawContract
     private protected abstract IReadOnlyList<SpaceLawHistory> Histories { get; }
 
     [Fact]
-    public void Replicas_come_to_the_same_whatever_the_order_the_duplicates_and_the_partitions()
+    public void Space_replicas_converge_despite_reordering_duplicates_and_partitions()
     {
         foreach (var history in Histories)
         {
@@ -42,7 +42,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Settling_entry_by_entry_is_settling_from_scratch()
+    public void Settling_a_space_incrementally_equals_settling_it_from_scratch()
     {
         foreach (var history in Histories)
         {
@@ -57,7 +57,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Replaying_the_live_entries_makes_their_conditions_hold_and_those_of_the_void_ones_fail()
+    public void In_a_serial_replay_the_conditions_of_live_entries_hold_and_those_of_rolled_back_entries_fail()
     {
         int failing = 0;
         foreach (var history in Histories)
@@ -75,7 +75,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void What_is_sealed_stays_as_it_is()
+    public void Sealed_entries_keep_their_order_and_verdicts_when_more_entries_arrive()
     {
         int compared = 0;
         foreach (var history in Histories)
@@ -99,7 +99,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Without_what_is_beside_it_every_entry_is_live()
+    public void Every_entry_is_live_when_settled_without_concurrent_entries()
     {
         foreach (var history in Histories)
         {
@@ -111,7 +111,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void What_is_revived_counts_again_and_nothing_is_ever_done_twice()
+    public void Rolled_back_entries_can_be_revived_and_no_transaction_is_applied_twice()
     {
         int revived = 0;
         foreach (var history in Histories)

@@ -13,7 +13,7 @@ public sealed class SpaceLawTests : SpaceLawContract
     private protected override IReadOnlyList<SpaceLawHistory> Histories => All.Value;
 
     [Fact]
-    public void Seals_contradict_one_another_while_one_of_them_is_not_final_and_a_delta_tells_it()
+    public void Contradicting_seals_are_reported_also_in_deltas_until_all_seals_are_final()
     {
         int contradictions = 0, ended = 0;
         foreach (var history in Histories)

@@ -22,7 +22,7 @@ public class FoldedStateTests
 
     [Theory]
     [MemberData(nameof(Types))]
-    public void A_folded_state_and_a_replayed_one_agree_on_every_condition(string typeId)
+    public void Folded_and_replayed_states_evaluate_every_condition_alike(string typeId)
     {
         for (int seed = 0; seed < 60; seed++)
         {
@@ -65,7 +65,7 @@ public class FoldedStateTests
 
     [Theory]
     [MemberData(nameof(Types))]
-    public void What_is_no_condition_for_one_is_none_for_the_other(string typeId)
+    public void Folded_and_replayed_states_refuse_the_same_malformed_conditions(string typeId)
     {
         TypeRegistry.BuiltIn.TryGet(typeId, out var type);
         var create = Create(typeId, new Random(1));

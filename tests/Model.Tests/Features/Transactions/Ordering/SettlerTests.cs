@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.Settling;
 public class SettlerTests
 {
     [Fact]
-    public void Settling_bit_by_bit_is_settling_from_scratch_and_both_are_the_definition()
+    public void Incremental_settling_and_settling_from_scratch_both_match_the_specification()
     {
         for (int seed = 0; seed < 40; seed++)
         {
@@ -35,7 +35,7 @@ public class SettlerTests
 
     // Without rights and seals: the verdicts found anew are of the entry itself and of what is concurrent with it; of a batch, with some of it.
     [Fact]
-    public void Settling_costs_what_is_concurrent_and_never_the_history_below()
+    public void Settling_a_new_entry_reevaluates_at_most_the_entries_concurrent_with_it()
     {
         int most = 0;
         for (int seed = 0; seed < 40; seed++)
@@ -56,7 +56,7 @@ public class SettlerTests
     }
 
     [Fact]
-    public void A_branch_of_10_000_entries_is_settled_once_and_what_has_seen_it_costs_one()
+    public void A_branch_of_10000_entries_is_settled_once_and_a_later_merge_settles_only_one_entry()
     {
         var spam = new History(3, mayHaveSealsAndRights: false) { IsLine = true, KeepsAll = false };
         const int Count = 10_000, Fork = 100;
@@ -78,7 +78,7 @@ public class SettlerTests
 
     // The states of a long line are not all kept: those far back are made again, and are the same.
     [Fact]
-    public void A_state_far_back_is_there_when_it_is_asked_for()
+    public void An_evicted_early_state_is_rebuilt_on_request_at_bounded_cost()
     {
         var line = new History(1) { IsLine = true };
         for (int entry = 0; entry < 2_500; entry++) line.Append(entry);
@@ -95,7 +95,7 @@ public class SettlerTests
     }
 
     [Fact]
-    public void Between_equals_the_lower_hash_goes_first_and_the_senior_before_both()
+    public void Entries_are_ranked_by_seniority_first_and_by_hash_second()
     {
         ContentHash space = ContentHash.Of("space"u8), one = ContentHash.Of("one"u8), other = ContentHash.Of("other"u8);
         Assert.NotEqual(Rank.Of(5, space, one), Rank.Of(5, space, other));

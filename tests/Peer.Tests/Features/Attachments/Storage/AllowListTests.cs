@@ -20,7 +20,7 @@ public sealed class AllowListTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task A_removed_user_with_the_reference_gets_the_file_only_when_she_is_allowed_again(bool isPage)
+    public async Task A_peer_removed_from_the_allow_list_gets_an_attachment_only_after_being_allowed_again(bool isPage)
     {
         await using var eve = await HhsNode.StartAsync(Listening);
         await using var node = isPage ? null : await HhsNode.StartAsync(new() { Peers = [eve.Address()] });
@@ -48,7 +48,7 @@ public sealed class AllowListTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_gets_the_files_of_the_objects_that_it_may_have_and_no_others()
+    public async Task A_relay_gets_only_the_attachments_of_objects_whose_allow_list_includes_it()
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         await using var ann = await HhsNode.StartAsync(new());

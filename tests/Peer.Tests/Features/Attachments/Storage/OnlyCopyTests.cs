@@ -13,7 +13,7 @@ public sealed class OnlyCopyTests : IDisposable
 
     [Theory]
     [InlineData(false, false), InlineData(true, false), InlineData(true, true)]
-    public void A_full_disk_keeps_a_scan_that_an_object_names_which_the_peer_does_not_sync(bool isMoved, bool isByShortCommand)
+    public void A_full_disk_keeps_a_file_that_is_referenced_by_an_object_that_the_peer_does_not_sync(bool isMoved, bool isByShortCommand)
     {
         var (album, papers, peer, scan, photo) = (_bench.NewMap(), _bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add(), _bench.Add());
         peer.Lacks.Add(papers.Id);
@@ -30,7 +30,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_full_disk_keeps_a_scan_that_is_moved_while_the_peer_is_asked()
+    public void A_full_disk_keeps_a_file_that_gets_a_reference_in_an_unsynced_object_while_its_remote_copy_is_checked()
     {
         var (album, papers, peer, scan) = (_bench.NewMap(), _bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
         peer.Lacks.Add(papers.Id);
@@ -45,7 +45,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_relay_that_comes_back_empty_gets_all_again_and_nothing_counts_as_there_before()
+    public void A_relay_that_returns_empty_no_longer_counts_as_a_copy_and_receives_all_attachments_again()
     {
         var (album, relay) = (_bench.NewMap(), _bench.Connect(isRelay: true));
         Attachment[] photos = [.. Enumerable.Range(0, 10).Select(_ => _bench.Add())];
@@ -65,7 +65,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_connected_peer_is_asked_again_although_it_has_said_yes_today()
+    public void HasRemoteCopyAsync_asks_a_connected_peer_again_despite_a_recent_confirmation()
     {
         var (album, photo) = (_bench.NewMap(), _bench.AddElsewhere());
         var peer = _bench.Connect(having: photo);
@@ -76,7 +76,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_full_disk_gives_an_unnamed_file_up_only_for_a_sync_server()
+    public void A_full_disk_evicts_an_unreferenced_file_only_if_a_relay_has_a_copy()
     {
         var (album, peer, photo) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
         _bench.Peers[0] = peer with { Rank = Protocols.Mux.CopyRank.Listening };
@@ -92,7 +92,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void The_wait_for_a_sync_uploads_what_a_relay_has_lost_before_it_or_during_it()
+    public void Waiting_for_a_sync_uploads_attachments_that_a_relay_has_lost_before_or_during_the_wait()
     {
         var (album, relay, photo, wait) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add(), new PeerWait());
         _bench.Put(album, "fern", photo);
@@ -104,7 +104,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void The_wait_for_a_sync_does_not_end_because_a_relay_has_fallen_silent()
+    public void An_attachment_stays_pending_while_the_relay_does_not_answer()
     {
         var (album, relay) = (_bench.NewMap(), _bench.Connect(isRelay: true));
         relay.IsSilent = true;
@@ -113,7 +113,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void The_wait_for_a_sync_waits_for_a_peer_that_fetches_and_counts_what_it_leaves()
+    public void Waiting_for_a_sync_gives_a_peer_time_to_fetch_attachments_and_counts_the_rest_as_local_only()
     {
         var (album, peer, taken, left, wait) = (_bench.NewMap(), _bench.Connect(), _bench.Add(), _bench.Add(), new PeerWait());
         _bench.Put(album, "taken", taken);
@@ -124,7 +124,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void The_wait_for_a_sync_reminds_a_relay_of_a_video_that_is_not_here()
+    public void Waiting_for_a_sync_tells_the_relay_to_keep_a_referenced_video_that_is_not_stored_locally()
     {
         var (album, video) = (_bench.NewMap(), KeeperBench.OfNothing(1, 1 << 30));
         _bench.Put(album, "party", video);
@@ -135,7 +135,7 @@ public sealed class OnlyCopyTests : IDisposable
     }
 
     [Fact]
-    public void A_drop_would_lose_the_files_that_no_peer_of_the_object_shows_now_and_no_other_object_names()
+    public void LocalOnlyAsync_lists_the_files_that_no_syncing_peer_has_and_no_other_object_refers_to()
     {
         var (album, papers) = (_bench.NewMap(), _bench.NewMap());
         var (shown, lost, copied, atStranger) = (_bench.Add(), _bench.Add(), _bench.Add(), _bench.Add());

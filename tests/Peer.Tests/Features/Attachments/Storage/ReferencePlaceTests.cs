@@ -29,7 +29,7 @@ public sealed class ReferencePlaceTests : IDisposable
 
     [Theory]
     [InlineData("open"), InlineData("private"), InlineData("nested")]
-    public void An_id_that_was_typed_into_a_text_keeps_its_file_until_a_letter_of_it_is_deleted(string kind)
+    public void An_attachment_id_typed_into_a_text_keeps_its_file_until_a_character_of_the_id_is_deleted(string kind)
     {
         var (photo, create) = (Add(), TextPayloads.Create("notes"));
         var text = new TextHandle(kind == "nested" ? _bench.Run(new RecordHandle(_bench.NewMap()).AddNestedAsync("notes", create))
@@ -43,7 +43,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void An_id_that_two_edits_have_made_in_the_text_of_a_space_keeps_its_file()
+    public void An_attachment_id_assembled_by_two_edits_in_the_text_of_a_space_keeps_its_file()
     {
         var (id, space) = (Add().Id.ToString(), NewSpace(_bench.Peer));
         var text = _bench.Run(space.AddTextAsync("notes"));
@@ -53,7 +53,7 @@ public sealed class ReferencePlaceTests : IDisposable
 
     [Theory]
     [InlineData("json"), InlineData("json in json"), InlineData("url"), InlineData("html"), InlineData("base64url")]
-    public void An_escaped_id_keeps_its_file(string spelling)
+    public void An_attachment_id_in_JSON_URL_HTML_or_Base64url_encoding_keeps_its_file(string spelling)
     {
         var (photo, map) = (Add(), _bench.NewMap());
         while (!photo.Id.ToString().Contains('+', StringComparison.Ordinal)) photo = Add();
@@ -71,7 +71,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void An_id_keeps_its_file_as_a_key_or_a_changed_property_until_the_item_is_removed()
+    public void An_attachment_id_in_a_map_key_or_updated_property_keeps_its_file_until_the_item_is_removed()
     {
         var (key, value, map) = (Add().Id.ToString(), Add().Id.ToString(), _bench.NewMap());
         _bench.Put(map, key, Literal.Map.Of(("Photo", "none")));
@@ -82,7 +82,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void Every_entry_of_an_own_type_counts_inside_a_space_or_a_record_and_no_other_entry_does()
+    public void References_in_entries_of_a_nested_custom_type_keep_their_files_but_a_replaced_record_field_does_not()
     {
         var (inSpace, inRecord, replaced) = (Add(), Add(), Add());
         var app = new LoopPeer(_bench.Journal, _ => throw new NotSupportedException(), types: TypeRegistry.BuiltIn.With(new NotesType()),
@@ -98,7 +98,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void A_space_names_the_photos_of_its_current_values_alone()
+    public void A_space_keeps_only_the_attachments_of_its_current_values()
     {
         var (space, removed, kept, inField, initial) = (NewSpace(_bench.Peer), Add(), Add(), Add(), Add());
         var articles = _bench.Run(space.AddMapAsync<Article>("articles"));
@@ -112,7 +112,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void A_nested_map_does_not_name_the_photo_of_a_removed_item()
+    public void Removing_an_item_from_a_nested_map_frees_its_attachment()
     {
         var (photo, outer) = (Add(), _bench.NewMap());
         var map = new RecordHandle(_bench.Run(new RecordHandle(outer).AddNestedAsync("articles", RecordPayloads.Create("articles"))));
@@ -124,7 +124,7 @@ public sealed class ReferencePlaceTests : IDisposable
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void A_fresh_file_is_freed_once_its_reference_was_stored_however_briefly(bool isPrivate)
+    public void A_newly_added_file_can_be_freed_once_a_reference_to_it_was_stored_and_removed(bool isPrivate)
     {
         var (map, stored, held) = (_bench.NewMap(isPrivate), Add(), Add());
         _bench.Put(map, "fern", stored);

@@ -12,7 +12,7 @@ public class BlindRelayBookTests
     private sealed record Node(string Name);
 
     [Fact]
-    public void A_call_is_answered_once_and_by_its_ticket()
+    public void A_relayed_call_can_be_answered_only_once_and_only_with_its_ticket()
     {
         var book = Book(new());
         var ann = new Node("ann");
@@ -32,7 +32,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void A_door_is_that_of_a_key_and_a_secret()
+    public void A_relay_address_is_derived_from_both_the_key_and_the_secret()
     {
         byte[] secret = new byte[RelayedAddress.SecretBytes], other = [1, .. new byte[RelayedAddress.SecretBytes - 1]];
         string[] doors = [RelayedAddress.NameOf(Ann, secret), RelayedAddress.NameOf(Bob, secret), RelayedAddress.NameOf(Ann, other)];
@@ -42,7 +42,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void The_last_device_to_come_is_called()
+    public void Calls_go_to_the_device_that_registered_last_at_a_relay_address()
     {
         var book = Book(new() { NodesPerKeyMax = 1 });
         Node phone = new("phone"), laptop = new("laptop");
@@ -56,7 +56,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void The_network_that_has_most_makes_room()
+    public void A_full_relay_evicts_a_node_from_the_network_with_the_most_registrations()
     {
         var book = Book(new() { NodesMax = 3, NodesPerNetworkMax = 3 });
         var crowd = Enumerable.Range(0, 3).Select(i => new Node($"{i}")).ToArray();
@@ -67,7 +67,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void Calls_at_empty_doors_do_not_keep_a_network_from_a_node_that_is_there()
+    public void Rate_limited_calls_to_unregistered_addresses_do_not_block_calls_to_a_registered_node()
     {
         var book = Book(new() { CallsPerMinuteMax = 2 });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
@@ -80,7 +80,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void Callers_are_bounded_for_a_node_for_a_network_and_in_all()
+    public void Waiting_calls_call_rates_and_relayed_connections_per_node_are_limited()
     {
         var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 5, PassedPerNodeMax = 2 });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
@@ -103,7 +103,7 @@ public class BlindRelayBookTests
     [Theory]
     [InlineData(3, 64)]
     [InlineData(1024, 3)]
-    public void Calls_that_wait_together_do_not_exceed_the_limits_on_connections(int inAll, int perNode)
+    public void Answering_many_waiting_calls_does_not_exceed_the_connection_limits(int inAll, int perNode)
     {
         var book = Book(new() { PassedMax = inAll, PassedPerNodeMax = perNode });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));

@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Tests.BlindRelay;
 public class RelayedBandwidthTests
 {
     [Fact]
-    public void Who_says_little_does_not_wait_for_who_says_all_he_can_and_all_together_keep_the_pace()
+    public void Busy_connections_share_the_bandwidth_limit_fairly_without_delaying_quiet_connections()
     {
         var pace = new RelayedBandwidth(1_000_000);
         TokenBucket busy = pace.AddConnection(), alsoBusy = pace.AddConnection();
@@ -28,7 +28,7 @@ public class RelayedBandwidthTests
     }
 
     [Fact]
-    public void Who_is_alone_has_all_of_it()
+    public void A_single_connection_gets_the_whole_bandwidth()
     {
         var pace = new RelayedBandwidth(1_000_000);
         var gone = pace.AddConnection();

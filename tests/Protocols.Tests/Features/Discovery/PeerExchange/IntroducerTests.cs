@@ -14,7 +14,7 @@ public class IntroducerTests
     private const string AtBob = "ws://10.0.0.2:4000", AtCid = "ws://10.0.0.3:4000", AtDoor = "wss://relay.example/to/0123456789abcdefghijkl";
 
     [Fact]
-    public void Two_who_know_the_same_person_are_told_of_each_other_and_dial()
+    public void A_peer_is_introduced_to_another_peer_of_the_same_object_and_dials_it()
     {
         var ann = New(Ann, Shopping);
         ann.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
@@ -34,7 +34,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_peer_is_told_news_alone_and_after_a_few_times_at_most_once_a_minute()
+    public void Introductions_are_sent_only_on_changes_and_after_a_burst_at_most_once_a_minute()
     {
         var ann = New(Ann, Shopping);
         ann.SetOwnAddresses([AtBob], default);
@@ -55,7 +55,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Of_a_crowd_each_is_told_of_seven()
+    public void A_peer_is_introduced_to_at_most_seven_other_peers_of_an_object()
     {
         var ann = New(Ann, Shopping);
         for (int i = 0; i < 100; i++) Join(ann, $"{i}", i);
@@ -63,7 +63,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Who_was_not_met_for_a_month_is_forgotten()
+    public void A_peer_not_seen_for_a_month_is_forgotten()
     {
         var ann = New(Ann, Shopping);
         Join(ann, "old", 1);
@@ -78,7 +78,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Members_of_a_private_object_learn_of_members_alone()
+    public void Only_members_of_a_private_object_are_introduced_and_only_to_members()
     {
         var ann = New(Ann, Diary);
         ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
@@ -92,7 +92,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_direct_address_is_tried_at_once_and_after_one_and_ten_minutes_and_then_every_hour_while_a_door_serves()
+    public void A_relayed_peer_is_dialled_directly_at_once_then_after_one_and_ten_minutes_and_then_hourly()
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, AtDoor, isRelayed: true, now: default, today: 1);
@@ -108,7 +108,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void On_a_local_network_members_are_introduced_by_their_keys_alone_unless_they_take_no_introductions()
+    public void With_LAN_discovery_peers_without_an_address_are_introduced_by_key_unless_they_opt_out()
     {
         var ann = New(Ann, Shopping);
         ann.UsesLocalDiscovery = true;
@@ -129,7 +129,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_members_word_without_an_address_has_its_key_told_and_leaves_the_addresses_that_are_known()
+    public void A_self_introduction_without_addresses_shares_the_key_and_keeps_the_known_addresses()
     {
         var ann = New(Ann, Shopping);
         Join(ann, "Bob", 2);
@@ -141,7 +141,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_guest_who_comes_into_a_private_object_after_connecting_is_told_of_the_others_and_a_stranger_is_given_up()
+    public void A_guest_who_joins_after_connecting_gets_introductions_and_retries_for_a_nonmember_stop()
     {
         var ann = New(Ann, Shopping);
         Join(ann, "Bob", 2);
@@ -154,7 +154,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_member_whose_connection_has_lasted_for_months_is_remembered()
+    public void A_peer_that_stayed_connected_for_months_is_remembered_after_a_restart()
     {
         var before = New(Cid, Shopping);
         Join(before, "friend", 7);
@@ -165,7 +165,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Who_is_connected_is_not_dialled_unless_it_is_through_a_door()
+    public void A_connected_peer_is_dialled_only_if_its_connection_is_relayed()
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, AtDoor, isRelayed: true, now: default, today: 1);
@@ -179,7 +179,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Where_there_are_peers_enough_nobody_is_dialled()
+    public void Introduced_peers_are_not_dialled_while_an_object_has_enough_peers()
     {
         var cid = New(Cid, Shopping);
         for (int i = 1; i < 6; i++) cid.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, dialled: null, isRelayed: false, now: default, today: 1);
@@ -190,7 +190,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_new_address_replaces_the_old_one_but_hearsay_does_not()
+    public void An_address_reported_by_the_peer_itself_replaces_its_old_address_but_a_second_hand_address_does_not()
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, dialled: null, isRelayed: false, now: default, today: 1);
@@ -204,7 +204,7 @@ public class IntroducerTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void A_teller_who_lies_causes_few_dials_and_takes_nobodys_place()
+    public void False_introductions_cause_few_dials_and_evict_no_known_peer()
     {
         var cid = New(Cid, Shopping);
         Join(cid, "friend", 7);
@@ -231,7 +231,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void What_is_known_outlives_a_restart_and_not_its_object()
+    public void Known_peers_survive_a_restart_and_are_forgotten_with_their_object()
     {
         var before = New(Cid, Shopping);
         Join(before, "friend", 7);

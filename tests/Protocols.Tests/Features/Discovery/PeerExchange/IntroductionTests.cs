@@ -15,7 +15,7 @@ public class IntroductionTests
     private static readonly ContentHash Shopping = ContentHash.Of("shopping"u8);
 
     [Fact]
-    public void An_introduction_is_as_the_protocol_says()
+    public void An_introduction_has_the_documented_byte_format()
     {
         byte[] bytes = new Introduction(Bob, ["ws://192.0.2.7:4000"], [Shopping]).Write();
         byte[] expected = [.. Bob.Hash.ToBytes(), 1, 19, .. Encoding.ASCII.GetBytes("ws://192.0.2.7:4000"), 1, .. Shopping.ToBytes()];
@@ -25,7 +25,7 @@ public class IntroductionTests
     }
 
     [Fact]
-    public void What_is_cut_short_or_names_no_address_is_refused()
+    public void Parsing_refuses_a_truncated_introduction_and_invalid_or_too_many_addresses()
     {
         byte[] bytes = new Introduction(Bob, ["ws://192.0.2.7:4000", "wss://relay.example/to/0123456789abcdefghijkl"], [Shopping, Bob.Hash]).Write();
         for (int length = 0; length < bytes.Length; length++) Assert.Equal(RejectCode.Malformed, WhyNot(bytes[..length]));
@@ -76,11 +76,11 @@ public class IntroductionTests
     [InlineData("ws", "user@192.0.2.7", false)]
     [InlineData("ws", "192.0.2.7/?delete=all", false)]
     [InlineData("ws", "192.0.2.7:4000/near/0123456789abcdefghijkl", false)]
-    public void Only_what_can_be_a_member_is_dialled(string scheme, string rest, bool isDialled) =>
+    public void A_reported_address_is_dialled_only_if_it_is_a_plausible_public_or_local_network_peer(string scheme, string rest, bool isDialled) =>
         Assert.Equal(isDialled, ReportedAddress.MayBeDialled($"{scheme}://{rest}", Own));
 
     [Fact]
-    public void No_spelling_of_an_ip_address_leads_to_this_machine_or_its_link()
+    public void Loopback_link_local_and_multicast_addresses_are_never_shared_or_dialled()
     {
         var bytes = Gen.OneOf(Gen.Choose(0, 255).ArrayOf(4), Gen.Choose(0, 255).ArrayOf(16),
             from start in Gen.Elements<int[]>([127], [169, 254], [0], [10, 1, 2], [192, 168]) from rest in Gen.Choose(0, 255).ArrayOf(4) select (int[])[.. start, .. rest[start.Length..]]);

@@ -16,7 +16,7 @@ public class RedialTests
     [InlineData(100)]
     [InlineData(600)]
     [InlineData(10 * 3600)]
-    public void A_node_that_cannot_be_called_reaches_a_friend_within_ten_seconds_of_the_return(int secondsAway)
+    public void A_node_without_an_address_reconnects_within_ten_seconds_after_its_peer_returns(int secondsAway)
     {
         var family = Invited(guestsRelay: null, Bob);
         family.Stop(Ann);
@@ -27,7 +27,7 @@ public class RedialTests
     }
 
     [Fact]
-    public void Another_peer_that_is_cut_off_as_well_does_not_slow_that_down()
+    public void A_connection_to_another_peer_does_not_slow_the_redialling_of_an_offline_peer()
     {
         var family = Invited(guestsRelay: null, Bob);
         family.Start(Cid, Relay);
@@ -48,7 +48,7 @@ public class RedialTests
     [InlineData(Relay, 1, 2, 3)]   // the friend calls on coming back
     [InlineData(null, 1, 7, 9)]
     [InlineData(null, 30, 2, 3)]
-    public void A_friend_who_stays_away_is_dialled_a_few_times_a_minute(string? relay, int hoursAway, int least, int most)
+    public void An_offline_peer_is_dialled_a_few_times_a_minute(string? relay, int hoursAway, int least, int most)
     {
         var family = Invited(relay, Bob);
         family.Stop(Ann);
@@ -62,7 +62,7 @@ public class RedialTests
     [InlineData(Relay, 30)]
     [InlineData(Relay, 10 * 3600)]
     [InlineData(null, 3600)]   // the other two devices cannot be called
-    public void Four_devices_are_connected_within_ten_seconds_while_two_laptops_are_off_by_turns(string? othersRelay, int secondsOfTurn)
+    public void Two_laptops_that_are_online_in_turns_each_reach_the_other_devices_within_ten_seconds(string? othersRelay, int secondsOfTurn)
     {
         var family = Invited(othersRelay, Cid, Dan);
         family.Start(Bob, Relay);
@@ -83,7 +83,7 @@ public class RedialTests
     [InlineData("wss://moved.example")]
     [InlineData("ws://10.0.0.99:4000")]   // in a private network that neither is in
     [InlineData("ws://moved.example:4000/hhs")]
-    public void Two_who_name_the_new_address_of_their_relay_find_each_other_there(string moved)
+    public void Two_peers_find_each_other_after_both_switch_to_the_new_address_of_their_relay(string moved)
     {
         var family = Invited(Relay, Bob);
         family.Stop(Ann);
@@ -95,7 +95,7 @@ public class RedialTests
     }
 
     [Fact]
-    public void A_teller_cannot_choose_what_is_asked_of_this_nodes_relay()
+    public void An_introduction_cannot_make_a_node_request_an_arbitrary_path_on_its_relay()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
         bob.SetObjects([Shopping], default);
@@ -106,7 +106,7 @@ public class RedialTests
     }
 
     [Fact]
-    public void A_crowd_that_is_away_causes_few_dials_and_the_friend_who_left_last_comes_first()
+    public void Many_offline_peers_cause_few_dials_and_the_most_recently_seen_peer_is_preferred()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
         bob.SetObjects([Shopping], default);
@@ -126,7 +126,7 @@ public class RedialTests
     }
 
     [Fact]
-    public void Members_who_are_away_do_not_use_up_the_dials_for_their_tellers_news()
+    public void Redialling_offline_peers_leaves_dial_budget_for_a_newly_introduced_peer()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
         bob.SetObjects([Shopping], default);

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Swarm;
 public class TopicSwarmTests
 {
     [Fact]
-    public void Discovers_when_activated_and_again_while_peers_are_wanting()
+    public void A_swarm_runs_discovery_on_activation_and_again_while_it_lacks_peers()
     {
         var swarm = Swarm();
         var effects = swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -17,7 +17,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Dials_a_few_at_a_time_until_it_has_enough_peers()
+    public void A_swarm_dials_three_candidates_at_a_time_until_it_has_enough_peers()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -32,7 +32,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Each_address_of_a_peer_has_a_short_head_start_and_the_one_named_last_comes_first()
+    public void The_addresses_of_a_peer_are_dialled_at_short_intervals_with_the_newest_first()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -57,7 +57,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Dials_again_after_pauses_that_grow()
+    public void A_failed_candidate_is_redialled_with_exponential_backoff()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -72,7 +72,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_connection_that_is_closed_at_once_counts_as_a_failure_and_one_that_lasted_starts_afresh()
+    public void A_connection_that_closes_at_once_increases_the_backoff_and_a_lasting_connection_resets_it()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -91,7 +91,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_dial_that_is_never_answered_fails_after_a_while_and_one_that_is_declined_at_once()
+    public void An_unanswered_dial_fails_after_a_timeout_and_a_declined_dial_fails_at_once()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -105,7 +105,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_peer_that_came_by_itself_is_dialled_no_more_and_again_once_it_is_lost()
+    public void A_peer_with_an_inbound_connection_is_dialled_only_after_that_connection_closes()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -118,7 +118,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_key_that_can_be_reached_again_is_dialled_at_once()
+    public void A_peer_reported_as_reachable_is_dialled_without_waiting_for_the_backoff()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -128,7 +128,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_with_enough_peers_tries_others_now_and_then_each_in_its_turn()
+    public void A_swarm_with_enough_peers_periodically_tries_other_candidates_in_turn()
     {
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 2, DialsMax = 2 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -144,7 +144,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Who_was_tried_although_there_are_many_is_left_again_after_a_visit()
+    public void A_full_swarm_leaves_an_exploratory_peer_after_a_short_time()
     {
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 1, PeersMax = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -158,7 +158,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Halves_of_a_swarm_that_were_parted_meet_again()
+    public void A_swarm_with_enough_peers_eventually_dials_across_a_healed_partition()
     {
         // Each half has found enough peers of its own. What the others do when they are dialled is left out: one dial across is enough.
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 3 });
@@ -171,7 +171,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Replaces_a_peer_that_it_lost()
+    public void A_swarm_dials_another_candidate_when_it_loses_a_peer()
     {
         var swarm = Swarm(Minutely with { TargetPeers = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -181,7 +181,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Dials_neither_itself_nor_a_key_that_is_connected()
+    public void A_swarm_dials_neither_its_own_key_nor_a_connected_key()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -190,7 +190,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void An_inactive_swarm_seeks_nobody()
+    public void An_inactive_swarm_dials_no_candidates()
     {
         var swarm = Swarm();
         Assert.Empty(swarm.Advance(new SwarmInput.CandidatesFound([Candidate(1)], At(0))));
@@ -201,7 +201,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Asks_discovery_less_and_less_often_while_it_names_nobody_new()
+    public void Discovery_backs_off_while_it_finds_no_new_candidates()
     {
         var swarm = Swarm(Minutely with { DiscoverMax = TimeSpan.FromSeconds(200) });
         var effects = swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -219,7 +219,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Remembers_no_more_candidates_than_it_may_and_forgets_those_that_fail()
+    public void A_full_candidate_list_replaces_failed_candidates_with_new_ones()
     {
         var swarm = Swarm(Minutely with { CandidatesMax = 2, DialsMax = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -230,7 +230,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Of_a_neighbours_knocks_at_one_place_only_the_newest_is_dialled()
+    public void Only_the_newest_announcement_from_an_address_is_dialled()
     {
         var swarm = Swarm(Minutely with { DialsMax = 10 });
         SwarmCandidate Knock(int port, int number) => Candidate(0) with { Address = $"ws://10.0.0.2:{port}/near/{number}" };

@@ -19,7 +19,7 @@ public sealed class TrackerCodecTests
             .Where(step => step.TryGetProperty("raw", out _)).Select(step => (step.GetProperty("from").GetString()!, step.GetProperty("raw").GetString()!));
 
     [Fact]
-    public void What_the_original_was_captured_saying_is_read_and_written_byte_for_byte()
+    public void Captured_TypeScript_tracker_messages_round_trip_byte_for_byte()
     {
         int same = 0;
         foreach (var (from, text) in Captured())
@@ -34,7 +34,7 @@ public sealed class TrackerCodecTests
     }
 
     [Fact]
-    public void Everything_written_is_read_back_to_the_same_bytes()
+    public void Random_tracker_requests_round_trip_to_the_same_bytes()
     {
         var random = new Random(11);
         for (int i = 0; i < 500; i++)
@@ -62,7 +62,7 @@ public sealed class TrackerCodecTests
     [InlineData("{\"type\":\"query\",\"topics\":\"t\"}", RejectCode.Malformed)]
     [InlineData("{\"type\":\"query\",\"topics\":[\"t\"],\"schemes\":[\"WS\"]}", RejectCode.Malformed)]
     [InlineData("{\"type\":\"leave\",\"topics\":[1]}", RejectCode.Malformed)]
-    public void What_is_no_request_is_refused(string text, RejectCode code)
+    public void Parsing_refuses_a_malformed_tracker_request(string text, RejectCode code)
     {
         text = text.Replace("PEER", "{\"keyId\":\"KEY\",\"addresses\":[\"ws://h:1\"]}", StringComparison.Ordinal).Replace("KEY", Key, StringComparison.Ordinal);
         Assert.False(TrackerRequest.TryDecode(Encoding.UTF8.GetBytes(text), out _, out var why));
@@ -76,7 +76,7 @@ public sealed class TrackerCodecTests
     [InlineData("\"x\"", true)]
     [InlineData("\"64\"", true)]
     [InlineData("\"65\"", false)]
-    public void An_instance_is_a_text_of_1_to_64_units_and_whoever_has_another_is_told_so(string json, bool isOne)
+    public void An_instance_id_that_is_not_a_string_of_1_to_64_characters_gets_an_error_response(string json, bool isOne)
     {
         json = json is "\"64\"" or "\"65\"" ? $"\"{new string('x', int.Parse(json.Trim('"'), CultureInfo.InvariantCulture))}\"" : json;
         foreach (string request in (string[])[$"{{\"type\":\"leave\",\"topics\":[\"t\"],\"instance\":{json}}}", $"{{\"type\":\"announce\",\"entries\":[],\"peer\":{{\"keyId\":\"{Key}\",\"addresses\":[]}},\"instance\":{json}}}"])
@@ -91,7 +91,7 @@ public sealed class TrackerCodecTests
     }
 
     [Fact]
-    public void An_instance_is_eight_random_bytes_in_the_text_that_originals_use()
+    public void A_new_instance_id_is_eight_random_bytes_in_URL_safe_Base64()
     {
         string instance = TrackerRequest.NewInstance(new TestRandom(1));
         Assert.Matches("^[A-Za-z0-9_-]{11}$", instance);
@@ -104,7 +104,7 @@ public sealed class TrackerCodecTests
     [InlineData("schemes", 16)]
     [InlineData("topic", 128)]
     [InlineData("address", 256)]
-    public void A_bound_is_reached_and_not_passed(string what, int bound)
+    public void Each_limit_of_a_tracker_request_allows_its_maximum_and_refuses_one_more(string what, int bound)
     {
         Assert.True(TrackerRequest.TryDecode(Encoding.UTF8.GetBytes(Of(what, bound)), out _, out var why), why.Detail);
         Assert.False(TrackerRequest.TryDecode(Encoding.UTF8.GetBytes(Of(what, bound + 1)), out _, out why));
@@ -123,7 +123,7 @@ public sealed class TrackerCodecTests
     }
 
     [Fact]
-    public void A_request_or_response_that_is_too_long_is_not_looked_at()
+    public void An_oversized_tracker_request_or_response_is_refused_before_parsing()
     {
         Assert.False(TrackerRequest.TryDecode(new byte[TrackerLimits.RequestBytesMax + 1], out _, out var why));
         Assert.Equal(RejectCode.OverLimit, why.Code);
@@ -132,7 +132,7 @@ public sealed class TrackerCodecTests
     }
 
     [Fact]
-    public void Of_an_answer_the_good_pieces_are_taken_and_the_bad_ones_left()
+    public void Parsing_a_tracker_response_skips_invalid_peers_and_truncates_oversized_fields()
     {
         string bad = string.Join(',', "7", "{}", "{\"keyId\":\"x\",\"addresses\":[\"ws://h:1\"]}", $"{{\"keyId\":\"{Key}\",\"addresses\":[]}}", $"{{\"keyId\":\"{Key}\",\"addresses\":\"ws://h:1\"}}");
         string many = string.Join(',', Enumerable.Range(0, 50).Select(i => $"\"ws://h:{i}\""));
@@ -157,7 +157,7 @@ public sealed class TrackerCodecTests
     [InlineData("{\"type\":\"query_response\",\"results\":{\"t\":{}}}")]
     [InlineData("{\"type\":\"announce\"}")]
     [InlineData("")]
-    public void What_is_no_response_is_refused(string text)
+    public void Parsing_refuses_a_malformed_tracker_response(string text)
     {
         Assert.False(TrackerResponse.TryDecode(Encoding.UTF8.GetBytes(text), out _, out var why));
         Assert.NotEqual("", why.Detail);

@@ -13,7 +13,7 @@ public sealed class TrackerRegistryTests
     };
 
     [Fact]
-    public void The_captured_requests_are_answered_as_the_original_answered_them()
+    public void The_tracker_answers_captured_requests_as_the_TypeScript_tracker_did()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         var steps = TrackerCodecTests.Captured().ToList();
@@ -37,7 +37,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void Times_are_clamped_and_an_announcement_is_gone_at_its_end()
+    public void The_tracker_clamps_the_TTL_of_an_announcement_and_expires_the_announcement_after_it()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         Assert.Equal([60, 61.5, 600], Announce(registry, Key(1), "a", TimeSpan.Zero, ("x", -5), ("y", 61.5), ("z", 1e9)));
@@ -50,7 +50,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void Nobody_announces_or_leaves_for_another()
+    public void A_peer_cannot_announce_or_leave_for_another_key()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         Announce(registry, Key(1), "a", TimeSpan.Zero, ("t", 180));
@@ -63,7 +63,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_later_announcement_takes_the_place_of_the_former_and_one_without_addresses_ends_it()
+    public void A_later_announcement_replaces_the_earlier_one_and_an_empty_address_list_removes_it()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         Announce(registry, Key(1), "a", TimeSpan.Zero, ("t", 60));
@@ -75,7 +75,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void Each_program_with_one_key_has_its_own_announcement_and_takes_only_that_away()
+    public void Instances_that_share_a_key_announce_and_leave_independently()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         foreach (string? instance in (string?[])["one", "two", null]) Say(instance, $"ws://{instance ?? "none"}:1");
@@ -97,7 +97,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void One_key_fills_no_topic_however_many_programs_it_claims_to_be()
+    public void One_key_cannot_fill_a_topic_by_announcing_many_instances()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(1));
         Announce(registry, Key(2), "a", TimeSpan.Zero, ("t", 600));
@@ -112,7 +112,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_flood_of_keys_pushes_out_nobody_who_has_less_than_a_fair_share()
+    public void A_flood_of_keys_does_not_evict_peers_of_networks_below_their_fair_share()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(2));
         // Three in one network, and five alone in theirs.
@@ -130,7 +130,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_flooder_with_many_networks_keeps_its_share_and_no_more()
+    public void A_flood_from_several_networks_leaves_an_honest_network_its_fair_share()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(3));
         for (int i = 0; i < 12; i++) Announce(registry, Key(i), "campus", TimeSpan.Zero, ("t", 600));
@@ -141,7 +141,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_full_registry_is_shared_out_between_networks_too()
+    public void A_full_tracker_shares_its_capacity_fairly_between_networks()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(4));
         Announce(registry, Key(1), "home", TimeSpan.Zero, ("mine", 600));
@@ -154,7 +154,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void One_key_has_so_many_topics_and_no_more()
+    public void One_key_can_announce_only_a_limited_number_of_topics()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(5));
         Announce(registry, Key(1), "a", TimeSpan.Zero, [.. Enumerable.Range(0, 8).Select(i => ($"t{i}", 60.0))]);
@@ -167,7 +167,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void An_answer_is_bounded_and_takes_from_every_network()
+    public void A_query_response_has_a_limited_number_of_peers_and_includes_every_network()
     {
         var registry = new TrackerRegistry(new TrackerSettings { PeersPerAnswerMax = 4, PeersPerResponseMax = 6 }, new TestRandom(6));
         for (int i = 0; i < 100; i++) Announce(registry, Key(i), "flood", TimeSpan.Zero, ("t", 600), ("u", 600));
@@ -182,7 +182,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void An_answer_stays_below_its_bytes()
+    public void A_query_response_is_truncated_to_its_byte_limit()
     {
         var registry = new TrackerRegistry(new TrackerSettings { ResponseBytesMax = 5_000 }, new TestRandom(7));
         string[] addresses = [.. Enumerable.Range(0, 8).Select(i => $"ws://{new string('h', 250)}{i}")];
@@ -193,7 +193,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void What_is_kept_over_a_restart_is_what_was_there_and_has_not_expired()
+    public void Only_unexpired_announcements_are_restored_after_a_restart_with_a_clamped_TTL()
     {
         var before = new TrackerRegistry(Small, new TestRandom(8));
         Announce(before, Key(1), "a", TimeSpan.Zero, ("t", 60), ("u", 600));
@@ -212,7 +212,7 @@ public sealed class TrackerRegistryTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Whatever_happens_no_bound_is_passed_and_nothing_expired_is_named(int seed)
+    public void Random_requests_never_exceed_the_tracker_limits_or_return_expired_peers(int seed)
     {
         var random = new Random(seed);
         var registry = new TrackerRegistry(Small, new TestRandom(seed));

@@ -12,7 +12,7 @@ public sealed class TrackerScheduleTests
     private TimeSpan? _timer;
 
     [Fact]
-    public void Announces_at_once_and_again_after_a_third_of_what_was_granted()
+    public void A_tracker_client_announces_at_once_and_again_after_a_third_of_the_granted_TTL()
     {
         var announce = Announce(Carry("b", "a"));
         Assert.Equal([new("a", 180), new("b", 180)], announce.Entries);
@@ -28,7 +28,7 @@ public sealed class TrackerScheduleTests
     [InlineData(0, 18, 20)]
     [InlineData(-1e300, 18, 20)]
     [InlineData(1e300, 180, 200)]
-    public void A_tracker_that_grants_nonsense_is_not_believed(double ttl, double from, double to)
+    public void A_tracker_client_clamps_an_absurd_TTL_from_the_tracker(double ttl, double from, double to)
     {
         Announce(Carry("a"));
         Answer(new TrackerResponse.AnnounceAck([ttl]));
@@ -37,7 +37,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void What_is_due_soon_goes_along_with_what_is_due_and_a_crowd_in_batches()
+    public void Topics_are_announced_and_renewed_in_batches_of_at_most_256()
     {
         string[] topics = [.. Enumerable.Range(0, 300).Select(i => $"{i:000}")];
         Assert.Equal(256, Announce(Carry(topics)).Entries.Count);
@@ -48,7 +48,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Questions_are_gathered_asked_first_and_answered_without_ourselves()
+    public void Tracker_queries_are_batched_and_their_results_exclude_the_own_key_and_unrequested_topics()
     {
         Announce(Carry("a"));
         Assert.Empty(Do(new TrackerScheduleInput.Find("x", ["ws"], _now)));
@@ -70,7 +70,7 @@ public sealed class TrackerScheduleTests
     /// <summary>A node of very many objects starts: each is asked for and announced, and the tracker is not flooded.</summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Very_many_topics_are_all_asked_for_and_announced_in_turn_and_no_faster_than_a_tracker_takes()
+    public void Forty_thousand_topics_are_all_queried_and_announced_within_the_rate_limit()
     {
         string[] topics = [.. Enumerable.Range(0, 40_000).Select(i => $"{i:000000}")];
         foreach (string topic in topics) Do(new TrackerScheduleInput.Find(topic, ["ws"], _now));
@@ -104,7 +104,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void A_lying_crowd_is_cut_to_a_random_few()
+    public void An_oversized_query_response_is_cut_to_a_random_sample_of_candidates()
     {
         Do(new TrackerScheduleInput.Find("x", ["ws"], _now));
         NextTimer();
@@ -115,7 +115,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Leaves_what_is_not_carried_any_more_and_says_goodbye_to_the_rest()
+    public void A_tracker_client_sends_a_leave_for_dropped_topics_and_for_the_rest_at_shutdown()
     {
         Announce(Carry("a", "b"));
         Answer(new TrackerResponse.AnnounceAck([180, 180]));
@@ -125,7 +125,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void What_goes_while_its_announcement_is_out_is_left_and_what_comes_back_is_announced_again()
+    public void A_topic_dropped_or_added_during_a_pending_request_is_left_or_announced_afterwards()
     {
         Announce(Carry("a"));
         Assert.Empty(Carry());
@@ -135,7 +135,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void A_tracker_that_does_not_answer_is_tried_again_after_longer_and_longer()
+    public void An_unresponsive_tracker_is_retried_with_exponential_backoff()
     {
         Announce(Carry("a"));
         var pauses = new List<double>();
@@ -153,7 +153,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void A_question_is_asked_again_when_its_connection_failed()
+    public void A_tracker_query_is_repeated_after_a_connection_failure()
     {
         Do(new TrackerScheduleInput.Find("x", ["ws"], _now));
         NextTimer();
@@ -162,7 +162,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void An_error_is_told_and_the_same_is_not_said_again_at_once()
+    public void A_tracker_error_is_reported_and_delays_the_next_announcement_but_not_queries()
     {
         Announce(Carry("a"));
         Assert.Equal("too many topics", Assert.Single(Answer(new TrackerResponse.Error("too many topics")).OfType<TrackerScheduleEffect.Refused>()).Message);
@@ -175,7 +175,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void An_answer_to_something_else_is_a_failure()
+    public void A_tracker_response_that_does_not_match_the_request_counts_as_a_failure()
     {
         Announce(Carry("a"));
         Answer(new TrackerResponse.LeaveAck());
@@ -186,7 +186,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Who_has_no_address_announces_nothing_and_still_asks()
+    public void A_node_without_an_address_queries_the_tracker_but_announces_nothing()
     {
         var schedule = new TrackerSchedule(Self with { Addresses = [] }, Settings, new TestRandom(1));
         Assert.Empty(schedule.Advance(new TrackerScheduleInput.Carried(["a"], TimeSpan.Zero)));
@@ -195,7 +195,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Addresses_that_change_are_announced_at_once_also_when_the_old_ones_are_under_way()
+    public void Changed_addresses_are_announced_as_soon_as_the_pending_request_ends()
     {
         Announce(Carry("a", "b"));
         Assert.Empty(Do(new TrackerScheduleInput.Addresses(["ws://me.example:1", "ws://me.example:2"], _now)));   // one request is out

@@ -25,7 +25,7 @@ public sealed class OracleViewTests
     public static TheoryData<string> Kinds => [.. StateHistories.Kinds];
 
     [Theory, MemberData(nameof(Kinds))]
-    public void The_oracle_lists_what_views_show(string kind)
+    public void Snapshots_of_the_reference_implementation_contain_the_same_data_as_the_views(string kind)
     {
         for (int seed = 100; seed < 106; seed++)
         {

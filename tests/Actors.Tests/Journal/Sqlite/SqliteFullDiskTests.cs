@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using Hhs.Actors.Journal;
+using Hhs.Tests.Contracts;
+using static Hhs.Tests.Contracts.SampleLog;
+
+namespace Hhs.Actors.Tests.Journal;
+
+/// <summary>A store on a disk that has no free byte. Needs the right to mount a small one.</summary>
+public sealed class SqliteFullDiskTests : IDisposable
+{
+    private readonly string _disk = Directory.CreateTempSubdirectory("hhs-full-").FullName;
+    private bool _mounted;
+
+    public void Dispose()
+    {
+        if (_mounted) Run("umount", _disk);
+        Directory.Delete(_disk, recursive: true);
+    }
+
+    [Fact]
+    public void Opening_a_store_on_a_full_disk_fails_with_advice_to_free_space()
+    {
+        _mounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", _disk);
+        Assert.SkipUnless(_mounted, "no right to mount a disk");
+        string store = Path.Combine(_disk, "store.db");
+        SqliteJournal.Open(store).Dispose();
+        Assert.Throws<IOException>(Fill);
+
+        var full = Assert.Throws<JournalException>(() => SqliteJournal.Open(store));
+
+        Assert.Equal(JournalFault.Full, full.Fault);
+        Assert.Contains($"Free some space on the disk {_disk}", full.Message, StringComparison.Ordinal);
+        File.Delete(Path.Combine(_disk, "filler"));
+        SqliteJournal.Open(store).Dispose();
+    }
+
+    [Fact]
+    public void A_store_of_an_older_release_can_be_read_on_a_read_only_disk()
+    {
+        _mounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", _disk);
+        Assert.SkipUnless(_mounted, "no right to mount a disk");
+        string store = Path.Combine(_disk, "store.db");
+        var chain = Chain(100);
+        using (var older = SqliteJournal.Open(store, new SqliteOptions { BlockEntries = int.MaxValue / 2 })) older.Append(ObjectId(1), [.. chain]);
+        ScratchStore.Harm(store, "DROP TABLE block; ALTER TABLE object DROP COLUMN folded; PRAGMA user_version = 4");
+        foreach (string beside in Directory.GetFiles(_disk, "store.db-*")) File.Delete(beside);
+        Assert.True(Run("mount", "-o", "remount,ro", _disk));
+
+        using var journal = SqliteJournal.Open(store);
+
+        Assert.Equal(chain.Select(e => e.Entry), journal.Names(ObjectId(1)));
+        Assert.Equal(100, ((IJournal)journal).ReadLog(ObjectId(1)).Rest.Count());
+        Assert.True(journal.TryReadPayload(ObjectId(1), chain[50].Entry, out _));
+        Assert.Equal(JournalFault.Unwritable, Assert.Throws<JournalException>(() => journal.Append(ObjectId(1), Entry("more"))).Fault);
+    }
+
+    [Fact]
+    public void A_store_on_a_read_only_disk_can_be_backed_up()
+    {
+        _mounted = OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", _disk);
+        Assert.SkipUnless(_mounted, "no right to mount a disk");
+        string store = Path.Combine(_disk, "store.db");
+        using (var journal = SqliteJournal.Open(store)) journal.Append(ObjectId(1), [.. Chain(3)]);
+        Assert.True(Run("mount", "-o", "remount,ro", _disk));
+        using var elsewhere = new ScratchStore();
+
+        Assert.Equal(new(1, 3), SqliteBackup.Write(store, elsewhere.Path, TestContext.Current.CancellationToken));
+        using var copy = elsewhere.Open();
+        Assert.Equal(3, copy.Names(ObjectId(1)).Length);
+    }
+
+    private void Fill()
+    {
+        using var filler = new FileStream(Path.Combine(_disk, "filler"), FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
+        while (true) filler.Write(new byte[4096]);
+    }
+
+    private static bool Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
+        process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0;
+    }
+}

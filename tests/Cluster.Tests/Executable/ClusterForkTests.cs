@@ -1,0 +1,48 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Node.Demo.Clusters;
+
+namespace Hhs.Cluster.Tests.Executable;
+
+/// <summary>What the demo calls a fork: entries of the cluster that are concurrent to one another.</summary>
+public sealed class ClusterForkTests
+{
+    private static readonly Header Create = Make("create");
+
+    [Fact]
+    public void Cluster_entries_that_are_linked_through_entries_of_peers_count_as_no_fork()
+    {
+        Header first = Make("a", Create), ofPeer = Make("p", Create), merged = Make("b", first, ofPeer), onward = Make("q", merged), last = Make("c", onward);
+
+        Assert.Equal((0, 3), ClusterLogs.CountForks([Create, first, ofPeer, merged, onward, last], Peers(ofPeer, onward)));
+    }
+
+    [Fact]
+    public void Two_concurrent_cluster_entries_count_as_a_fork()
+    {
+        Header first = Make("a", Create), second = Make("b", Create);
+
+        Assert.Equal((1, 2), ClusterLogs.CountForks([Create, first, second], Peers()));
+    }
+
+    [Fact]
+    public void A_fork_is_still_counted_after_a_later_entry_merges_both_branches()
+    {
+        Header first = Make("a", Create), second = Make("b", Create), both = Make("c", first, second);
+
+        Assert.Equal(1, ClusterLogs.CountForks([Create, first, second, both], Peers()).Forks);
+    }
+
+    [Fact]
+    public void Concurrent_entries_of_peers_count_as_no_fork()
+    {
+        Header one = Make("p", Create), other = Make("q", Create);
+
+        Assert.Equal((0, 0), ClusterLogs.CountForks([Create, one, other], Peers(one, other)));
+    }
+
+    private static Header Make(string payload, params Header[] prev) => Entry.Make(Literal.Map.Empty.With("is", payload), Position.Of([.. prev.Select(p => p.Hash)])).Header;
+
+    private static HashSet<ContentHash> Peers(params Header[] entries) => [.. entries.Select(e => e.Hash)];
+}
