@@ -250,7 +250,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Starts a session on a connection that the caller has opened.</summary>
     /// <param name="frames">The connection.</param>
     /// <param name="expectedKey">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
-    public void Accept(IFrameTransport frames, KeyId? expectedKey) => Loop.Post(() => _connections.Accept(frames, new(expectedKey)));
+    /// <param name="create">Creates the session's driver; null for a plain <see cref="SessionDriver"/>.</param>
+    public void Accept(IFrameTransport frames, KeyId? expectedKey, CreateSession? create = null) =>
+        Loop.Post(() => _connections.Accept(frames, new(expectedKey), create));
 
     /// <summary>Goes offline, which closes all connections, or goes online, which dials the peers again.</summary>
     public void SetOnline(bool isOnline) => RunOnLoop(() =>

@@ -14,6 +14,9 @@ namespace Hhs.Peer.Sessions;
 /// <summary>Opens a connection to an address.</summary>
 internal delegate Task<IFrameTransport> Connect(Uri address);
 
+/// <summary>Creates the driver of a session. The parameters are those of the <see cref="SessionDriver"/> constructor.</summary>
+internal delegate SessionDriver CreateSession(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined);
+
 /// <summary>The state of the connection to a peer that this device stays connected to.</summary>
 /// <param name="Address">The peer's address, with the id of the key that the peer must prove to have.</param>
 /// <param name="IsConnected">Whether a connection to this address is open.</param>
@@ -96,7 +99,7 @@ internal sealed class Connections
     public void Remove(PeerAddress address) => UpdateDialler((dialler, _) => dialler.RemovePersistent(address.ToDestination()));
 
     /// <summary>Starts a session on a connection that the dialler did not open. While offline, it closes the connection.</summary>
-    public void Accept(IFrameTransport frames, ConnectionOrigin origin)
+    public void Accept(IFrameTransport frames, ConnectionOrigin origin, CreateSession? create = null)
     {
         if (!IsOnline)
         {
@@ -105,7 +108,7 @@ internal sealed class Connections
         }
         var id = NextId();
         _dialler.Do((dialler, _) => dialler.Accepted(id));
-        StartSession(id, frames, origin, []);
+        StartSession(id, frames, origin, [], create);
     }
 
     /// <summary>
@@ -231,9 +234,9 @@ internal sealed class Connections
 
     private PeerId NextId() => new($"session-{++_sessionCount}");
 
-    private void StartSession(PeerId id, IFrameTransport frames, ConnectionOrigin origin, HashSet<string> declined)
+    private void StartSession(PeerId id, IFrameTransport frames, ConnectionOrigin origin, HashSet<string> declined, CreateSession? create = null)
     {
-        var session = new SessionDriver(this, id, frames, origin, declined);
+        var session = create?.Invoke(this, id, frames, origin, declined) ?? new SessionDriver(this, id, frames, origin, declined);
         _sessions.Add(session);
         session.Start();
     }

@@ -17,7 +17,7 @@ namespace Hhs.Peer.Sessions;
 
 /// <summary>Drives one connection to one peer on the event loop, by executing the effects of its <see cref="PeerSession"/>.</summary>
 /// <remarks>The remote peer may sync every object whose allow list permits that peer.</remarks>
-internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
+internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 {
     private readonly Connections _owner;
     private readonly EventLoop _loop;
@@ -78,12 +78,6 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
     public string? Warning => _incompatibility ?? DescribeRelayLimits();
 
-    /// <summary>Called with the topic and the plain bytes of each outgoing sync message. A simulated server issues its receipts here.</summary>
-    public Action<string, ReadOnlyMemory<byte>>? BeforeSend { get; set; }
-
-    /// <summary>How often the peer may still leave a topic without a penalty. A simulated server raises this when it makes a device reopen an object.</summary>
-    public int ExpectedLeaves { get; set; }
-
     public void Start()
     {
         Apply(_session.Start);
@@ -132,11 +126,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         };
     }
 
-    public void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
-    {
-        BeforeSend?.Invoke(topic, message);
-        Apply(() => _session.TrySend(topic, message.Span, onSent));
-    }
+    public virtual void Send(string topic, ReadOnlyMemory<byte> message, Action onSent) => Apply(() => _session.TrySend(topic, message.Span, onSent));
 
     /// <summary>Sends presence frames, and calls <paramref name="onSent"/> when they have been sent or dropped.</summary>
     public void Send(IReadOnlyList<PresenceFrame> frames, Action onSent) => Apply(() =>
@@ -210,13 +200,6 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         AttachmentAudience.MayDownload(_objects.Journal, ContentHash.Parse(topic), isVisited, id => IsOffered(id) && _objects.Has(id));
 
     bool IOpenTopics.MayFetch(string topic) => false;
-
-    bool IOpenTopics.TryExcuseLeave()
-    {
-        if (ExpectedLeaves == 0) return false;
-        ExpectedLeaves--;
-        return true;
-    }
 
     private bool IsReplaced(ISyncTarget joined) => _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 

@@ -18,7 +18,7 @@ internal sealed class ServerSocket
     private readonly ServerReports _reports;
     private readonly List<LoginMessage.Receipt> _receipts = [];
     private LoginMessage.Open? _request;
-    private SessionDriver? _session;
+    private ServerSession? _session;
     private bool _isClosed;
 
     public ServerSocket(ServerWorld world, SimulatedDevice device, IFrameTransport wire)
@@ -37,10 +37,10 @@ internal sealed class ServerSocket
     {
         Server.UpdateAllowLists();
         _frames.Send(Server.WelcomeFor(_device));
-        Server.Peer.Accept(_frames, null);
+        Server.Peer.Accept(_frames, null, ServerSession.Create);
         Server.Post(() =>
         {
-            _session = Server.Peer.Sessions[^1];
+            _session = (ServerSession)Server.Peer.Sessions[^1];
             _session.BeforeSend = SendReceipts;
         });
     }
