@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
@@ -58,6 +59,7 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
     /// <summary>Marks the first <paramref name="count"/> entries of the log as durable. Call it only on the object's own thread.</summary>
     public void AdvanceTo(int count)
     {
+        if (count < _count || count > _log.Count) throw new UnreachableException($"the durable prefix cannot move from {_count} to {count} entries");
         // A log that was just loaded is durable as a whole, so take its heads without walking it.
         if (_count == 0 && count == _log.Count) foreach (int tip in _log.FrontierVersion.Tips) _tips.Add(tip, [], _log);
         else for (int entry = _count; entry < count; entry++) _tips.Add(entry, _log.PrevOf(entry), _log);

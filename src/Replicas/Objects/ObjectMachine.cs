@@ -33,7 +33,7 @@ namespace Hhs.Actors.Objects;
 /// <para>
 /// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
 /// <see cref="PartialCopyServer"/> serves partial copies, and <see cref="AttachmentReferenceWatcher"/> notices references to attachments.
-/// If the app's server has a check for the object, entries from peers pass a <see cref="WriteGate"/> first.
+/// <see cref="ObjectAdmission"/> decides whether the object takes entries, and passes those from peers through the check of an app's server.
 /// </para>
 /// </remarks>
 /// <param name="local">The object. The entries that were loaded from the journal must already be marked as durable.</param>
@@ -43,25 +43,21 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     : ObjectMachineBase(setup, carryOut)
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _pendingAcks = [];
-    private readonly List<object> _pendingFreezes = [];
     private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
     private PartialCopyServer? _partHolders;
-    private WriteGate? _gate;   // Null unless the object has a check. The same holds for the barrier.
-    private ReadBarrier<Request>? _barrier;
-    private bool _isCheckKnown;
+    private ReadBarrier<Request>? _barrier;   // Null unless the object has a check.
     private int _entriesToStore;   // The length of the log when the driver was last asked to store it.
-    private bool _isClosed;
 
     public override LocalObject Local => local;
 
     public override object Status => local.Status;
 
     /// <summary>The reason why the journal accepts no more writes, or null if it accepts them.</summary>
-    public string? ReadOnlyReason { get; init; }
+    public string? ReadOnlyReason { get => Admission.ReadOnlyReason; init => Admission.ReadOnlyReason = value; }
 
     /// <summary>True if the object takes no more writes, because it is in <see cref="FrozenObjects"/>. A server's driver sets it after loading.</summary>
-    public bool IsFrozen { get; set; }
+    public bool IsFrozen { get => Admission.IsFrozen; init => Admission.IsFrozen = value; }
 
     /// <summary>A wrapper around <see cref="Replica.Admit"/> for locally written entries, for example for tracing. Null for none.</summary>
     public Func<Entry, Judgement>? Admit { get; init; }
@@ -70,7 +66,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public bool IsBatchRefused { get; set; }
 
     /// <summary>True if entries from peers pass the app's check.</summary>
-    public bool IsChecked => _gate is not null;
+    public bool IsChecked => Admission.Gate is not null;
 
     /// <summary>The number of peers that hold a partial copy and receive each new signed snapshot.</summary>
     public int PartFollowers => _partHolders?.Followers ?? 0;
@@ -84,7 +80,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         {
             bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null || _gate is { IsEmpty: false };
+            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null || Admission.Gate is { IsEmpty: false };
         }
     }
 
@@ -109,18 +105,11 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <param name="from">The sender. It is passed back with the results, in <see cref="ObjectEffect.Gossip"/>.</param>
     /// <param name="admit">A wrapper like <see cref="Admit"/>, for these entries.</param>
     /// <param name="sender">The peer's key, or null if the peer has left.</param>
-    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null, KeyId? sender = null)
-    {
-        // Send no result if the object is read-only or closed.
-        // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
-        if (!TakesEntries) return;
-        if (TryFindCheck() && _gate is null) JudgeUnchecked(offered, from, admit);
-        else if (_gate is not null && sender is { } device) _gate.Offer(offered, from, device, admit);
-        else Do(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
-    }
+    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null, KeyId? sender = null) =>
+        Admission.Judge(offered, from, admit, sender);
 
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
-    public void OnHeaders(SyncEffect.HeadersFetched fetched) => _gate?.OnHeaders(fetched);
+    public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Gate?.OnHeaders(fetched);
 
     /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
@@ -130,7 +119,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
         _partHolders?.OnLogGrew();
         // A gate collects approved entries, and asks for their commit itself.
-        if (_gate is null || Durable.Count < _entriesToStore) StoreNext(ObjectEffect.Store.Later);
+        if (!IsChecked || Durable.Count < _entriesToStore) StoreNext(ObjectEffect.Store.Later);
         // Notify dependent objects before acknowledging the write.
         // If the write granted a permission, the caller may use that permission on a dependent object right after the acknowledgement.
         Do(new ObjectEffect.NotifyDependents(entries));
@@ -142,7 +131,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         _upkeep.Schedule();
         _references.OnStored(isMember: _upkeep.IsScheduled);
         _barrier?.Release(HandleNow);
-        ConfirmFreezes();
+        Admission.OnStored();
     }
 
     /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
@@ -168,8 +157,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     public void TimerFired(ObjectTimer timer)
     {
         if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
-        else if (timer == ObjectTimer.Commit) _gate?.OnCommitTimer();
-        else if (timer == ObjectTimer.Hold) _gate?.OnHoldTimer();
+        else if (timer == ObjectTimer.Commit) Admission.Gate?.OnCommitTimer();
+        else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
         else RunScheduledUpkeep();
     }
 
@@ -179,14 +168,14 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// </summary>
     public void CheckUpkeep()
     {
-        if (!_isClosed) _upkeep.ScheduleIfNeeded();
+        if (!Admission.IsClosed) _upkeep.ScheduleIfNeeded();
     }
 
     /// <summary>Runs the maintenance of a private object's keys and invitations now, if it is scheduled.</summary>
     public void RunScheduledUpkeep()
     {
         if (!_upkeep.TakeScheduled()) return;
-        if (!TakesEntries) return;
+        if (!Admission.TakesEntries) return;
         _upkeep.Run(Admit);
         StoreNext(ObjectEffect.Store.Later);
     }
@@ -195,11 +184,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// Stops accepting entries from peers, and stops the automatic writes for keys and invitations.
     /// The pending entries can then all be stored, so that the object can shut down.
     /// </summary>
-    public void Close()
-    {
-        _isClosed = true;
-        _gate?.Close();
-    }
+    public void Close() => Admission.Close();
 
     public override void End(Reject why, Reject forSubscribers)
     {
@@ -208,8 +193,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
         foreach (var (to, _) in _pendingAcks) Refuse(to, unstored);
         _pendingAcks.Clear();
-        foreach (object caller in _pendingFreezes) Refuse(caller, why);
-        _pendingFreezes.Clear();
+        Admission.RefusePendingFreezes(why);
         if (IsFrozen) why = forSubscribers = FrozenObjects.Refusal;
         foreach (var held in _barrier?.TakeAll() ?? []) Refuse(held.Caller, why);
         base.End(why, forSubscribers);
@@ -217,22 +201,21 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     protected override bool Handle(Request request)
     {
-        if (_barrier?.TryHold(request, request.Unwrapped, _gate!.IsChecking) != true) return HandleNow(request);
+        if (Admission.Gate is not { } gate) return HandleNow(request);
+        _barrier ??= new(local);
+        if (!_barrier.TryHold(request, request.Unwrapped, gate.IsChecking)) return HandleNow(request);
         StoreNext(ObjectEffect.Store.Later);
         return true;
     }
 
     private bool HandleNow(Request request)
     {
+        if (Admission.TryHandle(request.Unwrapped, request.Caller)) return true;
         switch (request.Unwrapped)
         {
-            case var any when IsFrozen && Replica.Log.Count == 0 && ObjectProtocol.IsRequest(any): RefuseAsDropped(request.Caller); break;
-            case ObjectProtocol.Freeze: OnFreeze(request.Caller); break;
             case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
             case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
-            case ObjectProtocol.ShowReceipt receipt: OnReceipt(receipt, request.Caller); break;
-            case ObjectProtocol.Recheck recheck: OnRecheck(recheck, request.Caller); break;
             case ObjectProtocol.Take take: OnImport(take, request); break;
             default: return base.Handle(request);
         }
@@ -258,96 +241,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private DurablePrefix Durable => local.Durable;
 
-    private bool TakesEntries => ReadOnlyReason is null && !_isClosed && !IsFrozen;
-
-    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
-    {
-        var judged = local.Judge(offered, admit);
-        if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
-        StoreNext(ObjectEffect.Store.AtOnce);
-    }
-
-    // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
-    private bool TryFindCheck()
-    {
-        if (_isCheckKnown || Setup.Checks is null) return true;
-        if (Replica.Object is null) return false;
-        try
-        {
-            if (Setup.Checks(Replica.Object, local.Journal, Setup.Identity) is { } check)
-            {
-                _gate = new(local, check, Setup, Do, commit: () => StoreNext(ObjectEffect.Store.AtOnce));
-                _barrier = new(local);
-            }
-            _isCheckKnown = true;
-        }
-        catch (Exception failure)
-        {
-            Do(WriteGate.CannotCheck(failure.Message));
-        }
-        return _isCheckKnown;
-    }
-
-    private void OnReceipt(ObjectProtocol.ShowReceipt receipt, object caller)
-    {
-        if (!TakesEntries || !TryFindCheck())
-        {
-            Refuse(caller, new(RejectCode.Declined, "the object takes no entries now"));
-            return;
-        }
-        try
-        {
-            _gate?.OnReceipt(receipt);
-        }
-        catch (JournalException failure)
-        {
-            Refuse(caller, new(RejectCode.NotStored, failure.Message));
-            return;
-        }
-        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
-    }
-
-    private void OnRecheck(ObjectProtocol.Recheck recheck, object caller)
-    {
-        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
-        _gate?.OnRecheck(recheck);
-    }
-
-    private void OnFreeze(object caller)
-    {
-        // Writes stop even if storing the mark fails, because it may have been stored all the same.
-        IsFrozen = true;
-        _gate?.Close();
-        try
-        {
-            FrozenObjects.Add(local.Journal, Replica.Id);
-            // A node that has taken the object over before the mark was stored would go on writing.
-            Setup.RequireOwnership?.Invoke();
-        }
-        catch (JournalException failure)
-        {
-            Refuse(caller, new(RejectCode.NotStored, failure.Message));
-            return;
-        }
-        if (Replica.Log.Count == 0) RefuseAsDropped(caller);
-        else _pendingFreezes.Add(caller);
-        StoreNext(ObjectEffect.Store.Later);
-        ConfirmFreezes();
-    }
-
-    private void ConfirmFreezes()
-    {
-        if (_pendingFreezes.Count == 0 || Durable.Count < Replica.Log.Count) return;
-        object[] callers = [.. _pendingFreezes];
-        _pendingFreezes.Clear();
-        foreach (object caller in callers) Answer(caller, Status);
-    }
-
-    private void RefuseAsDropped(object caller)
-    {
-        Refuse(caller, FrozenObjects.Refusal);
-        FetchFailed(FrozenObjects.Refusal);
-    }
+    private ObjectAdmission Admission => field ??= new(local, Setup, Do, StoreNext, FetchFailed);
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
     {
@@ -399,8 +293,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
 
     private bool TryRefuseAsReadOnly(object? caller)
     {
-        if (ReadOnlyReason is null && !IsFrozen) return false;
-        var why = IsFrozen ? FrozenObjects.Refusal : new(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnlyReason}");
+        if (Admission.WhyReadOnly is not { } why) return false;
         if (caller is not null) Refuse(caller, why);
         return true;
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Authority;
@@ -37,6 +38,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
 
     public void Run()
     {
+        if (_successors.Count > 0) throw new UnreachableException("a second run would repeat the writes");
         // A replay is never an ancestor of its original, so the history that all originals share needs no search.
         var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
         foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
@@ -141,9 +143,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     private IEnumerable<int> ReplaysBelow(int kept) =>
         _successors.Where(original => OldLog.Precedes(original.Key, kept)).SelectMany(original => original.Value.Tips.ToArray());
 
-    private int NewIndexOf(ContentHash entry)
-    {
-        NewLog.TryIndex(entry, out int index);
-        return index;
-    }
+    // The copy lacks only originals, and each of those has its successor before a later entry needs it.
+    private int NewIndexOf(ContentHash entry) =>
+        NewLog.TryIndex(entry, out int index) ? index : throw new UnreachableException($"entry {entry.Short} is not in the copy of the log");
 }

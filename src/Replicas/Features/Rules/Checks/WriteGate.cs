@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -41,14 +42,28 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly EarlierVerdicts _verdicts = new(local);
     private readonly AcceptedHistory _history = new(local);
     private readonly HeldEntries _held = new(setup.Now);
+    private readonly GateTimer _commitTimer = new(ObjectTimer.Commit, CommitDelay, carryOut);
+    private readonly GateTimer _holdTimer = new(ObjectTimer.Hold, HoldTimerInterval, carryOut);
     private EntryReview? _review;
     private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
-    private bool _isRunning;   // True from the start of Run until no entry is ready, also while a task is awaited.
-    private bool _hasTakenHistory;
-    private bool _isCommitScheduled;
-    private bool _isHoldTimerArmed;
-    private bool _isClosed;
+    private Phase _phase;
+    private bool _hasUnreportedHistory;   // Entries were admitted without a check, and the preview has not been told yet.
+
+    private enum Phase
+    {
+        /// <summary>No entry is ready. The next input starts judging.</summary>
+        Idle,
+
+        /// <summary>Entries are being judged. An input that an effect causes meanwhile is only recorded.</summary>
+        Judging,
+
+        /// <summary>The driver resumes the judging after a task: the app's answer, or the turn of the object's other requests.</summary>
+        Suspended,
+
+        /// <summary>No entry is judged any more. The phase is final.</summary>
+        Closed,
+    }
 
     /// <summary>True if no entry awaits its verdict.</summary>
     public bool IsEmpty => _queue.IsEmpty;
@@ -67,7 +82,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
             var signature = entry.Payload is Literal.Map payload ? Target.Scope.VerifiedSignatures.Find(payload) : null;
             _queue.Add(new(entry, device, signature, admit));
         }
-        if (!_isRunning) Run();
+        RunIfIdle();
     }
 
     public void OnReceipt(ObjectProtocol.ShowReceipt receipt) => _history.AddReceipt(receipt.Device, receipt.Heads);
@@ -76,39 +91,48 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         _history.EndRequest(fetched.Peer, fetched.Headers);
         if (fetched.Headers is null) Postpone(fetched.Peer);
-        if (!_isRunning) Run();
+        RunIfIdle();
     }
 
     public void OnRecheck(ObjectProtocol.Recheck recheck)
     {
         var device = recheck.Device;
-        if (_isClosed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device))) return;
+        if (_phase == Phase.Closed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device))) return;
         if (!_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
-        if (!_isRunning) Run();
+        RunIfIdle();
     }
 
     public void OnHoldTimer()
     {
-        _isHoldTimerArmed = false;
-        if (_isClosed) return;
+        _holdTimer.OnFired();
+        if (_phase == Phase.Closed) return;
         foreach (var device in _held.FindExpired()) Postpone(device);
-        if (_held.IsWaiting) ArmHoldTimer();
-        if (!_isRunning) Run();
+        if (_held.IsWaiting) _holdTimer.Arm();
+        RunIfIdle();
     }
 
     public void OnCommitTimer()
     {
-        _isCommitScheduled = false;
+        _commitTimer.OnFired();
         commit();
     }
 
     /// <summary>Stops judging. The answer of a running check is ignored, because the object's next owner decides again.</summary>
-    public void Close() => _isClosed = true;
+    public void Close() => _phase = Phase.Closed;
+
+    private void RunIfIdle()
+    {
+        if (_phase == Phase.Idle) Run();
+    }
+
+    private void Resume()
+    {
+        if (_phase == Phase.Suspended) Run();
+    }
 
     private void Run()
     {
-        if (_isClosed) return;
-        _isRunning = true;
+        _phase = Phase.Judging;
         Task? awaited = null;
         try
         {
@@ -117,10 +141,10 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         }
         finally
         {
-            _isRunning = awaited is not null;
+            if (_phase != Phase.Closed) _phase = awaited is null ? Phase.Idle : Phase.Suspended;
         }
-        if (awaited is not null) carryOut(new ObjectEffect.Await(awaited, Run));
-        CommitOrSchedule();
+        if (awaited is not null) carryOut(new ObjectEffect.Await(awaited, Resume));
+        CommitOrSchedule(expectsMore: awaited is not null);
     }
 
     // Returns the task after which to go on, or null if no entry is ready.
@@ -129,7 +153,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         for (int count = 0; count < BatchEntriesMax; count++)
         {
             if (_review is not null && ContinueReview(_review) is { } answer) return answer;
-            if (_isClosed || _queue.Peek(IsWaitingFor) is not { } next) return null;
+            if (_phase == Phase.Closed || _queue.Peek(IsWaitingFor) is not { } next) return null;
             Judge(next);
         }
         return Task.CompletedTask;   // Let the object's other requests have a turn.
@@ -156,6 +180,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     private void StartReview(OfferedEntry offer, KeyId author)
     {
+        if (_review is not null) throw new UnreachableException("a check has begun before the previous one has ended");
         EndHistory();
         int mayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0;
         try
@@ -193,14 +218,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void Hold(OfferedEntry offer)
     {
         _held.Add(offer.Device);
-        ArmHoldTimer();
+        _holdTimer.Arm();
         check.OnHeld(offer.Device, offer.Entry.Hash);
-    }
-
-    private void ArmHoldTimer()
-    {
-        if (!_isHoldTimerArmed) carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Hold, HoldTimerInterval));
-        _isHoldTimerArmed = true;
     }
 
     private void AdmitApproved(OfferedEntry offer, KeyId author)
@@ -213,14 +232,14 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     private void AdmitHistory(OfferedEntry offer)
     {
-        _hasTakenHistory = true;
+        _hasUnreportedHistory = true;
         Finish(offer, offer.Admit);
     }
 
     private void EndHistory()
     {
-        if (_hasTakenHistory) check.Preview.AfterHistory(local, setup.Identity);
-        _hasTakenHistory = false;
+        if (_hasUnreportedHistory) check.Preview.AfterHistory(local, setup.Identity);
+        _hasUnreportedHistory = false;
     }
 
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
@@ -280,15 +299,11 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void Report(ObjectProtocol.Judged judged) => carryOut(new ObjectEffect.Gossip(judged, _sync));
 
     // Checks finish one by one. So while more are to come, approved entries wait a moment to share one flush.
-    private void CommitOrSchedule()
+    private void CommitOrSchedule(bool expectsMore)
     {
         if (!local.HasUnstored) return;
-        if (!_isRunning || local.Unstored.Count >= BatchEntriesMax) commit();
-        else if (!_isCommitScheduled)
-        {
-            _isCommitScheduled = true;
-            carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Commit, CommitDelay));
-        }
+        if (!expectsMore || local.Unstored.Count >= BatchEntriesMax) commit();
+        else _commitTimer.Arm();
     }
 
     private const int BatchEntriesMax = 512;

@@ -1,0 +1,188 @@
+using Hhs.Actors.Journal;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The step before an <see cref="ObjectMachine"/> takes an entry: it decides whether the object takes any, and whether they need a check.</summary>
+/// <remarks>
+/// <para>
+/// Inputs: entries from peers, and the requests of an app's server: receipts, rechecks and freezing.
+/// Outputs: admitted entries, and <see cref="ObjectEffect"/>s. If the server has a check for the object, the entries pass a <see cref="WriteGate"/>.
+/// </para>
+/// <para>
+/// Invariants: no entry from a peer passes while it is unknown whether the object has a check.
+/// A freeze is confirmed only when its mark and all earlier entries are stored.
+/// </para>
+/// <para>Threading: not thread-safe. Only the object's machine calls it.</para>
+/// </remarks>
+/// <param name="local">The object.</param>
+/// <param name="setup">The driver's settings and callbacks.</param>
+/// <param name="carryOut">Carries out each effect.</param>
+/// <param name="store">Has the admitted entries stored.</param>
+/// <param name="giveUp">Ends the wait for an object that will not arrive.</param>
+internal sealed class ObjectAdmission(
+    LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut, Action<ObjectEffect.Store> store, Action<Reject> giveUp)
+{
+    private readonly List<object> _pendingFreezes = [];
+    private bool _isCheckKnown;
+
+    /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
+    public string? ReadOnlyReason { get; set; }
+
+    /// <inheritdoc cref="ObjectMachine.IsFrozen"/>
+    public bool IsFrozen { get; set; }
+
+    /// <summary>True if the object is shutting down. It then takes no entries from peers, but still takes local writes.</summary>
+    public bool IsClosed { get; private set; }
+
+    /// <summary>The gate; null unless the object is known to have a check.</summary>
+    public WriteGate? Gate { get; private set; }
+
+    /// <summary>True if the object takes entries from peers.</summary>
+    public bool TakesEntries => ReadOnlyReason is null && !IsClosed && !IsFrozen;
+
+    /// <summary>The reason for refusing a local write, or null if the object takes it.</summary>
+    public Reject? WhyReadOnly
+    {
+        get
+        {
+            if (IsFrozen) return FrozenObjects.Refusal;
+            return ReadOnlyReason is null ? null : new Reject(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnlyReason}");
+        }
+    }
+
+    /// <summary>Admits, queues or postpones the entries that a peer has sent. See <see cref="ObjectMachine.Judge"/>.</summary>
+    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit, KeyId? sender)
+    {
+        // Send no result if the object is read-only or closed.
+        // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
+        if (!TakesEntries) return;
+        if (TryFindCheck() && Gate is null) JudgeUnchecked(offered, from, admit);
+        else if (Gate is not null && sender is { } device) Gate.Offer(offered, from, device, admit);
+        else carryOut(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
+    }
+
+    /// <summary>Handles a request of an app's server, or any request to a dropped object. Returns false for all other requests.</summary>
+    public bool TryHandle(object request, object caller)
+    {
+        switch (request)
+        {
+            case var any when IsFrozen && Replica.Log.Count == 0 && ObjectProtocol.IsRequest(any): RefuseAsDropped(caller); break;
+            case ObjectProtocol.Freeze: OnFreeze(caller); break;
+            case ObjectProtocol.ShowReceipt receipt: OnReceipt(receipt, caller); break;
+            case ObjectProtocol.Recheck recheck: OnRecheck(recheck, caller); break;
+            default: return false;
+        }
+        return true;
+    }
+
+    /// <summary>Handles a finished commit.</summary>
+    public void OnStored() => ConfirmFreezes();
+
+    public void Close()
+    {
+        IsClosed = true;
+        Gate?.Close();
+    }
+
+    public void RefusePendingFreezes(Reject why)
+    {
+        foreach (object caller in _pendingFreezes) Refuse(caller, why);
+        _pendingFreezes.Clear();
+    }
+
+    private Replica Replica => local.Replica;
+
+    private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
+    {
+        var judged = local.Judge(offered, admit);
+        if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
+        store(ObjectEffect.Store.AtOnce);
+    }
+
+    // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
+    private bool TryFindCheck()
+    {
+        if (_isCheckKnown || setup.Checks is null) return true;
+        if (Replica.Object is null) return false;
+        try
+        {
+            if (setup.Checks(Replica.Object, local.Journal, setup.Identity) is { } check)
+                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce));
+            _isCheckKnown = true;
+        }
+        catch (Exception failure)
+        {
+            carryOut(WriteGate.CannotCheck(failure.Message));
+        }
+        return _isCheckKnown;
+    }
+
+    private void OnReceipt(ObjectProtocol.ShowReceipt receipt, object caller)
+    {
+        if (!TakesEntries || !TryFindCheck())
+        {
+            Refuse(caller, new(RejectCode.Declined, "the object takes no entries now"));
+            return;
+        }
+        try
+        {
+            Gate?.OnReceipt(receipt);
+        }
+        catch (JournalException failure)
+        {
+            Refuse(caller, new(RejectCode.NotStored, failure.Message));
+            return;
+        }
+        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+    }
+
+    private void OnRecheck(ObjectProtocol.Recheck recheck, object caller)
+    {
+        Answer(caller, new ObjectProtocol.Applied(Replica.Id));
+        Gate?.OnRecheck(recheck);
+    }
+
+    private void OnFreeze(object caller)
+    {
+        // Writes stop even if storing the mark fails, because it may have been stored all the same.
+        IsFrozen = true;
+        Gate?.Close();
+        try
+        {
+            FrozenObjects.Add(local.Journal, Replica.Id);
+            // A node that has taken the object over before the mark was stored would go on writing.
+            setup.RequireOwnership?.Invoke();
+        }
+        catch (JournalException failure)
+        {
+            Refuse(caller, new(RejectCode.NotStored, failure.Message));
+            return;
+        }
+        if (Replica.Log.Count == 0) RefuseAsDropped(caller);
+        else _pendingFreezes.Add(caller);
+        store(ObjectEffect.Store.Later);
+        ConfirmFreezes();
+    }
+
+    private void ConfirmFreezes()
+    {
+        if (_pendingFreezes.Count == 0 || local.Durable.Count < Replica.Log.Count) return;
+        object[] callers = [.. _pendingFreezes];
+        _pendingFreezes.Clear();
+        foreach (object caller in callers) Answer(caller, local.Status);
+    }
+
+    private void RefuseAsDropped(object caller)
+    {
+        Refuse(caller, FrozenObjects.Refusal);
+        giveUp(FrozenObjects.Refusal);
+    }
+
+    private void Answer(object to, object message) => carryOut(new ObjectEffect.Answer(to, message));
+
+    private void Refuse(object to, Reject why) => Answer(to, new ObjectProtocol.Refused(why));
+}
