@@ -35,7 +35,7 @@ internal static class LoginCalls
     /// <summary>Streams the sync state of all collections together.</summary>
     public static async IAsyncEnumerable<Literal> StoreStatesAsync(LoopPeer peer, [EnumeratorCancellation] CancellationToken cancel)
     {
-        await foreach (var state in peer.Login.States.Store.StatesAsync(cancel).ConfigureAwait(false))
+        await foreach (var state in peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
         {
             var rejected = state.Rejected.SelectMany(each => each.Value.Select(write => ToJson(write).With("name", each.Key)));
             yield return Literal.Map.Of(
@@ -80,7 +80,7 @@ internal static class LoginCalls
 
     private static void Dismiss(LoopPeer peer, string? name)
     {
-        if (name is null) peer.Login.States.Store.DismissAll();
+        if (name is null) peer.Login.StoreStates.DismissAll();
         else if (peer.Login.Find(name)?.Id is { } id) peer.Login.Dismiss(id);
     }
 

@@ -116,7 +116,7 @@ public sealed class ForgottenGrantTests : IDisposable
     private async Task<UserDevice> ConnectDeniedAsync(TeamServer server)
     {
         var tina = await UserDevice.LogInAsync(server, "tina", _journal);
-        await Eventually.Holds(() => tina.Peer.Loop.GetAsync(() => tina.Peer.Login.Find(Board) is not { IsAnswered: false }), "the server has answered");
+        await Eventually.Holds(() => tina.Peer.Loop.GetAsync(() => tina.Peer.Login.Find(Board) is not { Answer.IsReceived: false }), "the server has answered");
         await tina.WhenAsync(state => state is { Access: Access.None, Unsaved: > 0, Trouble: { } why } && why.Contains("restored", StringComparison.Ordinal));
         return tina;
     }

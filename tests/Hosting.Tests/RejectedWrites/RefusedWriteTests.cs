@@ -138,8 +138,8 @@ public sealed class RefusedWriteTests
         await ann.Peer.Loop.InvokeAsync(() =>
         {
             var collection = ann.Peer.Login.Find(Map)!;
-            collection.State = beforeWrite;
-            collection.Replayer.Add(new(Map, ann.Peer.Replicas.GetOrOpen(ann.IdOf(Map)).Local!.Replica.Log.Frontier[0], "", "No.", More: false));
+            collection.Published.TryFinishRefresh(collection.Published.BeginRefresh(), new(beforeWrite.Access, beforeWrite.Unsaved), isCurrent: true);
+            ann.Peer.Login.Replayers.Of(collection).Add(new(Map, ann.Peer.Replicas.GetOrOpen(ann.IdOf(Map)).Local!.Replica.Log.Frontier[0], "", "No.", More: false));
             ann.Peer.Login.States.ReplayAndRefresh(collection);
             Assert.False(collection.State is { Unsaved: 0, Refused: [] });
         });

@@ -8,7 +8,7 @@ namespace Hhs.Peer.Login;
 /// A mark expires with any change of the log, the access or the keys. A collection without a valid mark is loaded as soon as its state is needed.
 /// So a mark that a crash has prevented costs one load, and never hides a write. Use the class on the event loop.
 /// </remarks>
-internal sealed class CleanCopies(LoginClient login, OpenObjects objects)
+internal sealed class CleanCopies(CollectionTable collections, ServerLink link, SyncStateTracker states, OpenObjects objects)
 {
     private readonly HashSet<ServerCollection> _changed = [];
 
@@ -29,17 +29,17 @@ internal sealed class CleanCopies(LoginClient login, OpenObjects objects)
     /// <summary>Prepares the unloading of an object. Returns false if it is a collection that has to stay loaded.</summary>
     public bool TryRelease(ContentHash id)
     {
-        if (!login.Collections.TryGetValue(id, out var collection)) return true;
-        if (login.States.IsRefreshing(collection) || !TryMark(collection)) return false;
-        login.States.OnUnloading(collection);
+        if (!collections.ById.TryGetValue(id, out var collection)) return true;
+        if (states.IsRefreshing(collection) || !TryMark(collection)) return false;
+        states.OnUnloading(collection);
         return true;
     }
 
     private bool TryMark(ServerCollection collection)
     {
-        if (login.IsSignedOut || collection is not { IsRemoved: false, IncomingId: null, Keys.ReplacedCount: 0 }) return false;
-        if (objects.FindOpen(collection.Id!.Value) is not { } driver || !login.States.IsDownloaded(collection)) return false;
-        if (login.States.ComputeState(collection) is not { Unsaved: 0, Rejected: [], Refused: [] } state) return false;
+        if (link.IsSignedOut || collection is not { IsRemoved: false, IsMoving: false, Keys.ReplacedCount: 0 }) return false;
+        if (objects.FindOpen(collection.Id!.Value) is not { } driver || !states.IsDownloaded(collection)) return false;
+        if (states.ComputeState(collection) is not { IsAllSaved: true, HasRejected: false } state) return false;
         return state.Access == collection.Access && collection.Tally.RejectedFiles.Count == 0 && collection.TryMarkClean(driver);
     }
 

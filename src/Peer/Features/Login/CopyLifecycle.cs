@@ -9,65 +9,49 @@ namespace Hhs.Peer.Login;
 
 /// <summary>Decides from the server's answers which object is the device's copy of a collection, and when that copy is moved or erased.</summary>
 /// <remarks>The methods run on the event loop, and return the store's error or null. After an error, the server's later messages must not be used.</remarks>
-internal sealed class CopyLifecycle
+internal sealed class CopyLifecycle(
+    CollectionTable collections, ServerLink link, OpenObjects objects, GenerationMover mover, CopyEraser eraser, Scrubber scrubber)
 {
-    private readonly LoginClient _login;
-    private readonly OpenObjects _objects;
-
-    public CopyLifecycle(LoginClient login, OpenObjects objects, AttachmentManager attachments)
-    {
-        (_login, _objects) = (login, objects);
-        Scrubber = new(objects, attachments, login.RefreshStates);
-        Eraser = new(objects, login.Connections, Scrubber);
-        Mover = new(login, objects, Eraser);
-    }
-
-    public Scrubber Scrubber { get; }
-
-    public CopyEraser Eraser { get; }
-
-    public GenerationMover Mover { get; }
+    /// <summary>Raised when a collection has left the device.</summary>
+    public event Action<ServerCollection>? Removed;
 
     /// <summary>Finishes the deletions of an earlier run. An erased collection loses its name too, once it has no rejected writes or unsent files.</summary>
     public void Start()
     {
-        var erased = _login.Collections.Values.Where(collection => collection is { IsGone: true, Refused.All: [], MissingFiles.Count: 0 });
-        foreach (var collection in erased.ToList())
-        {
-            if (_login.Remove(collection) is null) _login.States.OnRemoved(collection);
-        }
-        foreach (var collection in _login.Collections.Values.Where(collection => collection.IsGone || collection.Generation > 0))
-            collection.ScrubNumber = Scrubber.NextRun;
-        Scrubber.Start();
+        var erased = collections.ById.Values.Where(collection => collection is { IsGone: true, Refused.All: [], MissingFiles.Count: 0 });
+        foreach (var collection in erased.ToList()) Remove(collection);
+        foreach (var collection in collections.ById.Values.Where(collection => collection.IsGone || collection.Generation > 0))
+            collection.AwaitScrub(scrubber.NextRun);
+        scrubber.Start();
     }
 
     /// <summary>Returns whether a collection is moving, or whether its erased data may still be in the store's files.</summary>
-    public bool IsChanging(ServerCollection collection) => collection.IncomingId is not null || Scrubber.IsPending(collection.ScrubNumber);
+    public bool IsChanging(ServerCollection collection) => collection.IsMoving || scrubber.IsPending(collection.ScrubNumber);
 
     /// <summary>Takes over the server's report for a user who has lost all access. It precedes a wipe, which then rejects only the other writes.</summary>
     public void OnSaved(ServerCollection collection, LoginMessage.Saved report)
     {
         if (collection.Id is not { } id) return;
-        collection.HasFinalReport = true;
-        if (!collection.IsUnloadedAndClean && _objects.Find(id)?.Local?.Replica.Log is { } log)
+        collection.Answer.OnFinalReport();
+        if (!collection.IsUnloadedAndClean && objects.Find(id)?.Local?.Replica.Log is { } log)
             collection.UpdateSaved(Position.Of([.. collection.Saved.Union(report.Heads).Where(log.Contains)]), log);
 
-        var records = new AttachmentRecords(_objects.Journal);
+        var records = new AttachmentRecords(objects.Journal);
         var held = report.MissingFiles.Select(records.Find).OfType<AttachmentRecord>().Where(record => record.IsComplete).ToList();
         // The server may fetch only a file of one of its collections, and no scan can find the reference after a wipe.
         foreach (var record in held.Where(record => !record.Referrers.Contains(id)))
             OpenObjects.TryStore(() => records.Put(record with { Referrers = [.. record.Referrers, id] }));
         collection.MissingFiles.IsPartial = report.MissingFiles.Count == LoginMessage.Saved.FilesMax;
-        Eraser.SetMissingFiles(collection, held.ConvertAll(record => record.Id));
+        eraser.SetMissingFiles(collection, held.ConvertAll(record => record.Id));
         collection.Save();
     }
 
     public Reject? OnGone(LoginMessage.Gone gone)
     {
-        foreach (var collection in _login.Collections.Values.Where(collection => gone.Name.Length == 0 || gone.Name == collection.Name).ToList())
+        foreach (var collection in collections.ById.Values.Where(collection => gone.Name.Length == 0 || gone.Name == collection.Name).ToList())
         {
-            if ((Mover.Cancel(collection) ?? Eraser.Wipe(collection, gone.Why)) is { } error) return error;
-            collection.IsAnswered = false;
+            if ((mover.Cancel(collection) ?? eraser.Wipe(collection, gone.Why)) is { } error) return error;
+            collection.Answer.Outdate();
         }
         return null;
     }
@@ -76,52 +60,55 @@ internal sealed class CopyLifecycle
     public Reject? OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
         // Without a report, the server needs no file any more, for example because the collection was deleted.
-        if (opened.Access != Access.None) collection.HasFinalReport = false;
-        else if (!collection.HasFinalReport) Eraser.SetMissingFiles(collection, null);
-        (var announced, collection.AnnouncedMove) = (collection.AnnouncedMove, null);
-        if (opened.Objects is not [var id, ..]) return Mover.Cancel(collection);
+        if (opened.Access == Access.None && !collection.Answer.HasFinalReport) eraser.SetMissingFiles(collection, null);
+        var announced = collection.Answer.TakeAnnouncedMove();
+        if (opened.Objects is not [var id, ..]) return mover.Cancel(collection);
         var move = announced?.Id == id ? announced : null;
         if (collection.IsGone) move ??= new(collection.Name, 0, id, Position.Empty);
         bool mustMove = move is not null && id != collection.Id && collection.IsNamed;
         // The message may have crossed the report of an earlier move. Heads of another generation would replay saved writes.
         if (mustMove && !collection.IsGone && move!.From != collection.Generation)
         {
-            collection.IsAnswered = false;
-            _login.RequestOpen(collection);
+            collection.Answer.Outdate();
+            link.RequestOpen(collection);
             return null;
         }
-        bool hadNoCopy = collection.Id is null || collection.IsGone;
+        bool hadNoCopy = collection.Phase == CopyPhase.Requested || collection.IsGone;
         var error = id == collection.Id ? null : OpenObjects.TryStore(() => RestrictToServer(opened));
-        if (mustMove) error ??= Mover.Begin(collection, move!);
+        if (mustMove) error ??= mover.Begin(collection, move!);
         else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
         if (error is not null) return error;
-        collection.OpenedObjects = opened.Objects;
-        foreach (var objectId in opened.Objects.Where(objectId => _objects.Unloaded.Find(objectId) is null)) _objects.Request(objectId);
+        collection.OnSyncing(opened.Objects);
+        foreach (var objectId in opened.Objects.Where(objectId => objects.Unloaded.Find(objectId) is null)) objects.Request(objectId);
         // A request without a copy names no former keys. The server needs them for the heads of a later move.
-        if (hadNoCopy && !mustMove && collection.Keys.Ids.Count > 1) _login.RequestOpen(collection);
+        if (hadNoCopy && !mustMove && collection.Keys.Ids.Count > 1) link.RequestOpen(collection);
+        return null;
+    }
+
+    /// <summary>Deletes a collection from this device.</summary>
+    public Reject? Remove(ServerCollection collection)
+    {
+        if ((mover.Cancel(collection) ?? eraser.Remove(collection)) is { } error) return error;
+        collections.Remove(collection);
+        Removed?.Invoke(collection);
         return null;
     }
 
     private void RestrictToServer(LoginMessage.Opened opened)
     {
-        foreach (var id in opened.Objects) _objects.AllowLists.Set(id, [_login.Owner!.Server]);
+        foreach (var id in opened.Objects) objects.AllowLists.Set(id, [link.Server]);
     }
 
     // Takes the server's object as the copy without a replay, because it is the same object, or the first one that the app gets.
     private Reject? Adopt(ServerCollection collection, LoginMessage.Opened opened, LoginMessage.Moved? move)
     {
-        if (Mover.Cancel(collection) is { } error) return error;
+        if (mover.Cancel(collection) is { } error) return error;
         var (oldId, id, wasGone) = (collection.Id, opened.Objects[0], collection.IsGone);
-        if (move is not null && oldId is { } unfinished && unfinished != id && Eraser.Discard(unfinished) is { } notDiscarded) return notDiscarded;
-        (collection.Kind, collection.IsGone, collection.Generation) = (opened.Kind, false, move?.Generation ?? collection.Generation);
-        if (id != oldId)
-        {
-            collection.Id = id;
-            _login.OnIdChanged(collection, move is null ? null : oldId);
-        }
+        if (move is not null && oldId is { } unfinished && unfinished != id && eraser.Discard(unfinished) is { } notDiscarded) return notDiscarded;
+        collection.Adopt(id, opened.Kind, move?.Generation ?? collection.Generation);
+        if (id != oldId) collections.OnIdChanged(collection, move is null ? null : oldId);
         if (collection.Save() is not { } unsaved || (move is null && id == oldId)) return null;
-        // A collection that the store still knows as erased would be removed at the next start, so it must take no writes.
-        if (wasGone) (collection.IsGone, collection.Access) = (true, Access.None);
+        if (wasGone) collection.RevertToErased();
         return unsaved;
     }
 }

@@ -10,7 +10,7 @@ using Hhs.Peer.Objects;
 namespace Hhs.Peer.Login;
 
 /// <summary>Finds data that may exist only on this device, before a sign-out deletes the store or a collection is deleted.</summary>
-internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker, OpenObjects objects, Device device)
+internal sealed class DataLossCheck(CollectionTable table, ServerLink link, SyncStateTracker tracker, OpenObjects objects, Device device)
 {
     /// <summary>
     /// Checks that deleting the store would lose no data, and then runs the action.
@@ -48,7 +48,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
                 objects.Commit();
                 if ((loss = finishCheck()) is null) action();
             }).ConfigureAwait(false);
-            if (loss is null || !login.IsConnected || Loop.Now >= deadline) return loss;
+            if (loss is null || !link.IsConnected || Loop.Now >= deadline) return loss;
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
         var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
-            .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)))
+            .GetAsync(() => (OtherObjects(), table.ById.ToDictionary(item => item.Key, item => item.Value.Tally.RejectedFiles)))
             .ConfigureAwait(false);
         var lastCopy = await FindLastCopyAsync(others.Select(other => other.Id)).ConfigureAwait(false);
         int sharedFiles = await device.Attachments.CountSharedLocalOnlyAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
@@ -89,7 +89,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
     // Checks the server's collections: all of them for a sign-out, or a single collection before it is deleted.
     private async Task<Func<string?>> CheckCollectionsAsync(ContentHash? only)
     {
-        var collections = login.Collections.Values
+        var collections = table.ById.Values
             .Where(collection => only is null || (collection.Id == only && Journal.Contains(only.Value, only.Value)));
         var (files, serverHadAnswered) = await Loop.GetAsync(() =>
         {
@@ -101,13 +101,13 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
         return () =>
         {
-            if (collections.FirstOrDefault(collection => collection.MayBeOnlyCopy) is { } copy) return $"'{copy.Name}': {LoginClient.OnlyCopy}";
+            if (collections.FirstOrDefault(collection => collection.MayBeOnlyCopy) is { } copy) return $"'{copy.Name}': {ServerCollection.OnlyCopy}";
             var states = collections.Select(collection => (collection.Name, State: tracker.ComputeState(collection))).ToList();
-            int unsaved = unsavedFiles + states.Sum(item => item.State?.Unsaved ?? 0);
+            int unsaved = unsavedFiles + states.Sum(item => item.State?.ReportedUnsaved ?? 0);
             if (unsaved > 0) return $"the server has not saved {unsaved} of your changes and files yet: connect first";
-            if (states.Find(item => item.State is { Rejected.Count: > 0 } or { Refused.Count: > 0 }).Name is { } name)
+            if (states.Find(item => item.State is { HasRejected: true }).Name is { } name)
                 return $"'{name}' has rejected changes: dismiss them first";
-            bool isOtherServer = login.Failure?.Status == SyncStatus.OtherServer && (only is null || states.Count > 0);
+            bool isOtherServer = link.Failure?.Status == SyncStatus.OtherServer && (only is null || states.Count > 0);
             return !serverHadAnswered || collections.Any(IsAwaitingServer) || isOtherServer ? "the server has not saved your data yet: connect first" : null;
         };
     }
@@ -115,7 +115,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
     // Returns true if the server has not yet reported, on the current connection, which of this device's writes it has.
     // A report from an earlier connection is not enough, because the server may have been restored from a backup since.
     private bool IsAwaitingServer(ServerCollection collection) =>
-        login.IsConnected && collection is { MayHaveWritten: true, Error: null } && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
+        link.IsConnected && collection is { MayHaveWritten: true, Answer.Error: null }
+        && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
 
     // Returns the objects that the app's server does not store: local, encrypted and invited objects.
     // Attachments are skipped, because they are checked together with the objects that use them.
@@ -133,9 +134,9 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     // Returns true if the object is a server-hosted collection, or the permissions object of such a collection.
     // A permissions object has no local name, so it is recognized by having the server's key in its allow list.
-    private bool IsOfServer(ContentHash id) => login.Collections.ContainsKey(id)
-        || (login.Owner is not null && Journal.TryGetSetting(StoreKeys.Audience + id, out var text)
-            && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(login.Owner.Server));
+    private bool IsOfServer(ContentHash id) => table.ById.ContainsKey(id)
+        || (link.Owner is not null && Journal.TryGetSetting(StoreKeys.Audience + id, out var text)
+            && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(link.Server));
 
     private string NameOf(ContentHash id) =>
         new LocalNames(Journal).All.FirstOrDefault(item => item.Id == id).Name is { } name ? $"'{name}'" : $"object {id}";

@@ -18,7 +18,7 @@ namespace Hhs.Peer.Login;
 /// </para>
 /// <para>All state belongs to the event loop. Only the asynchronous methods may be called on other threads.</para>
 /// </remarks>
-internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
+internal sealed class KeptCollections(CollectionTable collections, ServerLink link, OpenObjects objects, SyncStateTracker states, CollectionCloser closer)
 {
     private readonly Dictionary<string, KeptFamily> _families = KeptFamily.ReadAll(objects.Journal).ToDictionary(family => family.Name);
     // The following fields describe the current connection.
@@ -54,11 +54,11 @@ internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
     {
         if (_families.TryGetValue(family, out var kept))
         {
-            var open = kept.Listed.Concat(kept.Leaving).Order(StringComparer.Ordinal).Select(login.Find).OfType<ServerCollection>();
-            var ready = open.Where(login.States.IsDownloaded).Select(collection => new KeptName(collection.Name, collection.Id!.Value, collection.Kind));
+            var open = kept.Listed.Concat(kept.Leaving).Order(StringComparer.Ordinal).Select(collections.Find).OfType<ServerCollection>();
+            var ready = open.Where(states.IsDownloaded).Select(collection => new KeptName(collection.Name, collection.Id!.Value, collection.Kind));
             return new([.. ready], kept.Listed.Count(IsLoading));
         }
-        string? reason = _served?.Contains(family) == false ? NoList : login.WhyUnreachable ?? _awaited.GetValueOrDefault(family);
+        string? reason = _served?.Contains(family) == false ? NoList : link.WhyUnreachable ?? _awaited.GetValueOrDefault(family);
         return reason is null ? null : throw new HhsException(new(RejectCode.Declined, $"'{Reject.Excerpt(family)}' cannot be opened: {reason}"));
     }
 
@@ -85,27 +85,27 @@ internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
     {
         string name = collection.Name;
         if (_families.Values.Any(family => family.Leaving.Contains(name)) && _toClose.Add(name)) PostUpdate();
-        if (collection is { Error: not null, Id: null } && IsListed(name)) ScheduleRetry();
+        if (collection is { Phase: CopyPhase.Requested, Answer.Error: not null } && IsListed(name)) ScheduleRetry();
         if (!_opening.Contains(name)) return;
-        bool isUnderWay = login.Find(name) == collection && collection.Error is null && IsLoading(name);
+        bool isUnderWay = collections.IsOpen(collection) && collection.Answer.Error is null && IsLoading(name);
         if (!isUnderWay && _opening.Remove(name)) PostUpdate();
     }
 
-    private StateSignals Signals => login.States.Signals;
+    private StateSignals Signals => states.Signals;
 
     // A stored list no longer binds the device if the server has stopped sending it.
     private IEnumerable<KeptFamily> Active => _families.Values.Where(family => _served?.Contains(family.Name) != false);
 
     private IEnumerable<string> Listed => Active.SelectMany(family => family.Listed);
 
-    private bool IsLoading(string name) => login.Find(name) switch
+    private bool IsLoading(string name) => collections.Find(name) switch
     {
         null => true,
-        { IsAnswered: true, Access: Access.None } => false,
-        var collection => !login.States.IsDownloaded(collection),
+        { Answer.IsReceived: true, Access: Access.None } => false,
+        var collection => !states.IsDownloaded(collection),
     };
 
-    private string? TroubleOf(string name) => login.Find(name)?.Error is { } error ? $"'{name}': {error}" : null;
+    private string? TroubleOf(string name) => collections.Find(name)?.Answer.Error is { } error ? $"'{name}': {error}" : null;
 
     private void Reset(IReadOnlyList<string>? served)
     {
@@ -145,7 +145,7 @@ internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
     }
 
     // The login client repeats the request by itself once a collection has an id.
-    private bool NeedsRequest(string name) => login.Find(name) is null or { Id: null, Error: not null };
+    private bool NeedsRequest(string name) => collections.Find(name) is null or { Phase: CopyPhase.Requested, Answer.Error: not null };
 
     private void ScheduleRetry()
     {
@@ -169,12 +169,12 @@ internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
     private void Update()
     {
         _isUpdatePosted = false;
-        if (!login.IsConnected || login.IsSignedOut) return;
+        if (!link.IsConnected || link.IsSignedOut) return;
         foreach (var family in Active.Where(family => !_awaited.ContainsKey(family.Name))) CloseLeaving(family);
         _toClose.Clear();
         while (_opening.Count < OpeningMax && _toOpen.TryDequeue(out string? name))
         {
-            if (NeedsRequest(name) && _opening.Add(name)) login.RequestOpen(login.GetOrAdd(name));
+            if (NeedsRequest(name) && _opening.Add(name)) link.RequestOpen(collections.GetOrAdd(name));
         }
         Signals.SignalStore();
     }
@@ -188,9 +188,9 @@ internal sealed class KeptCollections(LoginClient login, OpenObjects objects)
 
     private bool TryClose(string name)
     {
-        if (login.Find(name) is not { } collection) return true;
-        bool isDue = !login.States.IsDownloaded(collection) || login.States.CurrentStateOf(collection) is { Status: SyncStatus.Online };
-        return isDue && login.Closer.TryClose(collection) is null;
+        if (collections.Find(name) is not { } collection) return true;
+        bool isDue = !states.IsDownloaded(collection) || states.CurrentStateOf(collection) is { Status: SyncStatus.Online };
+        return isDue && closer.TryClose(collection) is null;
     }
 
     private const string NoList = "the server has no list for this family: add Keep to its registration";

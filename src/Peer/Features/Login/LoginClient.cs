@@ -33,7 +33,8 @@ namespace Hhs.Peer.Login;
 /// After a sign-out, all writes are refused.
 /// </para>
 /// <para>
-/// <see cref="ServerCollection"/> holds the state of one collection, and <see cref="SyncStateTracker"/> computes its sync state.
+/// <see cref="ServerLink"/> holds the state of the login, and <see cref="CollectionTable"/> holds a <see cref="ServerCollection"/> for each name.
+/// <see cref="CopyLifecycle"/> takes a copy through its phases, and <see cref="SyncStateTracker"/> computes its sync state.
 /// <see cref="Replayer"/> handles refused writes and retired keys. <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
@@ -41,44 +42,44 @@ internal sealed class LoginClient
 {
     private readonly OpenObjects _objects;
     private readonly Connections _connections;
+    private readonly CollectionTable _collections;
+    private readonly ServerLink _link;
+    private readonly Scrubber _scrubber;
+    private readonly GenerationMover _mover;
     private readonly SyncStateTracker _states;
     private readonly DataLossCheck _lossCheck;
-    private readonly Dictionary<string, ServerCollection> _byName = new(StringComparer.Ordinal);
-    private readonly Dictionary<ContentHash, ServerCollection> _byId = [];
-    private LoginMessage.Welcome? _owner;
     private PeerAddress? _address;
-    // The socket to the server. It is null until the server has confirmed that the logged-in user is the owner of this store.
-    private LoginFrames? _socket;
-    private (SyncStatus Status, string Why)? _failure;
-    private bool _isSignedOut, _isRevoked, _isServerCurrent;
 
     public LoginClient(OpenObjects objects, Connections connections, Device device)
     {
         (_objects, _connections) = (objects, connections);
-        _states = new(this, objects, device);
-        _lossCheck = new(this, _states, objects, device);
-        (Closer, Kept, Clean) = (new(this, objects), new(this, objects), new(this, objects));
+        _collections = new(objects);
+        Replayers = new(objects, connections);
+        _link = new(objects, connections, Replayers);
+        _scrubber = new(objects, device.Attachments, RefreshStates);
+        var eraser = new CopyEraser(objects, connections, _scrubber);
+        _mover = new(_collections, _link, objects, connections, eraser, _scrubber);
+        Copies = new(_collections, _link, objects, _mover, eraser, _scrubber);
+        _states = new(_collections, _link, objects, device, Replayers, Copies, eraser);
+        _lossCheck = new(_collections, _link, _states, objects, device);
+        Closer = new(_collections, _link, objects, _states, Copies, IsKept);
+        Kept = new(_collections, _link, objects, _states, Closer);
+        Clean = new(_collections, _link, _states, objects);
+        StoreStates = new(_collections, _states, Kept);
+        Order = new(_link, new(_collections, _states, objects), Loop);
         Schemas = new(objects.Journal);
-        objects.Loading.TryRelease = Clean.TryRelease;
-        (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
-        objects.BeforeUndo = RecordUndo;
-        Copies = new(this, objects, device.Attachments);
-        objects.OnSyncActivity += Copies.Mover.OnSyncActivity;
-        Order = new(this, objects);
-        objects.OnSyncActivity += Order.OnSyncActivity;
+        Subscribe();
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
-        objects.TryHoldRequest = (id, submit) => _byId.TryGetValue(id, out var collection) && collection.Replayer.TryHold(submit);
-        foreach (var stored in ServerCollection.ReadAll(objects, connections)) _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
-        if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
-            _owner = welcome as LoginMessage.Welcome;
         Loop.Post(Copies.Start);
     }
 
     public CopyLifecycle Copies { get; }
 
-    public Connections Connections => _connections;
+    public Replayers Replayers { get; }
 
     public SyncStateTracker States => _states;
+
+    public StoreStateTracker StoreStates { get; }
 
     public KeptCollections Kept { get; }
 
@@ -91,39 +92,25 @@ internal sealed class LoginClient
     public StoredSchemas Schemas { get; }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
-    public IEnumerable<string> OpenedNames => _byId.Values.Select(collection => collection.Name);
+    public IEnumerable<string> OpenedNames => Collections.Values.Select(collection => collection.Name);
 
     /// <summary>Whether the server has been added to the peers that this device stays connected to.</summary>
     public bool IsDialling => _address is not null;
 
     /// <summary>The reason why the device cannot sync with the server; null if no reason is known. Any thread may read it.</summary>
-    public string? Error { get; private set; }
+    public string? Error => _link.Failure?.Why;
 
     /// <summary>Called each time the server reports the logged-in user. The argument is true if the store belongs to that user.</summary>
     public Action<bool>? UserReported { get; set; }
 
-    /// <summary>
-    /// Whether the user has signed out, so that the store must be deleted. It becomes true once the sign-out's check for data loss has passed.
-    /// </summary>
-    public bool IsSignedOut => _isSignedOut;
+    /// <inheritdoc cref="ServerLink.IsSignedOut"/>
+    public bool IsSignedOut => _link.IsSignedOut;
 
-    /// <summary>Whether a socket to the server is open, and the server has confirmed on it that the store's owner is logged in.</summary>
-    public bool IsConnected => _socket is not null;
-
-    /// <summary>The reason why no answer of the server can be expected now; null while connected or connecting.</summary>
-    public string? WhyUnreachable => !_connections.IsOnline ? "you are offline" : _socket is null ? _failure?.Why : null;
-
-    /// <summary>Whether the server has revoked the login. It becomes false again when the server next answers a request to open a collection.</summary>
-    public bool IsRevoked => _isRevoked;
-
-    /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
-    public LoginMessage.Welcome? Owner => _owner;
-
-    /// <summary>The status and the reason of the last failure to connect or log in; null if there is none.</summary>
-    public (SyncStatus Status, string Why)? Failure => _failure;
+    /// <inheritdoc cref="ServerLink.WhyUnreachable"/>
+    public string? WhyUnreachable => _link.WhyUnreachable;
 
     /// <summary>The collections of the server whose ids are known.</summary>
-    public IReadOnlyDictionary<ContentHash, ServerCollection> Collections => _byId;
+    public IReadOnlyDictionary<ContentHash, ServerCollection> Collections => _collections.ById;
 
     // The following methods manage the connection to the server.
 
@@ -132,11 +119,13 @@ internal sealed class LoginClient
     /// <param name="welcome">The user and the key that the server has just reported; null if the request failed.</param>
     public void Start(Uri address, LoginMessage.Welcome? welcome)
     {
-        if (_owner is null && welcome is not null) Journal.PutSetting(OwnerKey, welcome.ToBytes());
-        _owner ??= welcome;
-        if (welcome is null) _failure ??= (SyncStatus.Offline, "the server cannot be reached");
-        else if (CheckOwner(welcome)) _failure = null;
-        if (_owner is not null) _connections.Add(_address = new(_owner.Server.Hash, address));
+        if (welcome is not null)
+        {
+            _link.ClaimStore(welcome);
+            if (CheckOwner(welcome)) _link.OnLoginConfirmed();
+        }
+        else if (_link.Failure is null) _link.OnFailure(SyncStatus.Offline, "the server cannot be reached");
+        if (_link.Owner is not null) _connections.Add(_address = new(_link.Server.Hash, address));
         if (welcome is not null) _connections.DialNow();
         RefreshStates();
     }
@@ -145,7 +134,7 @@ internal sealed class LoginClient
     public void Expire(string why = "your login has expired: log in again") => ReportFailure(SyncStatus.Expired, why);
 
     /// <summary>Closes the socket, so that the next connection uses the newest login.</summary>
-    public void Reconnect() => _socket?.Close("there is a new login");
+    public void Reconnect() => _link.Socket?.Close("there is a new login");
 
     /// <summary>Opens a connection with <paramref name="connect"/>. A connection to the server is wrapped, so that it also carries login messages.</summary>
     public async Task<IFrameTransport> ConnectAsync(Connect connect, Uri address)
@@ -161,7 +150,7 @@ internal sealed class LoginClient
             // Record the network error, unless a login failure is already recorded. A login failure stays as the reported reason.
             Loop.Post(() =>
             {
-                bool isLoginRefused = _failure is { Status: not SyncStatus.Offline };
+                bool isLoginRefused = _link.Failure is { Status: not SyncStatus.Offline };
                 if (!isLoginRefused) ReportFailure(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
             });
             throw;
@@ -174,27 +163,23 @@ internal sealed class LoginClient
     /// </summary>
     public bool CheckOwner(LoginMessage.Welcome welcome)
     {
-        UserReported?.Invoke(welcome.User == _owner!.User);
-        if (welcome.Server != _owner!.Server)
+        UserReported?.Invoke(welcome.User == _link.Owner!.User);
+        if (welcome.Server != _link.Server)
             ReportFailure(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
-        else if (welcome.User != _owner.User)
+        else if (welcome.User != _link.Owner!.User)
             Expire("another user is logged in");
-        return welcome == _owner;
+        return welcome == _link.Owner;
     }
 
     /// <summary>Records the reason why the device cannot sync with the server.</summary>
     public void ReportFailure(SyncStatus status, string why)
     {
-        _failure = (status, why);
+        _link.OnFailure(status, why);
         RefreshStates();
     }
 
-    /// <summary>Publishes the current error, and schedules a refresh of all sync states.</summary>
-    public void RefreshStates()
-    {
-        Error = _failure?.Why;
-        _states.RefreshAll();
-    }
+    /// <summary>Schedules a refresh of all sync states.</summary>
+    public void RefreshStates() => _states.RefreshAll();
 
     // The following methods open the server's collections and track their state.
 
@@ -221,33 +206,17 @@ internal sealed class LoginClient
         return (collection.Id!.Value, collection.Kind);
     }
 
-    /// <summary>Returns the collection with a name, or null if it is not open.</summary>
-    public ServerCollection? Find(string name) => _byName.GetValueOrDefault(name);
+    /// <inheritdoc cref="CollectionTable.Find"/>
+    public ServerCollection? Find(string name) => _collections.Find(name);
 
-    /// <summary>Returns the collection with a valid name. A new one is not requested from the server yet.</summary>
-    public ServerCollection GetOrAdd(string name) => Find(name) ?? (_byName[name] = new(name, _objects, _connections));
+    /// <inheritdoc cref="CollectionTable.GetOrAdd"/>
+    public ServerCollection GetOrAdd(string name) => _collections.GetOrAdd(name);
 
-    /// <summary>Deletes a collection from this device. Returns the error, or null on success.</summary>
-    public Reject? Remove(ServerCollection collection)
-    {
-        if ((Copies.Mover.Cancel(collection) ?? Copies.Eraser.Remove(collection)) is { } error) return error;
-        if (collection.Id is { } id) _byId.Remove(id);
-        _byName.Remove(collection.Name);
-        return null;
-    }
+    /// <inheritdoc cref="ServerLink.RequestOpen"/>
+    public void RequestOpen(ServerCollection collection) => _link.RequestOpen(collection);
 
-    /// <summary>Registers a collection under its new id. <paramref name="dropped"/> is its former object, if that has left the store.</summary>
-    public void OnIdChanged(ServerCollection collection, ContentHash? dropped)
-    {
-        if (dropped is { } oldId) _byId.Remove(oldId);
-        _byId[collection.Id!.Value] = collection;
-    }
-
-    /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
-    public void Send(LoginMessage message)
-    {
-        if (_isServerCurrent) _socket?.Send(message);
-    }
+    /// <inheritdoc cref="ServerLink.Send"/>
+    public void Send(LoginMessage message) => _link.Send(message);
 
     /// <inheritdoc cref="SyncStateTracker.StatesAsync"/>
     public IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, CancellationToken cancel) => _states.StatesAsync(id, cancel);
@@ -262,13 +231,9 @@ internal sealed class LoginClient
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
     {
-        await _lossCheck.RunIfNoLossAsync(lose, () =>
-        {
-            _isSignedOut = true;
-            _socket?.Send(new LoginMessage.Ended());
-        }).ConfigureAwait(false);
+        await _lossCheck.RunIfNoLossAsync(lose, _link.SignOut).ConfigureAwait(false);
         // Wait briefly for the server to close the socket, which confirms that it has removed this device.
-        var closed = _states.Signals.WaitUntilAsync(StateSignals.Store, () => _socket is null ? "" : null, default);
+        var closed = _states.Signals.WaitUntilAsync(StateSignals.Store, () => _link.IsConnected ? null : "", default);
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }
 
@@ -279,39 +244,54 @@ internal sealed class LoginClient
 
     private IJournal Journal => _objects.Journal;
 
+    private void Subscribe()
+    {
+        _mover.Finished += _states.ScheduleRefresh;
+        _mover.Failed += RefreshStates;
+        Copies.Removed += _states.OnRemoved;
+        _states.Changed += Kept.OnChanged;
+        _states.FoundSaved += Clean.MarkSoon;
+        _objects.OnSyncActivity = _states.ScheduleRefresh;
+        _objects.OnSyncActivity += _mover.OnSyncActivity;
+        _objects.OnSyncActivity += Order.OnSyncActivity;
+        _objects.Loading.TryRelease = Clean.TryRelease;
+        _objects.WriterOf = WriterOf;
+        _objects.BeforeUndo = RecordUndo;
+        _objects.TryHoldRequest = (id, submit) => Collections.TryGetValue(id, out var collection) && Replayers.Of(collection).TryHold(submit);
+    }
+
+    private bool IsKept(string name) => Kept.IsListed(name);
+
     private SecretKey? WriterOf(ContentHash id)
     {
-        if (_isSignedOut) return null;
-        if (!_byId.TryGetValue(id, out var collection)) return _objects.Identity;
+        if (IsSignedOut) return null;
+        if (!Collections.TryGetValue(id, out var collection)) return _objects.Identity;
         return collection is { Access: Access.Write, IsGone: false } ? collection.Keys.Signing : null;
     }
 
     private Reject? RecordUndo(LocalObject local, ObjectProtocol.ApplyAll request)
     {
         if (request is not { Commands: [PatchMessages.Patching undo], By.Mark: { } mark } || local.Replica.Object is not { } target) return null;
-        return _byId.ContainsKey(target.Id) ? OpenObjects.TryStore(() => new UndoRecords(Journal, target).Add(mark, undo)) : null;
+        return Collections.ContainsKey(target.Id) ? OpenObjects.TryStore(() => new UndoRecords(Journal, target).Add(mark, undo)) : null;
     }
 
     private string? GetOpenError(ServerCollection collection)
     {
-        if (Find(collection.Name) != collection) return "it was closed meanwhile";
+        if (!_collections.IsOpen(collection)) return "it was closed meanwhile";
         if (!_connections.IsOnline) return "you are offline";
-        if (collection is { IsAnswered: true, Access: Access.None }) return NoAccess;
-        return _socket is null ? _failure?.Why : collection.Error;
+        if (collection is { Answer.IsReceived: true, Access: Access.None }) return NoAccess;
+        return _link.IsConnected ? collection.Answer.Error : Error;
     }
 
     private void OnMessage(LoginFrames socket, LoginMessage? message)
     {
         if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
-        if (socket != _socket) return;
+        if (socket != _link.Socket) return;
         Kept.OnMessage(message);
         switch (message)
         {
             case null:
-                _socket = null;
-                foreach (var collection in _byName.Values) (collection.IsAnswered, collection.Error) = (false, null);
-                foreach (var collection in _byName.Values) collection.Replayer.OnDisconnected();
-                Copies.Mover.OnDisconnected();
+                OnDisconnected();
                 break;
             case LoginMessage.Gone gone:
                 DisconnectOn(Copies.OnGone(gone));
@@ -319,35 +299,34 @@ internal sealed class LoginClient
             case LoginMessage.Schema schema:
                 Schemas.Add(schema);
                 return;
-            case LoginMessage.Saved saved when _byName.TryGetValue(saved.Name, out var collection):
+            case LoginMessage.Saved saved when Find(saved.Name) is { } collection:
                 Copies.OnSaved(collection, saved);
                 _states.OnAnswered(collection);
                 return;
-            case LoginMessage.Moved moved when _byName.TryGetValue(moved.Name, out var collection):
-                collection.AnnouncedMove = moved;
+            case LoginMessage.Moved moved when Find(moved.Name) is { } collection:
+                collection.Answer.OnMoved(moved);
                 return;
-            case LoginMessage.LastWrite(var name, var time) when Find(name) is { AnnouncedMove: { } move } collection:
-                collection.AnnouncedMove = move with { LastWriteTime = time };
+            case LoginMessage.LastWrite last when Find(last.Name) is { } collection:
+                collection.Answer.OnLastWrite(last);
                 return;
             // These messages are frequent, so they do not refresh the states of other collections.
-            case LoginMessage.Receipt receipt when _byName.TryGetValue(receipt.Name, out var collection):
+            case LoginMessage.Receipt receipt when Find(receipt.Name) is { } collection:
                 OnReceipt(collection, receipt);
                 return;
-            case LoginMessage.Held held when _byName.TryGetValue(held.Name, out var collection):
+            case LoginMessage.Held held when Find(held.Name) is { } collection:
                 Order.OnHeld(collection, held.Entry);
                 return;
-            case LoginMessage.Refused refused when _byName.TryGetValue(refused.Name, out var collection):
-                collection.Replayer.Add(refused);
+            case LoginMessage.Refused refused when Find(refused.Name) is { } collection:
+                Replayers.Of(collection).Add(refused);
                 if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ReplayAndRefresh(collection));
                 return;
-            case LoginMessage.Opened opened when _byName.TryGetValue(opened.Name, out var collection):
-                if (_isRevoked) RefreshStates();
+            case LoginMessage.Opened opened when Find(opened.Name) is { } collection:
+                if (_link.IsRevoked) RefreshStates();
                 OnOpened(collection, opened);
                 _states.OnAnswered(collection);
                 return;
-            case LoginMessage.Retired(var name, var writer) retired when _byName.TryGetValue(name, out var collection):
-                if (writer == collection.Keys.Current.KeyId) collection.Keys.Retire(retired.MayReplay && collection.Access == Access.Write);
-                else if (!retired.MayReplay && collection.Keys.Replaced.Any(key => key.KeyId == writer)) collection.Keys.ReplacedCount = 0;
+            case LoginMessage.Retired retired when Find(retired.Name) is { } collection:
+                collection.OnKeyRetired(retired);
                 collection.Save();
                 RequestOpen(collection);
                 _states.OnAnswered(collection);
@@ -355,18 +334,17 @@ internal sealed class LoginClient
             case LoginMessage.Trouble("", var why):
                 ReportFailure(SyncStatus.Offline, why);
                 break;
-            case LoginMessage.Trouble(var name, var why) when _byName.TryGetValue(name, out var collection):
-                (collection.IsAnswered, collection.Error) = (false, why);
+            case LoginMessage.Trouble(var name, var why) when Find(name) is { } collection:
+                collection.Answer.OnTrouble(why);
                 Loop.Schedule(RetryDelay, () =>
                 {
-                    if (socket == _socket && Find(name) == collection && collection is { IsAnswered: false, Id: not null }) RequestOpen(collection);
+                    bool isStillAwaited = socket == _link.Socket && _collections.IsOpen(collection) && !collection.Answer.IsReceived;
+                    if (isStillAwaited && collection.Id is not null) RequestOpen(collection);
                 });
                 _states.OnAnswered(collection);
                 return;
             case LoginMessage.Ended:
-                foreach (var collection in _byId.Values.Where(collection => collection.Access != Access.None)) RevokeAccess(collection);
-                _isRevoked = true;
-                Expire(Revoked);
+                OnLoginRevoked();
                 break;
             case not LoginMessage.Welcome:
                 return;
@@ -376,27 +354,34 @@ internal sealed class LoginClient
 
     private void OnWelcome(LoginFrames socket, LoginMessage.Welcome welcome)
     {
-        if (!CheckOwner(welcome) || _isSignedOut)
+        if (!CheckOwner(welcome) || IsSignedOut)
         {
             socket.Close("this store is not for that login");
             return;
         }
-        (_socket, _failure) = (socket, null);
-        _isServerCurrent = welcome.Version > LoginMessage.FirstVersion;
-        if (_isServerCurrent) socket.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
-        Copies.Scrubber.StartAll();
-        foreach (var collection in _byName.Values) collection.OutdateState();
-        foreach (var collection in _byName.Values) collection.HasFinalReport = false;
-        foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);
-        foreach (var collection in _byName.Values) RequestOpen(collection);
+        _link.OnConnected(socket, welcome);
+        _link.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
+        _scrubber.StartAll();
+        foreach (var collection in _collections.All) collection.OnConnected();
+        foreach (var collection in _collections.All) _states.AddCheckpoint(collection);
+        foreach (var collection in _collections.All) RequestOpen(collection);
+    }
+
+    private void OnDisconnected()
+    {
+        _link.OnDisconnected();
+        foreach (var collection in _collections.All)
+        {
+            collection.Answer.Reset();
+            Replayers.Of(collection).OnDisconnected();
+        }
+        _mover.OnDisconnected();
     }
 
     private void OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
-        (collection.IsAnswered, collection.Error) = (true, null);
-        collection.UpdateAccess(opened);
-        _isRevoked = false;
-        if (opened.Access != Access.Write) collection.Keys.ReplacedCount = 0;
+        collection.OnOpened(opened);
+        _link.OnCollectionOpened();
         DisconnectOn(Copies.OnOpened(collection, opened));
         collection.Save();
     }
@@ -405,7 +390,7 @@ internal sealed class LoginClient
     private void DisconnectOn(Reject? storeError)
     {
         if (storeError is not { } error) return;
-        _socket?.Close(error.Detail);
+        _link.Socket?.Close(error.Detail);
         _connections.Pause(error);
         ReportFailure(SyncStatus.Offline, error.Detail);
     }
@@ -420,28 +405,18 @@ internal sealed class LoginClient
         if (collection.Receipts.Add(receipt, log) is { } error && coversNewEntries) _connections.Pause(error);
     }
 
-    private void RevokeAccess(ServerCollection collection)
+    private void OnLoginRevoked()
     {
-        if (collection.Access == Access.Write) collection.Keys.Retire(mayReplay: false);
-        (collection.Access, collection.HasForgottenGrant) = (Access.None, false);
-        collection.Save();
-    }
-
-    /// <summary>Asks the server for the access to a collection, if there is a connection.</summary>
-    public void RequestOpen(ServerCollection collection)
-    {
-        if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
-        if (_socket is null) return;
-        collection.Replayer.OnConnected();
-        foreach (var receipt in collection.Receipts.All) Send(receipt);
-        var copy = _isServerCurrent ? collection.DescribeCopy() : null;
-        _socket.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, _objects.Identity.KeyId) with { Copy = copy });
+        foreach (var collection in Collections.Values.Where(collection => collection.Access != Access.None))
+        {
+            collection.OnLoginRevoked();
+            collection.Save();
+        }
+        _link.OnRevoked();
+        Expire(ServerLink.Revoked);
     }
 
     public const string NoAccess = "you have no access to it";
-    public const string Revoked = "your login was revoked: log in again";
-    public const string OnlyCopy = "the server was restored from a backup, and this may be the only copy: ask its operator for write access";
 
-    private const string OwnerKey = StoreKeys.Login + "server";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 }

@@ -3,7 +3,7 @@ using Hhs.Actors.Collections;
 namespace Hhs.Peer.Login;
 
 /// <summary>Combines the sync states of all collections into one <see cref="StoreSyncState"/>.</summary>
-internal sealed class StoreStateTracker(LoginClient login, SyncStateTracker states)
+internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker states, KeptCollections kept)
 {
     // The lists from which _rejected was built. Describing rejected writes reads the log, so it is repeated only after they have changed.
     private List<(ServerCollection Collection, object Ranges, object Refused)> _sources = [];
@@ -22,36 +22,38 @@ internal sealed class StoreStateTracker(LoginClient login, SyncStateTracker stat
     {
         var collections = Downloaded();
         var (status, trouble) = states.ConnectionStatus ?? StatusOf(collections);
-        return new(status, trouble, collections.Sum(collection => collection.State?.Unsaved ?? 0), login.Kept.LoadingCount, RejectedIn(collections));
+        int unsaved = collections.Sum(collection => collection.Published.Latest?.ReportedUnsaved ?? 0);
+        return new(status, trouble, unsaved, kept.LoadingCount, RejectedIn(collections));
     }
 
     private List<ServerCollection> Downloaded()
     {
-        var collections = login.Collections.Values.Where(states.IsDownloaded).ToList();
+        var collections = table.ById.Values.Where(states.IsDownloaded).ToList();
         foreach (var collection in collections) states.EnsureState(collection);
         return collections;
     }
 
     private (SyncStatus, string?) StatusOf(List<ServerCollection> collections)
     {
-        bool isOnline = login.Kept.IsCurrent;
+        bool isOnline = kept.IsCurrent;
         foreach (var collection in collections)
         {
             var state = states.CurrentStateOf(collection);
             if (state?.Trouble is { } trouble) return (SyncStatus.Offline, $"'{collection.Name}': {trouble}");
             isOnline &= state?.Status == SyncStatus.Online;
         }
-        return (isOnline ? SyncStatus.Online : SyncStatus.Offline, login.Kept.Trouble);
+        return (isOnline ? SyncStatus.Online : SyncStatus.Offline, kept.Trouble);
     }
 
     private Dictionary<string, IReadOnlyList<RejectedWrite>> RejectedIn(List<ServerCollection> collections)
     {
         var affected = collections.FindAll(HasRejected);
-        var sources = affected.ConvertAll(collection => (collection, (object)collection.State!.Rejected, (object)collection.State.Refused));
+        var sources = affected.ConvertAll(collection =>
+            (collection, (object)collection.Published.Latest!.Rejected, (object)collection.Published.Latest.Refused));
         if (sources.SequenceEqual(_sources)) return _rejected;
         _sources = sources;
         return _rejected = affected.ToDictionary(collection => collection.Name, collection => states.ListRejected(collection.Id!.Value));
     }
 
-    private static bool HasRejected(ServerCollection collection) => collection.State is { Rejected.Count: > 0 } or { Refused.Count: > 0 };
+    private static bool HasRejected(ServerCollection collection) => collection.Published.Latest is { HasRejected: true };
 }

@@ -17,23 +17,29 @@ namespace Hhs.Peer.Login;
 /// A state is refreshed on the event loop after its object has changed or has received a message.
 /// Refreshes are delayed while writes are unsaved, so that a long upload causes few of them.
 /// </remarks>
-internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, Device device)
+internal sealed class SyncStateTracker(
+    CollectionTable collections, ServerLink link, OpenObjects objects, Device device, Replayers replayers, CopyLifecycle copies, CopyEraser eraser)
+    : ISyncStates
 {
     private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
     private readonly HashSet<ServerCollection> _countingFiles = [];
     // The last state of each collection that had nothing to report, with the inputs on which such a state depends.
-    private readonly Dictionary<ServerCollection, ((DagVersion Heads, Position Saved, Access Access) Inputs, SyncState State)> _cleanStates = [];
+    private readonly Dictionary<ServerCollection, ((DagVersion Heads, Position Saved, Access Access) Inputs, CopyState State)> _cleanStates = [];
 
     public StateSignals Signals { get; } = new(objects.Loop);
 
-    public StoreStateTracker Store => LazyInitializer.EnsureInitialized(ref field, () => new(login, this));
+    /// <summary>Raised when the state of a collection may have changed, or the collection was removed.</summary>
+    public event Action<ServerCollection>? Changed;
+
+    /// <summary>Raised when a refresh finds that a loaded collection has no unsaved writes.</summary>
+    public event Action<ServerCollection>? FoundSaved;
 
     /// <summary>The status of all collections, with its reason, while the device cannot sync. Null while it is connected.</summary>
     /// <remarks>A revoked login is reported as expired regardless of the connection, so also while the device reconnects.</remarks>
-    public (SyncStatus Status, string? Trouble)? ConnectionStatus => login switch
+    public (SyncStatus Status, string? Trouble)? ConnectionStatus => link switch
     {
-        { IsRevoked: true } => (SyncStatus.Expired, LoginClient.Revoked),
-        { IsConnected: false } => (login.Failure?.Status ?? SyncStatus.Offline, login.Failure?.Why),
+        { IsRevoked: true } => (SyncStatus.Expired, ServerLink.Revoked),
+        { IsConnected: false } => (link.Failure?.Status ?? SyncStatus.Offline, link.Failure?.Why),
         _ => null,
     };
 
@@ -55,10 +61,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void Dismiss(ContentHash id)
     {
         var (collection, log) = (GetCollection(id), objects.GetOrOpen(objects.Redirects.Resolve(id)).Local!.Replica.Log);
-        if (login.Copies.Eraser.Dismiss(collection) is { } error) throw new HhsException(error);
+        if (eraser.Dismiss(collection) is { } error) throw new HhsException(error);
         // Later writes may still be unsaved, and must be reported if they are rejected too.
-        if (ComputeState(collection) is not null)
-            collection.DismissedUpTo = Math.Max(collection.DismissedUpTo, collection.Tally.EndOfRejected(objects.GetOrOpen(collection.Id!.Value).Object!));
+        if (ComputeState(collection) is not null) collection.DismissUpTo(collection.Tally.EndOfRejected(objects.GetOrOpen(collection.Id!.Value).Object!));
         collection.Voided.Dismiss(log.Frontier);
         collection.Save();
         Refresh(collection);
@@ -103,13 +108,13 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// </summary>
     /// <remarks>For a user without access, the answer alone is enough, because the server reports no entries to that user.</remarks>
     public bool HasServerAnnounced(ServerCollection collection) =>
-        collection.IsAnswered
-        && (collection.Access == Access.None || collection.IsReplayed || HasServerHeads(collection.Id!.Value));
+        collection.Answer.IsReceived
+        && (collection.Access == Access.None || collection.Published.IsReplayed || HasServerHeads(collection.Id!.Value));
 
     /// <summary>Computes the state of a collection, without the connection status and the attachments; null while it cannot be read.</summary>
-    public SyncState? ComputeState(ServerCollection collection)
+    public CopyState? ComputeState(ServerCollection collection)
     {
-        if (collection.IsUnloadedAndClean) return new(collection.Access, SyncStatus.Offline, null, 0, []);
+        if (collection.IsUnloadedAndClean) return new(collection.Access, CountedUnsaved: 0);
         if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
         UpdateSaved(collection, replica);
         var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
@@ -117,8 +122,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
         var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
         // The number of entries that the server has lost is unknown, but the state must not say that everything is saved.
-        if (collection.MayBeOnlyCopy && state is { Unsaved: 0 }) return state with { Unsaved = 1 };
-        if (state is { Unsaved: 0, Rejected.Count: 0, Refused.Count: 0 }) _cleanStates[collection] = (inputs, state);
+        if (collection.MayBeOnlyCopy) return state?.WithDoubt();
+        if (state is { IsAllSaved: true, HasRejected: false }) _cleanStates[collection] = (inputs, state);
         return state;
     }
 
@@ -128,14 +133,14 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
     public void ScheduleRefresh(ContentHash id)
     {
-        if (!login.Collections.TryGetValue(id, out var collection)) return;
+        if (!collections.ById.TryGetValue(id, out var collection)) return;
         // The sync forgets the server's heads when the connection closes, which may be before the refresh.
         if (objects.FindOpen(id) is FullCopyDriver replica) UpdateSaved(collection, replica);
         if (!_refreshPending.Add(collection)) return;
         // Refresh at once if there is no state yet, because a caller may be waiting to open the collection.
         // Also refresh at once if the state says that everything is saved, because a new write may have made that untrue.
         // A replay after a change of keys must not wait either, because the user's writes are invisible until then.
-        if (collection.State is null or { Unsaved: 0 } || collection.Keys.ReplacedCount > 0) Loop.Post(() => ReplayAndRefresh(collection));
+        if (collection.Published.Latest is null or { IsAllSaved: true } || collection.Keys.ReplacedCount > 0) Loop.Post(() => ReplayAndRefresh(collection));
         else Loop.Schedule(RefreshDelay, () => ReplayAndRefresh(collection));
     }
 
@@ -144,7 +149,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         _refreshPending.Remove(collection);
         if (!IsOpen(collection)) return;
-        collection.Replayer.RunIfDue();
+        replayers.Of(collection).RunIfDue();
         Refresh(collection);
     }
 
@@ -163,14 +168,14 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public Task<int> CountUnsavedFilesAsync(ServerCollection collection)
     {
         if (collection is { Access: Access.None, MissingFiles.Ids: { } missing }) return Task.FromResult(missing.Count);
-        return device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
-            collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None, askNow: collection.IsAnswered);
+        return device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, link.Server, collection.SavedFiles,
+            collection.Tally.RejectedFiles, canAsk: collection.Access != Access.None, askNow: collection.Answer.IsReceived);
     }
 
     /// <summary>Schedules a refresh of all states, and wakes all waiting callers.</summary>
     public void RefreshAll()
     {
-        foreach (var id in login.Collections.Keys) ScheduleRefresh(id);
+        foreach (var id in collections.ById.Keys) ScheduleRefresh(id);
         Loop.Post(Signals.SignalAll);
     }
 
@@ -178,7 +183,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void OnAnswered(ServerCollection collection)
     {
         if (collection.Id is { } id) ScheduleRefresh(id);
-        bool isAwaitingEntries = collection is { Id: not null, Error: null, Access: not Access.None };
+        bool isAwaitingEntries = collection is { Id: not null, Answer.Error: null, Access: not Access.None };
         if (!isAwaitingEntries && !IsDownloaded(collection)) Signal(collection);
     }
 
@@ -199,8 +204,8 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     /// <summary>Makes sure that a collection's published state does not hide an unsaved write, even if its refresh has not run yet.</summary>
     public void EnsureState(ServerCollection collection)
     {
-        bool mayHideWrites = collection.State is null || (collection.State.Unsaved == 0 && _refreshPending.Contains(collection));
-        if (mayHideWrites && ComputeState(collection) is { Unsaved: > 0 } state) collection.State = state;
+        bool mayHideWrites = collection.Published.Latest is not { } latest || (latest.IsAllSaved && _refreshPending.Contains(collection));
+        if (mayHideWrites && ComputeState(collection) is { IsAllSaved: false } state) collection.Published.ShowUnsaved(state);
     }
 
     /// <summary>Returns the published state of a collection with the status of the connection; null before the first refresh.</summary>
@@ -208,9 +213,9 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         if (collection.State is not { } state) return null;
         if (ConnectionStatus is var (status, trouble)) return state with { Status = status, Trouble = trouble };
-        if (collection.Replayer.Error is { } error) return state with { Trouble = error };
-        if (collection.MayBeOnlyCopy) return state with { Trouble = collection.Error ?? LoginClient.OnlyCopy };
-        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
+        if (replayers.Of(collection).Error is { } error) return state with { Trouble = error };
+        if (collection.MayBeOnlyCopy) return state with { Trouble = collection.Answer.Error ?? ServerCollection.OnlyCopy };
+        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Answer.Error };
     }
 
     private EventLoop Loop => objects.Loop;
@@ -218,41 +223,42 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private IJournal Journal => objects.Journal;
 
     private ServerCollection GetCollection(ContentHash id) =>
-        login.Collections.GetValueOrDefault(objects.Redirects.Resolve(id))
+        collections.ById.GetValueOrDefault(objects.Redirects.Resolve(id))
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
 
     // Other heads than the stored ones count only after the object is loaded, because they may mean that the server has lost writes.
     private bool HasServerHeads(ContentHash id) =>
-        objects.Unloaded.Find(id)?.IsConfirmedBy(login.Owner!.Server)
-        ?? (objects.Find(id) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null;
+        objects.Unloaded.Find(id)?.IsConfirmedBy(link.Server)
+        ?? (objects.Find(id) as FullCopyDriver)?.Sync?.AnnouncedBy(link.Server) is not null;
 
     private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
     {
-        if (collection.HasFinalReport) return;   // The last announcement is older than the report.
-        if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced && !announced.Equals(collection.Saved))
+        if (collection.Answer.HasFinalReport) return;   // The last announcement is older than the report.
+        if (replica.Sync?.AnnouncedBy(link.Server) is { } announced && !announced.Equals(collection.Saved))
             collection.UpdateSaved(announced, replica.Local.Replica.Log);
     }
 
     // Timers outlive a closed collection, and must not store it again.
-    private bool IsOpen(ServerCollection collection) => login.Find(collection.Name) == collection;
+    private bool IsOpen(ServerCollection collection) => collections.IsOpen(collection);
 
     // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
     // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
     private bool IsOnline(ServerCollection collection) =>
-        collection is { IsAnswered: true, IsStateCurrent: true, Keys.ReplacedCount: 0 } && collection.State?.Access == collection.Access
-        && !login.Copies.IsChanging(collection);
+        collection is { Answer.IsReceived: true, Published.IsCurrent: true, Keys.ReplacedCount: 0 }
+        && collection.Published.Latest?.Access == collection.Access
+        && !copies.IsChanging(collection);
 
     private void Refresh(ServerCollection collection)
     {
         if (!IsDownloaded(collection) && !TryFinishDownload(collection)) return;
-        if (collection.MissingFiles.Ids is not null && HasAllEntriesAgain(collection)) login.Copies.Eraser.SetMissingFiles(collection, null);
+        if (collection.MissingFiles.Ids is not null && HasAllEntriesAgain(collection)) eraser.SetMissingFiles(collection, null);
         if (ComputeState(collection) is { } state) Publish(collection, state);
         Signal(collection);
     }
 
     // When the access returns to a wiped copy, only its entries keep their files from being freed.
     private bool HasAllEntriesAgain(ServerCollection collection) =>
-        collection is { Access: not Access.None, IsGone: false, HasFinalReport: false }
+        collection is { Access: not Access.None, IsGone: false, Answer.HasFinalReport: false }
         && HasServerAnnounced(collection)
         && ProgressOf(collection) is { Peers: > 0, Behind: 0, Waiting: 0 };
 
@@ -263,50 +269,51 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         var state = progress is { IsSynced: true } ? ComputeState(collection) : null;
         if (state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
         // Each entry that arrives causes a refresh. But a large download also waits for a pause, and no event reports that.
-        else if (progress is not null && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
+        else if (progress is not null && collection is { Answer.IsReceived: true, Access: not Access.None } && _recheckPending.Add(collection))
             Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
-        return state is not null || collection.State is not null;
+        return state is not null || collection.Published.Latest is not null;
     }
 
-    private static bool LacksGrant(ServerCollection collection, SyncState? state) =>
-        collection is { IsAnswered: true, Access: Access.Write } && (state?.Access == Access.Read || collection.Keys.ReplacedCount > 0);
+    private static bool LacksGrant(ServerCollection collection, CopyState? state) =>
+        collection is { Answer.IsReceived: true, Access: Access.Write } && (state?.Access == Access.Read || collection.Keys.ReplacedCount > 0);
 
     // A restored server can get a key's revocation back from another device. It reports the key as retired only when it is asked again.
     private void AskForGrant(ServerCollection collection)
     {
         _grantPending.Remove(collection);
-        if (IsOpen(collection) && LacksGrant(collection, collection.State)) login.RequestOpen(collection);
+        if (IsOpen(collection) && LacksGrant(collection, collection.Published.Latest)) link.RequestOpen(collection);
     }
 
-    private void Publish(ServerCollection collection, SyncState state)
+    private void Publish(ServerCollection collection, CopyState state)
     {
+        var published = collection.Published;
         if (LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
         bool isLoaded = objects.FindOpen(collection.Id!.Value) is not null;
-        if (isLoaded && state.Unsaved == 0) login.Clean.MarkSoon(collection);
-        if (isLoaded && collection.Access == Access.Write && !ReferenceEquals(state, collection.State) && _savePending.Add(collection))
+        if (isLoaded && state.IsAllSaved) FoundSaved?.Invoke(collection);
+        if (isLoaded && collection.Access == Access.Write && !ReferenceEquals(state, published.Latest) && _savePending.Add(collection))
             Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection) && IsOpen(collection)) collection.Save(); });
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
-        if (state.Unsaved > 0 && collection.State is { Unsaved: 0 }) collection.State = state;
+        if (!state.IsAllSaved && published.Latest is { IsAllSaved: true }) published.ShowUnsaved(state);
         _countingFiles.Remove(collection);
-        if (HasFiles(collection)) _ = PublishWithFilesAsync(collection, state, HasServerAnnounced(collection), ++collection.RefreshCount);
-        else (collection.State, collection.IsStateCurrent, collection.RefreshCount) = (state, HasServerAnnounced(collection), collection.RefreshCount + 1);
+        var (hasFiles, isCurrent, number) = (HasFiles(collection), HasServerAnnounced(collection), published.BeginRefresh());
+        if (hasFiles) _ = PublishWithFilesAsync(collection, state, isCurrent, number);
+        else published.TryFinishRefresh(number, state, isCurrent);
     }
 
     // Counts the attachments that the server lacks, adds them to Unsaved, and only then publishes the state.
     // Otherwise the state would say "saved" when the server has an item but not the item's file.
-    private async Task PublishWithFilesAsync(ServerCollection collection, SyncState state, bool isCurrent, int refreshCount)
+    private async Task PublishWithFilesAsync(ServerCollection collection, CopyState state, bool isCurrent, int refreshNumber)
     {
         _countingFiles.Add(collection);
         int files = await CountUnsavedFilesAsync(collection).ConfigureAwait(false);
         await Loop.InvokeAsync(() =>
         {
-            if (refreshCount == collection.RefreshCount)
+            if (collection.Published.TryFinishRefresh(refreshNumber, state with { CountedUnsaved = state.CountedUnsaved + files }, isCurrent))
             {
                 _countingFiles.Remove(collection);
-                (collection.State, collection.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
                 // Poll, because no event reports an uploaded file.
-                if (files > 0 && login.IsConnected) Loop.Schedule(SaveDelay, () => ScheduleRefresh(collection.Id!.Value));
+                if (files > 0 && link.IsConnected) Loop.Schedule(SaveDelay, () => ScheduleRefresh(collection.Id!.Value));
             }
             Signal(collection);
         }).ConfigureAwait(false);
@@ -314,7 +321,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     private void Signal(ServerCollection collection)
     {
-        login.Kept.OnChanged(collection);
+        Changed?.Invoke(collection);
         Signals.Signal(collection.Name);
     }
 

@@ -104,6 +104,6 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
         return UserDevice.LogInAsync(_server, "ann", _store.Journal);
     }
 
-    private static ValueTask<StoreSyncState> AllSavedAsync(UserDevice device) => device.Peer.Login.States.Store
+    private static ValueTask<StoreSyncState> AllSavedAsync(UserDevice device) => device.Peer.Login.StoreStates
         .StatesAsync(TestContext.Current.CancellationToken).FirstAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 });
 }

@@ -24,7 +24,7 @@ internal sealed class AppSyncStates(HhsPeer app)
         app.ServerCollections.RequireServer();
         var running = await app.Lifetime.OpenAsync(cancel);
         await running.WaitForLoginAsync(cancel).ConfigureAwait(false);
-        await foreach (var state in running.Peer.Login.States.Store.StatesAsync(cancel).ConfigureAwait(false))
+        await foreach (var state in running.Peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
             yield return running.Guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
     }
 

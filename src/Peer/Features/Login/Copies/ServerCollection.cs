@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -11,7 +12,6 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 using Hhs.Peer.Objects;
-using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
@@ -19,50 +19,63 @@ namespace Hhs.Peer.Login;
 /// <summary>
 /// The device's state for one collection of an app's server: the user's access, the signing keys, and the writes that the server has saved.
 /// </summary>
-internal sealed class ServerCollection(string name, OpenObjects objects, Connections connections)
+/// <remarks>
+/// <para>
+/// <see cref="Phase"/> says what the device holds of the collection, and <see cref="CopyPhases"/> lists the transitions.
+/// <see cref="Answer"/> and <see cref="Published"/> describe the current connection, and are not stored.
+/// </para>
+/// <para>
+/// No transition writes to the store. Some take a <see cref="StoredCollection"/> that the caller has committed with a new log.
+/// After the others, the caller calls <see cref="Save"/>. Use the class on the event loop.
+/// </para>
+/// </remarks>
+internal sealed class ServerCollection(string name, OpenObjects objects)
 {
     private VoidedWrites? _voided;
     private RefusedWrites? _refused;
     private WriteTally? _tally;
     private StoredReceipts? _receipts;
+    // Whether the server denies writing without having retired this device's key, because its backup is older than the key's grant.
+    private bool _hasForgottenGrant;
 
     public string Name => name;
+
+    public CopyPhase Phase { get; private set; } = CopyPhase.Requested;
+
+    /// <summary>Whether the device has erased the contents.</summary>
+    public bool IsGone => Phase is CopyPhase.Erased or CopyPhase.Refilling or CopyPhase.Removed;
+
+    /// <summary>Whether the object of a newer generation is being fetched.</summary>
+    public bool IsMoving => Phase is CopyPhase.Moving or CopyPhase.Refilling;
+
+    public bool IsRemoved => Phase == CopyPhase.Removed;
 
     /// <summary>The id of the object; null until the server has granted access for the first time.</summary>
     public ContentHash? Id
     {
         get;
-        set => (field, _voided, _refused, _tally) = (value, null, null, null);
+        private set => (field, _voided, _refused, _tally) = (value, null, null, null);
     }
 
-    public string Kind { get; set; } = "";
+    /// <summary>The object that is being fetched; null unless <see cref="IsMoving"/>.</summary>
+    public ContentHash? IncomingId { get; private set; }
+
+    public string Kind { get; private set; } = "";
 
     /// <summary>The generation of the copy. It rises when the server deletes the collection or forgets its history.</summary>
-    public long Generation { get; set; }
+    public long Generation { get; private set; }
 
     /// <summary>The run of the <see cref="Scrubber"/> that erases this collection's old data.</summary>
-    public int ScrubNumber { get; set; }
-
-    /// <summary>The generation that the server has announced before its next answer; null if it has announced none.</summary>
-    public LoginMessage.Moved? AnnouncedMove { get; set; }
-
-    /// <summary>The object of a newer generation that is being fetched; null if there is none.</summary>
-    public ContentHash? IncomingId { get; set; }
+    public int ScrubNumber { get; private set; }
 
     /// <summary>The ids of the object and its permissions in the server's last answer.</summary>
-    public IReadOnlyList<ContentHash> OpenedObjects { get; set; } = [];
-
-    /// <summary>Whether the contents were erased, because the collection was deleted or the user has lost all access.</summary>
-    public bool IsGone { get; set; }
-
-    /// <summary>Whether the collection has left the store, so that it must not be saved again.</summary>
-    public bool IsRemoved { get; set; }
+    public IReadOnlyList<ContentHash> OpenedObjects { get; private set; } = [];
 
     /// <summary>Whether the local name leads to the object. It does so from the end of the first download.</summary>
     public bool IsNamed => new LocalNames(Journal).TryFind(name, out var id) && id == Id;
 
     /// <summary>The user's access, according to the server's last answer.</summary>
-    public Access Access { get; set; }
+    public Access Access { get; private set; }
 
     /// <summary>The version that the server is known to have stored.</summary>
     public Position Saved { get; private set; } = Position.Empty;
@@ -70,24 +83,14 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <summary>
     /// The length of the collection's log when the user last dismissed the rejected writes. Rejected writes before this log index are no longer reported.
     /// </summary>
-    public int DismissedUpTo { get; set; }
+    public int DismissedUpTo { get; private set; }
 
-    /// <summary>Whether the server has answered the request for this collection on the current connection.</summary>
-    public bool IsAnswered { get; set; }
+    public ServerAnswer Answer { get; } = new();
 
-    /// <summary>Whether the server has reported the saved writes on the current connection, because the user has lost all access.</summary>
-    public bool HasFinalReport { get; set; }
+    public PublishedState Published { get; } = new();
 
-    /// <summary>Whether the log was replaced on the current connection, so that its sync has restarted without a loss of contact.</summary>
-    public bool IsReplayed { get; private set; }
-
-    public string? Error { get; set; }
-
-    /// <summary>The last computed sync state, without the connection status; null before the first computation.</summary>
-    public SyncState? State { get; set; }
-
-    /// <summary>Whether <see cref="State"/> is based on the server's answers on the current connection.</summary>
-    public bool IsStateCurrent { get; set; }
+    /// <summary>The published state as apps see it, without the connection status; null before the first.</summary>
+    public SyncState? State => Published.Latest?.ToSyncState();
 
     /// <summary>
     /// The attachments that the server has confirmed storing.
@@ -96,15 +99,10 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
     /// <summary>Whether this device has write access now, or had it earlier.</summary>
-    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || HasForgottenGrant;
-
-    /// <summary>Whether the server denies writing without having retired this device's key, because its backup is older than the key's grant.</summary>
-    public bool HasForgottenGrant { get; set; }
+    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || _hasForgottenGrant;
 
     /// <summary>Whether a restored server may lack entries of this copy, and the user has no access to send them. Such a copy must stay.</summary>
-    public bool MayBeOnlyCopy => HasForgottenGrant && Access == Access.None;
-
-    public int RefreshCount { get; set; }
+    public bool MayBeOnlyCopy => _hasForgottenGrant && Access == Access.None;
 
     public WriterKeys Keys { get; } = new(name, objects.Identity);
 
@@ -114,8 +112,6 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public MissingFiles MissingFiles => field ??= new(name, Journal);
 
-    public Replayer Replayer => field ??= new(this, objects, connections);
-
     public RefusedWrites Refused => _refused ??= new(Id!.Value, Journal);
 
     public VoidedWrites Voided => _voided ??= new(Id!.Value, Journal, author => Keys.RoleOf(author) != KeyRole.Foreign);
@@ -124,21 +120,17 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public StoredCollection Stored => new(Id!.Value, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
     {
-        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = HasForgottenGrant,
+        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = _hasForgottenGrant,
     };
 
     /// <summary>Whether the collection is not loaded, and is known to have no unsaved and no rejected writes.</summary>
     public bool IsUnloadedAndClean => !MayBeOnlyCopy && CleanMark is not null;
 
-    /// <summary>Reads all collections that the store knows.</summary>
-    public static IEnumerable<ServerCollection> ReadAll(OpenObjects objects, Connections connections)
+    public static ServerCollection FromStore(string name, StoredCollection stored, OpenObjects objects)
     {
-        foreach (var (name, state) in StoredCollection.ReadAll(objects.Journal))
-        {
-            var collection = new ServerCollection(name, objects, connections);
-            collection.Load(state);
-            yield return collection;
-        }
+        var collection = new ServerCollection(name, objects);
+        collection.Load(CopyPhases.Of(stored), stored);
+        return collection;
     }
 
     /// <summary>Returns a collection's object, or null while the object or its permissions have not arrived.</summary>
@@ -154,20 +146,71 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
 
     public KeyRole RoleOf(ReplicatedObject target, int entry) => Keys.RoleOf(Rules.AuthorOf(target, entry));
 
-    /// <summary>
-    /// Marks the sync state as outdated, because a new connection has started.
-    /// Any count of unsaved attachments that is still running will have its result discarded.
-    /// </summary>
-    public void OutdateState() => (IsStateCurrent, IsReplayed, RefreshCount) = (false, false, RefreshCount + 1);
+    // The following methods change the phase.
+
+    /// <summary>Takes an object as the copy, without a replay.</summary>
+    public void Adopt(ContentHash id, string kind, long generation)
+    {
+        (Phase, Kind, Generation) = (Phase.After(CopyEvent.Adopt), kind, generation);
+        if (id != Id) Id = id;
+    }
+
+    /// <summary>Marks the copy as erased again, because the store has refused its adoption.</summary>
+    /// <remarks>A collection that the store still knows as erased is removed at the next start, so it must take no writes.</remarks>
+    public void RevertToErased() => (Phase, Access) = (Phase.After(CopyEvent.Erase), Access.None);
+
+    public void BeginMove(ContentHash incoming) => (Phase, IncomingId) = (Phase.After(CopyEvent.BeginMove), incoming);
+
+    public void CancelMove() => (Phase, IncomingId, OpenedObjects) = (Phase.After(CopyEvent.CancelMove), null, []);
+
+    /// <summary>Takes over the state that was committed with the new generation.</summary>
+    public void FinishMove(StoredCollection stored) => Load(Phase.After(CopyEvent.FinishMove), stored);
+
+    /// <summary>Takes over the state that was committed with the erasure of the contents.</summary>
+    public void OnErased(StoredCollection stored) => Load(Phase.After(CopyEvent.Erase), stored);
+
+    public void OnRemoved() => Phase = Phase.After(CopyEvent.Remove);
+
+    // The following methods keep the phase.
+
+    /// <summary>Outdates the reports of the previous connection, because the server may have been restored since.</summary>
+    public void OnConnected()
+    {
+        Published.Outdate();
+        Answer.OnConnected();
+    }
 
     /// <summary>Takes over the access in the server's answer.</summary>
-    public void UpdateAccess(LoginMessage.Opened opened)
+    public void OnOpened(LoginMessage.Opened opened)
     {
+        Answer.OnOpened(opened);
         // Without access, the server's mark is needed: a server also retires no key for a name that the app no longer registers.
         bool expectsNoGrant = opened.Access == Access.Read || opened.IsGrantUnknown;
-        HasForgottenGrant = expectsNoGrant && DescribeCopy() is { HasGrant: true } && HasPermissions();
+        _hasForgottenGrant = expectsNoGrant && DescribeCopy() is { HasGrant: true } && HasPermissions();
         Access = opened.Access;
+        if (Access != Access.Write) Keys.EndReplay();
     }
+
+    /// <summary>Records the objects of the server's answer, once they are allowed to sync.</summary>
+    public void OnSyncing(IReadOnlyList<ContentHash> opened) => OpenedObjects = opened;
+
+    public void OnKeyRetired(LoginMessage.Retired retired)
+    {
+        if (retired.Writer == Keys.Current.KeyId) Keys.Retire(retired.MayReplay && Access == Access.Write);
+        else if (!retired.MayReplay && Keys.Replaced.Any(key => key.KeyId == retired.Writer)) Keys.EndReplay();
+    }
+
+    public void OnLoginRevoked()
+    {
+        if (Access == Access.Write) Keys.Retire(mayReplay: false);
+        (Access, _hasForgottenGrant) = (Access.None, false);
+    }
+
+    /// <summary>Stops reporting the rejected entries before a log index.</summary>
+    public void DismissUpTo(int end) => DismissedUpTo = Math.Max(DismissedUpTo, end);
+
+    /// <summary>Records the run of the <see cref="Scrubber"/> that must end before the collection is online again.</summary>
+    public void AwaitScrub(int run) => ScrubNumber = run;
 
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void UpdateSaved(Position announced, DagLog log)
@@ -179,26 +222,15 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <summary>Takes over the result of a stored replay. The indices of the log's entries have changed.</summary>
     public void OnReplayed(int dismissedUpTo, IReadOnlyList<RejectedWrite> refused)
     {
-        (DismissedUpTo, Keys.ReplacedCount, IsReplayed, _tally) = (dismissedUpTo, 0, IsStateCurrent, null);
+        (DismissedUpTo, _tally) = (dismissedUpTo, null);
+        Keys.EndReplay();
         Saved = Position.Of([.. Saved.Where(tip => Journal.Contains(Id!.Value, tip))]);
         Refused.OnStored(refused);
-        // The published state may be older than the refused write. It must not say "all saved" while the next state counts its files.
-        if (State is { Unsaved: 0 }) State = State with { Unsaved = 1 };
-    }
-
-    /// <summary>Takes over a state that is in the store, and discards all that was derived from the earlier log.</summary>
-    public void Load(StoredCollection state)
-    {
-        (Id, Kind, Access, DismissedUpTo, Saved) = (state.Id, state.Kind, state.Access, state.DismissedUpTo, state.Saved);
-        while (Keys.Ids.Count < state.KeyCount) Keys.Retire(mayReplay: false);
-        (Keys.ReplacedCount, Generation, IsGone, IncomingId) = (state.ReplacedKeys, state.Generation, state.IsGone, state.IncomingId);
-        HasForgottenGrant = state.HasForgottenGrant;
-        _receipts = null;
-        OutdateState();
+        Published.OnReplayed();
     }
 
     /// <summary>Describes the copy for the server. Returns null if there is none.</summary>
-    public LoginMessage.HeldCopy? DescribeCopy() => Id is null || IsGone
+    public LoginMessage.HeldCopy? DescribeCopy() => Phase == CopyPhase.Requested || IsGone
         ? null
         : new(Generation, HasGrant(), [.. Keys.Ids.SkipLast(1).Select(id => KeyId.Parse(id))]) { ReplacedCount = Keys.ReplacedCount };
 
@@ -206,7 +238,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     /// <remarks>Most callers ignore a full store, so that the sync continues. The server repeats this information on the next connection.</remarks>
     public Reject? Save()
     {
-        if (Id is null || IsRemoved) return null;
+        if (Phase is CopyPhase.Requested or CopyPhase.Removed) return null;
         return Stored.ToSettings(name).Where(IsChanged).ToList() switch
         {
             [] => null,
@@ -229,17 +261,30 @@ internal sealed class ServerCollection(string name, OpenObjects objects, Connect
     private string CleanInputs =>
         $"{(int)Access} {Keys.Ids[^1]} {Keys.ReplacedCount} {DismissedUpTo} {IsGone} {IncomingId} {Refused.All.Count} {string.Join(' ', Saved)}";
 
+    // Takes over a state that is in the store, and discards all that was derived from the earlier log.
+    private void Load(CopyPhase phase, StoredCollection stored)
+    {
+        if (phase != CopyPhases.Of(stored)) throw new UnreachableException($"the stored state of '{name}' is not that of the phase {phase}");
+        (Phase, Id, IncomingId, Kind, Generation) = (phase, stored.Id, stored.IncomingId, stored.Kind, stored.Generation);
+        (Access, _hasForgottenGrant, DismissedUpTo, Saved) = (stored.Access, stored.HasForgottenGrant, stored.DismissedUpTo, stored.Saved);
+        Keys.Load(stored.KeyCount, stored.ReplacedKeys);
+        _receipts = null;
+        Published.Outdate();
+    }
+
     private bool HasPermissions() => objects.Find(Id!.Value) is not { Object: GuardedObject { Authority: null } };
 
     // Returns whether the log has a grant for the current key, even one that was revoked later.
     private bool HasGrant()
     {
-        if (!MayHaveWritten || IncomingId is not null) return false;
+        if (!MayHaveWritten || IsMoving) return false;
         if (CleanMark is [var hasGrant]) return bool.Parse(hasGrant);
         if (objects.Find(Id!.Value) is not { } driver || ReadableObjectOf(driver) is not { } target) return false;
         if (target is ReplicatedSpace) return (bool)new WriterMessages.IsEnrolled(Keys.Current.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
         return MayWrite(target, Keys.Current) || Rules.FindGrant(target, Keys.Current.KeyId) > 0;
     }
+
+    public const string OnlyCopy = "the server was restored from a backup, and this may be the only copy: ask its operator for write access";
 
     private const string CleanKind = "clean";
     private static readonly IReplayRules CollectionRules = new CollectionReplayRules(), SpaceRules = new SpaceReplayRules();

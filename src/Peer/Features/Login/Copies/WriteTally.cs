@@ -23,7 +23,7 @@ internal sealed class WriteTally(ServerCollection collection)
     public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
 
     /// <summary>Computes the sync state, without the connection status and the attachments.</summary>
-    public SyncState ComputeState(ReplicatedObject target)
+    public CopyState ComputeState(ReplicatedObject target)
     {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
@@ -41,7 +41,7 @@ internal sealed class WriteTally(ServerCollection collection)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
 
         var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
-        var state = new SyncState(access, SyncStatus.Offline, null, unsaved.Count(), []);
+        var state = new CopyState(access, unsaved.Count());
         if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
         // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
         if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;

@@ -18,7 +18,7 @@ internal sealed class WriterKeys(string name, SecretKey deviceKey)
     public SecretKey Current => _keys[^1];
 
     /// <summary>The number of keys before <see cref="Current"/> whose writes still have to be replayed.</summary>
-    public int ReplacedCount { get; set; }
+    public int ReplacedCount { get; private set; }
 
     /// <summary>The key that signs new writes. Until the replay, that is the old key, so that the replay keeps all writes in order.</summary>
     public SecretKey Signing => _keys[^(ReplacedCount + 1)];
@@ -33,6 +33,16 @@ internal sealed class WriterKeys(string name, SecretKey deviceKey)
         _keys.Add(SecretKey.FromSeed(new MemberSecret(deviceKey).Derive("writer", Encoding.UTF8.GetBytes($"{_keys.Count} {name}"))));
         _ids.Add($"{Current.KeyId}");
         ReplacedCount = mayReplay ? ReplacedCount + 1 : 0;
+    }
+
+    /// <summary>Makes all earlier keys former ones, because their writes are replayed, or may no longer be replayed.</summary>
+    public void EndReplay() => ReplacedCount = 0;
+
+    /// <summary>Derives the keys that a stored state has.</summary>
+    public void Load(int count, int replacedCount)
+    {
+        while (_keys.Count < count) Retire(mayReplay: false);
+        ReplacedCount = replacedCount;
     }
 
     public KeyRole RoleOf(string? author)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
@@ -69,7 +70,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     /// <summary>Replays if that is needed and possible now. Call it from a work item of its own, because it may reopen the object.</summary>
     public void RunIfDue()
     {
-        bool isDue = !_isPaused && collection.IncomingId is null && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
+        bool isDue = !_isPaused && !collection.IsMoving && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
         if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver) && HasEarlierReplays(driver)) Run(driver);
         if (IsAwaitingGrant) return;
         Action[] held = [.. _heldRequests];
@@ -77,7 +78,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         foreach (var submit in held) submit();
     }
 
-    private bool IsAwaitingGrant => _isConnected && collection is { Keys.ReplacedCount: > 0, Error: null } && Error is null;
+    private bool IsAwaitingGrant => _isConnected && collection is { Keys.ReplacedCount: > 0, Answer.Error: null } && Error is null;
 
     private FullCopyDriver? FindReadable() =>
         objects.Find(collection.Id!.Value) is FullCopyDriver driver && ServerCollection.ReadableObjectOf(driver) is not null ? driver : null;
@@ -114,7 +115,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         if (Error is null)
         {
             _refusals.ExceptWith(due);
-            keys.ReplacedCount = 0;
+            keys.EndReplay();
             collection.Save();
         }
         else RetryLater(driver.Id);
@@ -126,6 +127,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
 
     private Reject? Replace(FullCopyDriver driver, ReplayPlan plan)
     {
+        if (driver.Local.HasUnstored) throw new UnreachableException("a write has come between the commit and the replay");
         var (log, keys, rules) = (driver.Local.Replica.Log, collection.Keys, collection.Rules);
         var copy = CopyWithout(objects, driver.Id, log, plan.Removed);
         var writer = new ReplayWriter(copy, keys.Current);

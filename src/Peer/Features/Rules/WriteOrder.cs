@@ -1,6 +1,5 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
@@ -16,7 +15,7 @@ namespace Hhs.Peer.Login;
 /// so two collections cannot wait for each other. Source: docs/protocol/checks.md.
 /// </para>
 /// </remarks>
-internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
+internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLoop loop)
 {
     // A held write outlasts its connection, because the server keeps it for a few seconds.
     private readonly OrderedDictionary<ServerCollection, ContentHash> _held = [];
@@ -24,7 +23,7 @@ internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
     private Position _tie = Position.Empty;   // The held writes with equal times, to which _retried belongs.
     private bool _isUpdateScheduled, _isTickScheduled;
 
-    public UnsavedWrites Unsaved { get; } = new(login, objects);
+    public UnsavedWrites Unsaved => unsaved;
 
     public void OnHeld(ServerCollection collection, ContentHash entry)
     {
@@ -38,25 +37,25 @@ internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
     {
         if (_held.Count == 0 || _isUpdateScheduled) return;
         _isUpdateScheduled = true;
-        if (delay == TimeSpan.Zero) objects.Loop.Post(Update);
-        else objects.Loop.Schedule(delay, Update);
+        if (delay == TimeSpan.Zero) loop.Post(Update);
+        else loop.Schedule(delay, Update);
     }
 
     private void Update()
     {
         _isUpdateScheduled = false;
-        if (!login.IsConnected) return;
+        if (!link.IsConnected) return;
         var held = FindHeld();
         if (held.Count > 0) ReleaseOldest(held);
         if (_held.Count == 0 || _isTickScheduled) return;
         _isTickScheduled = true;
-        objects.Loop.Schedule(TickInterval, OnTick);
+        loop.Schedule(TickInterval, OnTick);
     }
 
     private void OnTick()
     {
         _isTickScheduled = false;
-        if (login.IsConnected) Unsaved.AddWaitingTime(TickInterval);
+        if (link.IsConnected) unsaved.AddWaitingTime(TickInterval);
         ScheduleUpdate(TimeSpan.Zero);
     }
 
@@ -65,7 +64,7 @@ internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
         var held = new List<UnsavedWrite>();
         foreach (var (collection, entry) in _held.ToArray())
         {
-            if (Unsaved.Find(collection, entry) is { } write) held.Add(write);
+            if (unsaved.Find(collection, entry) is { } write) held.Add(write);
             else Release(collection, [entry]);   // The device has dropped the entry.
         }
         return held;
@@ -76,13 +75,13 @@ internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
         long time = held.Min(write => write.Time);
         var oldest = held.FindAll(write => write.Time == time);
         var first = oldest[0];
-        var unjudged = Unsaved.FindUnjudged(_held);
+        var unjudged = unsaved.FindUnjudged(_held);
         // The server judges the writes of one collection in their order anyway.
         if (oldest.Count == 1) unjudged.RemoveAll(write => write.Collection == first.Collection);
         if (unjudged.Exists(write => write.Time <= time) || TryRetryOneOf(oldest)) return;
         var others = unjudged.Concat(held).Where(write => write.Collection != first.Collection);
         long nextTime = others.Select(write => write.Time).DefaultIfEmpty(long.MaxValue).Min();
-        Release(first.Collection, [first.Entry, .. Unsaved.FindSuccessors(first, nextTime).Take(LoginMessage.Recheck.EntriesMax - 1)]);
+        Release(first.Collection, [first.Entry, .. unsaved.FindSuccessors(first, nextTime).Take(LoginMessage.Recheck.EntriesMax - 1)]);
     }
 
     // The order of writes with equal times is unknown. So each gets another check before any is refused.
@@ -101,7 +100,7 @@ internal sealed class WriteOrder(LoginClient login, OpenObjects objects)
     private void Release(ServerCollection collection, ContentHash[] inOrder)
     {
         _held.Remove(collection);
-        login.Send(new LoginMessage.Recheck(collection.Name, Position.Of(inOrder)));
+        link.Send(new LoginMessage.Recheck(collection.Name, Position.Of(inOrder)));
     }
 
     private static readonly TimeSpan UpdateDelay = TimeSpan.FromMilliseconds(10), TickInterval = TimeSpan.FromSeconds(1);

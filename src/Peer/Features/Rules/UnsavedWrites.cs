@@ -11,7 +11,7 @@ namespace Hhs.Peer.Login;
 internal sealed record UnsavedWrite(ServerCollection Collection, ContentHash Entry, long Time);
 
 /// <summary>Finds the writes for which a held write may have to wait. It leaves out a collection whose sync makes no progress for too long.</summary>
-internal sealed class UnsavedWrites(LoginClient login, OpenObjects objects)
+internal sealed class UnsavedWrites(CollectionTable collections, ISyncStates states, OpenObjects objects)
 {
     // The waiting times for the first unsaved write of each collection. They grow only while a write is held, and the device is connected.
     private Dictionary<UnsavedWrite, (TimeSpan Total, TimeSpan InTrouble)> _waits = [];
@@ -26,7 +26,7 @@ internal sealed class UnsavedWrites(LoginClient login, OpenObjects objects)
     /// <summary>Returns each collection's first unsaved write, unless that write is held or waits behind a held one.</summary>
     public List<UnsavedWrite> FindUnjudged(IReadOnlyDictionary<ServerCollection, ContentHash> held)
     {
-        var firsts = login.Collections.Values.Select(collection =>
+        var firsts = collections.ById.Values.Select(collection =>
             held.TryGetValue(collection, out var entry) ? FindFirstBefore(collection, entry) : FindFirst(collection));
         _waits = firsts.OfType<UnsavedWrite>().ToDictionary(write => write, write => _waits.GetValueOrDefault(write));
         return [.. _waits.Where(wait => wait.Value.Total < StallTimeout && !HasFailedTooLong(wait.Key, wait.Value.InTrouble)).Select(wait => wait.Key)];
@@ -44,7 +44,7 @@ internal sealed class UnsavedWrites(LoginClient login, OpenObjects objects)
     public void AddWaitingTime(TimeSpan time) => _waits = _waits.ToDictionary(
         wait => wait.Key, wait => (wait.Value.Total + time, wait.Value.InTrouble + (HasTrouble(wait.Key.Collection) ? time : TimeSpan.Zero)));
 
-    private static bool HasTrouble(ServerCollection collection) => collection.Error is not null;
+    private static bool HasTrouble(ServerCollection collection) => collection.Answer.Error is not null;
 
     // The check gets another chance on each connection, because the error is then unknown.
     private bool HasFailedTooLong(UnsavedWrite write, TimeSpan inTrouble) => HasTrouble(write.Collection) && inTrouble >= TroubleTimeout;
@@ -53,8 +53,8 @@ internal sealed class UnsavedWrites(LoginClient login, OpenObjects objects)
     {
         if (collection is not { Access: Access.Write, IsGone: false }) return null;
         if (MayHideWrites(collection)) return new(collection, default, Time: 0);
-        login.States.EnsureState(collection);
-        if (collection.State is null or { Unsaved: 0 } || ObjectOf(collection) is not { } target) return null;
+        states.EnsureState(collection);
+        if (collection.Published.Latest is null or { IsAllSaved: true } || ObjectOf(collection) is not { } target) return null;
         return OwnEntries(collection, target).Select(entry => WriteAt(collection, target, entry)).FirstOrDefault();
     }
 
@@ -70,8 +70,8 @@ internal sealed class UnsavedWrites(LoginClient login, OpenObjects objects)
     // A write can seem saved although a restored server has lost it, or although it must be repeated with a new key.
     private bool MayHideWrites(ServerCollection collection)
     {
-        if (HasTrouble(collection) || collection.IncomingId is not null) return false;
-        return collection.Keys.ReplacedCount > 0 || !login.States.HasServerAnnounced(collection);
+        if (HasTrouble(collection) || collection.IsMoving) return false;
+        return collection.Keys.ReplacedCount > 0 || !states.HasServerAnnounced(collection);
     }
 
     private ReplicatedObject? ObjectOf(ServerCollection collection) =>

@@ -7,6 +7,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
@@ -22,16 +23,23 @@ namespace Hhs.Peer.Login;
 /// Open handles follow by <see cref="ObjectRedirects"/>. Use the class on the event loop.
 /// </para>
 /// </remarks>
-internal sealed class GenerationMover(LoginClient login, OpenObjects objects, CopyEraser eraser)
+internal sealed class GenerationMover(
+    CollectionTable collections, ServerLink link, OpenObjects objects, Connections connections, CopyEraser eraser, Scrubber scrubber)
 {
     private readonly Dictionary<ContentHash, (ServerCollection Collection, LoginMessage.Moved Move)> _moves = [];
     private readonly HashSet<ContentHash> _scheduled = [];
+
+    /// <summary>Raised with the id of the new object when a move has ended.</summary>
+    public event Action<ContentHash>? Finished;
+
+    /// <summary>Raised when a move could not be finished. It is tried again later.</summary>
+    public event Action? Failed;
 
     /// <summary>Prepares the move to an object that the caller then fetches. Returns the store's error, or null.</summary>
     public Reject? Begin(ServerCollection collection, LoginMessage.Moved move)
     {
         if (collection.IncomingId != move.Id && Cancel(collection) is { } error) return error;
-        collection.IncomingId = move.Id;
+        collection.BeginMove(move.Id);
         _moves[move.Id] = (collection, move);
         OnSyncActivity(move.Id);
         return collection.Save();
@@ -43,14 +51,14 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         if (collection.IncomingId is not { } id) return null;
         _moves.Remove(id);
         if (eraser.Discard(id) is { } error) return error;
-        (collection.IncomingId, collection.OpenedObjects) = (null, []);
+        collection.CancelMove();
         return collection.Save();
     }
 
     public void OnDisconnected() => _moves.Clear();
 
     /// <summary>Schedules the end of the move to an object, if there is such a move.</summary>
-    public void OnSyncActivity(ContentHash id) => Schedule(id, SyncStateTracker.RefreshDelay);
+    public void OnSyncActivity(ContentHash id) => Schedule(id, FinishDelay);
 
     private void Schedule(ContentHash id, TimeSpan delay)
     {
@@ -63,11 +71,12 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         if (objects.Commit() is not null || !_moves.TryGetValue(id, out var pending)) return;
         var collection = pending.Collection;
         if (objects.Find(id) is not FullCopyDriver next || !IsFetched(collection, next)) return;
-        collection.Error = Finish(collection, pending.Move, next)?.Detail;
-        if (collection.Error is not null)
+        string? error = Finish(collection, pending.Move, next)?.Detail;
+        collection.Answer.OnMoveAttempted(error);
+        if (error is not null)
         {
             Schedule(id, RetryDelay);
-            login.RefreshStates();
+            Failed?.Invoke();
             return;
         }
         _moves.Remove(id);
@@ -76,7 +85,7 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
     // The server offers a generation only when its copy is complete, so the first heads that it announces include all items.
     private bool IsFetched(ServerCollection collection, FullCopyDriver next)
     {
-        if (ServerCollection.ReadableObjectOf(next) is not { } target || next.Sync?.AnnouncedBy(login.Owner!.Server) is not { } heads) return false;
+        if (ServerCollection.ReadableObjectOf(next) is not { } target || next.Sync?.AnnouncedBy(link.Server) is not { } heads) return false;
         return heads.All(target.Scope.Log.Contains) && (collection.Access != Access.Write || ServerCollection.MayWrite(target, collection.Keys.Current));
     }
 
@@ -110,15 +119,15 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
         var (added, views) = (copy.TakeUnstored(), old is null ? null : OpenViews.CaptureAll(old.Machine));
         if (eraser.Commit(new(next.Id, new HashSet<ContentHash>(), added, settings) { Dropped = dropped }) is { } error) return error;
 
-        collection.Load(state);
-        collection.ScrubNumber = login.Copies.Scrubber.NextRun;
-        login.OnIdChanged(collection, oldId);
-        login.RequestOpen(collection);
+        collection.FinishMove(state);
+        collection.AwaitScrub(scrubber.NextRun);
+        collections.OnIdChanged(collection, oldId);
+        link.RequestOpen(collection);
         views?.Detach();
-        var current = added.Count == 0 ? next : objects.Reopen(next, added, () => login.Connections.RestartSync(next.Id));
+        var current = added.Count == 0 ? next : objects.Reopen(next, added, () => connections.RestartSync(next.Id));
         views?.Attach(current.Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
         eraser.Close(dropped);
-        login.States.ScheduleRefresh(next.Id);
+        Finished?.Invoke(next.Id);
         return null;
     }
 
@@ -145,5 +154,5 @@ internal sealed class GenerationMover(LoginClient login, OpenObjects objects, Co
     }
 
     private const string Uncertain = "the history was erased, and it is unknown whether a copy of this device has saved this write";
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FinishDelay = TimeSpan.FromMilliseconds(20), RetryDelay = TimeSpan.FromSeconds(2);
 }

@@ -44,8 +44,8 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         ]));
         if (error is not null) return error;
 
-        collection.Load(state);
-        collection.ScrubNumber = scrubber.NextRun;
+        collection.OnErased(state);
+        collection.AwaitScrub(scrubber.NextRun);
         views?.Detach();
         views?.Attach(objects.Reopen(driver!, [], () => connections.RestartSync(id)).Machine, new Dictionary<ContentHash, IReadOnlyList<ContentHash>>());
         return null;
@@ -67,7 +67,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (collection.IsGone || ReferenceMarkers.Has(Journal, id)) settings.Add(scrubber.NoteFor(id, FilesOf(id), scrubs: collection.IsGone));
         var views = objects.FindOpen(id) is { IsStored: true } driver ? OpenViews.CaptureAll(driver.Machine) : null;
         if (Commit(LogReplacement.OfSettings(settings) with { Dropped = dropped }) is { } error) return error;
-        collection.IsRemoved = true;
+        collection.OnRemoved();
         views?.ReportEmpty();
         Close(dropped);
         return null;
@@ -82,7 +82,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (collection.Refused.PredateErasure) settings.Add(scrubber.NoteFor(collection.Id!.Value, collection.Refused.Files, scrubs: true));
         if (Commit(LogReplacement.OfSettings(settings)) is { } error) return error;
         collection.Refused.OnDismissed();
-        collection.ScrubNumber = scrubber.NextRun;
+        collection.AwaitScrub(scrubber.NextRun);
         return null;
     }
 
@@ -100,7 +100,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         if (released.Count > 0 && mayBeSpared)
         {
             settings.Add(scrubber.NoteFor(collection.Id!.Value, released, scrubs: true));
-            collection.ScrubNumber = scrubber.NextRun;
+            collection.AwaitScrub(scrubber.NextRun);
         }
         Commit(LogReplacement.OfSettings(settings));
     }
@@ -155,7 +155,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     private bool IsUnsent(ServerCollection collection, ContentHash file)
     {
         var missing = collection.MissingFiles;
-        if (collection.HasFinalReport && (!missing.IsPartial || missing.Ids!.Contains(file))) return false;
+        if (collection.Answer.HasFinalReport && (!missing.IsPartial || missing.Ids!.Contains(file))) return false;
         // A negative answer does not count, because the server also gives one for a file that it has just erased.
         return new AttachmentRecords(Journal).Find(file) is { IsComplete: true, StoredPieces: > 0, Peers: [] };
     }

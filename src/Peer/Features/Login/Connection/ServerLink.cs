@@ -1,0 +1,94 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>The state of the login and of the socket to an app's server. It sends the device's login messages.</summary>
+/// <remarks>Only the <see cref="LoginClient"/> changes the state. Use the class on the event loop.</remarks>
+internal sealed class ServerLink(OpenObjects objects, Connections connections, Replayers replayers)
+{
+    private bool _isServerCurrent;
+
+    /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
+    public LoginMessage.Welcome? Owner { get; private set; } = ReadOwner(objects.Journal);
+
+    /// <summary>The server's key. It is known as soon as the store has a collection with an id.</summary>
+    public KeyId Server => Owner!.Server;
+
+    /// <summary>The socket to the server. It is null until the server has confirmed that the logged-in user is the owner of this store.</summary>
+    public LoginFrames? Socket { get; private set; }
+
+    public bool IsConnected => Socket is not null;
+
+    /// <summary>The last failure to connect or log in; null if there is none. Any thread may read it.</summary>
+    public LoginFailure? Failure { get; private set; }
+
+    /// <summary>Whether the server has revoked the login. It becomes false again when the server next answers a request to open a collection.</summary>
+    public bool IsRevoked { get; private set; }
+
+    /// <summary>
+    /// Whether the user has signed out, so that the store must be deleted. It becomes true once the sign-out's check for data loss has passed.
+    /// </summary>
+    public bool IsSignedOut { get; private set; }
+
+    /// <summary>The reason why no answer of the server can be expected now; null while connected or connecting.</summary>
+    public string? WhyUnreachable => !connections.IsOnline ? "you are offline" : IsConnected ? null : Failure?.Why;
+
+    /// <summary>Gives the store to the user and the server of a welcome, unless it has an owner.</summary>
+    public void ClaimStore(LoginMessage.Welcome welcome)
+    {
+        if (Owner is not null) return;
+        objects.Journal.PutSetting(OwnerKey, welcome.ToBytes());
+        Owner = welcome;
+    }
+
+    public void OnFailure(SyncStatus status, string why) => Failure = new(status, why);
+
+    public void OnLoginConfirmed() => Failure = null;
+
+    public void OnConnected(LoginFrames socket, LoginMessage.Welcome welcome) =>
+        (Socket, Failure, _isServerCurrent) = (socket, null, welcome.Version > LoginMessage.FirstVersion);
+
+    public void OnDisconnected() => Socket = null;
+
+    public void OnRevoked() => IsRevoked = true;
+
+    public void OnCollectionOpened() => IsRevoked = false;
+
+    /// <summary>Records the sign-out, and asks the server to forget this device.</summary>
+    public void SignOut()
+    {
+        IsSignedOut = true;
+        Socket?.Send(new LoginMessage.Ended());
+    }
+
+    /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
+    public void Send(LoginMessage message)
+    {
+        if (_isServerCurrent) Socket?.Send(message);
+    }
+
+    /// <summary>Asks the server for the access to a collection, if there is a connection.</summary>
+    public void RequestOpen(ServerCollection collection)
+    {
+        if (collection.Phase == CopyPhase.Requested) collection.Answer.Reset();
+        if (Socket is null) return;
+        replayers.Of(collection).OnConnected();
+        foreach (var receipt in collection.Receipts.All) Send(receipt);
+        var copy = _isServerCurrent ? collection.DescribeCopy() : null;
+        Socket.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, objects.Identity.KeyId) with { Copy = copy });
+    }
+
+    private static LoginMessage.Welcome? ReadOwner(IJournal journal) =>
+        journal.TryGetSetting(OwnerKey, out var stored) && LoginMessage.TryRead(stored.Span, out var message) ? message as LoginMessage.Welcome : null;
+
+    public const string Revoked = "your login was revoked: log in again";
+
+    private const string OwnerKey = StoreKeys.Login + "server";
+}
+
+/// <summary>The reason why the device cannot sync with the server, and the status that its collections show meanwhile.</summary>
+internal sealed record LoginFailure(SyncStatus Status, string Why);
