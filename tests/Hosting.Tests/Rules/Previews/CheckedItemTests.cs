@@ -104,6 +104,26 @@ public sealed class CheckedItemTests
         Assert.Equal(expected, _changes.Select(change => (change.UserId, change.After?.Title, change.IsMerged)));
     }
 
+    // The winner of a conflict depends on hashes, so the test has many items, each with an entry of its own.
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_offline_edit_is_saved_although_the_merged_item_has_an_outdated_computed_collection()
+    {
+        await using var server = await new TeamServer { Collections = hhs => hhs.AddMaps<Kit>("boards").Check(string? (Change<Kit> _) => null) }.StartAsync();
+        var stored = server.Services.GetRequiredService<IReplicatedMaps<Kit>>()["a"];
+        string[] keys = [.. Enumerable.Range(0, 30).Select(i => $"{i}")];
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        var kits = await ann.MapAsync<Kit>(Name);
+        await kits.PutAsync(keys.ToDictionary(key => key, _ => new Kit(["pen"])));
+        await ann.SavedAsync();
+        await ann.LeaveAsync();
+        foreach (string key in keys) await kits.PutAsync(key, new(["book"]));
+        foreach (string key in keys) await stored.PutAsync(key, new(["ink"]));
+        await ann.ComeBackAsync(server);
+        await ann.SavedAsync();
+
+        Assert.Empty(RefusalsOf(ann));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_locked_item_cannot_be_moved_by_any_operation_on_the_order()
     {
@@ -171,4 +191,9 @@ public sealed class CheckedItemTests
     }
 
     internal sealed record Part(string Title, [Counter] int Stock = 0, [Version] string? Version = null);
+
+    internal sealed record Kit(string[] Titles)
+    {
+        public IEnumerable<int> Lengths => Titles.Select(title => title.Length);
+    }
 }

@@ -31,7 +31,9 @@ internal sealed class RoundTripComparer(JsonTypeInfo itemType, JsonSerializerOpt
     /// <param name="after">The deserialized item after the change.</param>
     public string? FindNewDifference(ItemChange change, object? before, object after)
     {
-        var differences = DifferencesIn(change.After!, after, new(change.IsStoredWhole, change.Before as Literal.Map));
+        // A merge can outdate a computed collection. The writer's own value of it has been compared in the written item.
+        var old = change.IsMerged ? change.After : change.Before;
+        var differences = DifferencesIn(change.After!, after, new(change.IsStoredWhole, old as Literal.Map));
         if (differences.Count == 0) return null;
         var earlier = change.Before is null ? [] : DifferencesIn(change.Before, before, new(change.IsStoredWhole, Old: null));
         var counts = earlier.CountBy(difference => difference.Identity).ToDictionary();
