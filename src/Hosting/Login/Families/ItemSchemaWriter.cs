@@ -49,7 +49,7 @@ internal sealed class ItemSchemaWriter
     private Literal.Map Describe(JsonTypeInfo type, bool isItem)
     {
         var described = Literal.Map.Empty;
-        if (type is { Kind: JsonTypeInfoKind.Dictionary, ElementType: { } element }) return Add(described, AnyKey, element, type.Options, Literal.Map.Empty);
+        if (type is { Kind: JsonTypeInfoKind.Dictionary, ElementType: { } element }) return Add(described, element, property: null, Literal.Map.Empty);
 
         Literal.Map[] samples = [.. Enumerable.Range(0, ItemSamples.Last + 1).Select(sample => ItemSamples.RecordOf(type, sample, null))];
         foreach (var property in PropertiesOf(type))
@@ -58,7 +58,7 @@ internal sealed class ItemSchemaWriter
             if (DefaultOf(type, property, samples) is { } value) facts = facts.With("default", value);
             if (isItem && _formerNamesOf(property.Name) is { Count: > 0 } former)
                 facts = facts.With("formerNames", new Literal.Array([.. former.Select(name => (Literal)name)]));
-            described = Add(described, property.Name, property.PropertyType, ItemOptions.ForValueOf(property), facts);
+            described = Add(described, property.PropertyType, property, facts);
         }
         return described;
     }
@@ -74,20 +74,23 @@ internal sealed class ItemSchemaWriter
             .Select(namesakes => namesakes.First());
     }
 
-    private Literal.Map Add(Literal.Map described, string name, Type declared, JsonSerializerOptions options, Literal.Map facts)
+    // The property is null for the values of a dictionary.
+    private Literal.Map Add(Literal.Map described, Type declared, JsonPropertyInfo? property, Literal.Map facts)
     {
-        var type = QueryExpressions.NonNullable(declared);
+        var (name, type, options) = (property?.Name ?? AnyKey, QueryExpressions.NonNullable(declared), _classes[0].Options);
         // The JSON of an app's converter can mean anything.
-        bool isConverted = QueryProperty.HasConverter(declared, options);
-        var kind = type.IsEnum ? NamesOf(type, value => ItemSamples.Serialize(declared, options, value)) : isConverted ? null : KindOf(type);
+        bool isConverted = property?.CustomConverter is not null || QueryProperty.HasConverter(declared, options);
+        var kind = type.IsEnum ? NamesOf(type, Serialize) : isConverted ? null : KindOf(type);
         if (kind is not null) facts = facts.With("kind", kind);
 
         int bytes = JsonText.Write(Literal.Map.Of((name, facts))).Length + ClassReferenceBytes;
         if (bytes > _bytesLeft) return described;
         _bytesLeft -= bytes;
-        if (!isConverted && _classes[0].Options.GetTypeInfo(type) is { Kind: JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary } nested)
+        if (!isConverted && options.GetTypeInfo(type) is { Kind: JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary } nested)
             facts = facts.With("class", IndexOf(nested));
         return described.With(name, facts);
+
+        Literal? Serialize(object value) => property is null ? ItemSamples.Serialize(declared, options, value) : ItemSamples.Serialize(property, value);
     }
 
     private int IndexOf(JsonTypeInfo type)

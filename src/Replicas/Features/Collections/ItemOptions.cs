@@ -47,13 +47,16 @@ internal static class ItemOptions
         property.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true
         || property.AssociatedParameter?.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true;
 
-    /// <summary>Returns the options that serialize a property's value. The property's own converter, if any, comes first.</summary>
-    public static JsonSerializerOptions ForValueOf(JsonPropertyInfo property)
+    /// <summary>Returns the JSON metadata that serializes a property's value, with the property's own converter if it has one.</summary>
+    public static JsonTypeInfo ForValueOf(JsonPropertyInfo property)
     {
-        if (property.CustomConverter is not { } converter) return property.Options;
+        if (property.CustomConverter is not { } converter) return property.Options.GetTypeInfo(property.PropertyType);
         var options = new JsonSerializerOptions(property.Options);
         options.Converters.Insert(0, converter);
-        return options;
+        var type = options.TypeInfoResolver!.GetTypeInfo(property.PropertyType, options)!;
+        // If the options kept the converter, it would call itself without end when it passes its value on to the serializer.
+        options.Converters.RemoveAt(0);
+        return type;
     }
 
     private static bool HasCaseVariants(JsonTypeInfo type, HashSet<Type> seen) => seen.Add(type.Type)

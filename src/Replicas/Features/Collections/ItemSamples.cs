@@ -56,14 +56,16 @@ internal static class ItemSamples
     }
 
     /// <summary>Returns the stored form of a property's value, or null if the app's converter rejects the value.</summary>
-    public static Literal? Serialize(JsonPropertyInfo property, object value) => Serialize(property.PropertyType, ItemOptions.ForValueOf(property), value);
+    public static Literal? Serialize(JsonPropertyInfo property, object value) => Serialize(() => ItemOptions.ForValueOf(property), value);
 
     /// <summary>Returns the stored form of a value, or null if the app's converter rejects the value.</summary>
-    public static Literal? Serialize(Type type, JsonSerializerOptions options, object value)
+    public static Literal? Serialize(Type type, JsonSerializerOptions options, object value) => Serialize(() => options.GetTypeInfo(type), value);
+
+    private static Literal? Serialize(Func<JsonTypeInfo> type, object value)
     {
         try
         {
-            return ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(type)), "sample");
+            return ItemJson.Read(JsonSerializer.SerializeToElement(value, type()), "sample");
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

@@ -253,11 +253,11 @@ internal sealed class ItemSerializer<T> where T : notnull
             : null;
         if (found is null)
             throw new ArgumentException("select a stored property, as in todo => todo.Done. For other conditions, use Where", nameof(property));
-        var options = ItemOptions.ForValueOf(found);
+        // TValue can be a base type or an interface of the property's type.
+        var valueType = found.CustomConverter is null ? found.Options.GetTypeInfo(typeof(TValue)) : ItemOptions.ForValueOf(found);
         return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], ToLiteral);
 
-        Literal ToLiteral(TValue value) =>
-            ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(typeof(TValue))), $"{typeof(T).Name}.{found.Name}");
+        Literal ToLiteral(TValue value) => ItemJson.Read(JsonSerializer.SerializeToElement(value, valueType), $"{typeof(T).Name}.{found.Name}");
     }
 
     /// <summary>
