@@ -13,7 +13,7 @@ public sealed class HhsStore(IJSRuntime js, HhsOptions options)
     private Task<IJSObjectReference>? _hhs;
 
     /// <summary>Opens your own map of this name, or the map of an invitation.</summary>
-    public async Task<HhsMap<T>> MapAsync<T>(string name, string? invitation = null) where T : notnull
+    public async Task<HhsMap<T>> OpenMapAsync<T>(string name, string? invitation = null) where T : notnull
     {
         var hhs = await (_hhs ??= OpenAsync());
         return new(js, await hhs.InvokeAsync<IJSObjectReference>("map", name, new { invitation }));

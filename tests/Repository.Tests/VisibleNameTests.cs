@@ -14,8 +14,7 @@ public sealed partial class VisibleNameTests
     [OwnSamples]
     public void HhsNode_shows_at_most_35_member_names_in_IntelliSense()
     {
-        // A method and its asynchronous form, such as Map and MapAsync, are one name to learn.
-        string[] names = [.. VisibleNames(typeof(HhsNode)).DistinctBy(name => name.Replace("Async", "", StringComparison.Ordinal))];
+        string[] names = [.. VisibleNames(typeof(HhsNode))];
         Assert.Contains(nameof(HhsNode.Attachments), names);
         Assert.DoesNotContain(nameof(HhsNode.CreateSetAsync), names);
         Assert.True(names.Length <= 35, $"put what is seldom needed under a property: {string.Join(", ", names)}");

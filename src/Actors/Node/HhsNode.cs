@@ -301,10 +301,12 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     private static string RequireValidName(string name) =>
         LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error ? throw new ArgumentException(error, nameof(name)) : name;
 
-    // The following methods also open the collection at once. The overloads with `isPrivate` have a lower priority.
+    // The following methods also open the collection at once. Editors hide them, so that apps see one way to open a collection.
+    // The overloads with `isPrivate` have a lower priority.
     // Otherwise the call MapAsync<T>(name, default) could bind `default` to `isPrivate`.
 
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
+    [EditorBrowsable(Never)]
     public Task<IReplicatedMap<T>> MapAsync<T>(
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         MapAsync(name, isPrivate: false, type, cancel);
@@ -320,6 +322,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// The name belongs to an object of another type, or to an unencrypted object although you asked for a private one.
     /// </exception>
     [OverloadResolutionPriority(-1)]
+    [EditorBrowsable(Never)]
     public async Task<IReplicatedMap<T>> MapAsync<T>(
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
@@ -331,6 +334,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     }
 
     /// <inheritdoc cref="ListAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
+    [EditorBrowsable(Never)]
     public Task<IReplicatedList<T>> ListAsync<T>(
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         ListAsync(name, isPrivate: false, type, cancel);
@@ -338,6 +342,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Like <see cref="List"/>, but opens or creates the list at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
+    [EditorBrowsable(Never)]
     public async Task<IReplicatedList<T>> ListAsync<T>(
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
@@ -348,6 +353,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     }
 
     /// <inheritdoc cref="LogAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
+    [EditorBrowsable(Never)]
     public Task<IReplicatedLog<T>> LogAsync<T>(
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         LogAsync(name, isPrivate: false, type, cancel);
@@ -355,6 +361,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Like <see cref="Log"/>, but opens or creates the log at once.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
+    [EditorBrowsable(Never)]
     public async Task<IReplicatedLog<T>> LogAsync<T>(
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull

@@ -99,7 +99,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     {
         await using (var node = await HhsNode.StartAsync(new() { DataDirectory = $"{_database.Target}.data" }))
         {
-            await (await node.MapAsync<Job>("jobs/north")).ToDictionaryAsync();
+            await node.Map<Job>("jobs/north").ToDictionaryAsync();
             await (await node.TablesAsync(_database.Target, [TableChoice.Typed<Job>("jobs/north")], takeEdits: true)).DisposeAsync();
         }
         await using var app = await StartAsync();
