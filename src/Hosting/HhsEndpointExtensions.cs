@@ -24,7 +24,7 @@ public static class HhsEndpointExtensions
         var served = services.GetService<ServedObjects>() ?? throw new InvalidOperationException("MapHhs needs a node: call services.AddHhs first");
         if (served.Callback is not null) throw new InvalidOperationException("an app has one MapHhs: decide about all names in its callback");
         var options = services.GetRequiredService<HhsUsers>().Options;
-        served.Callback = new(access, services, options);
+        served.Callback = new(access);
         WebFiles.Map(endpoints, pattern, options.WebFolder);
         LoginProbe.Map(endpoints, pattern);
         var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();

@@ -47,7 +47,7 @@ internal sealed class SourceCopy
     {
         string said = Call("build", project, "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false");
         if (said.Contains("error", StringComparison.Ordinal)) throw new InvalidDataException($"{project} does not build: {said}");
-        foreach (string built in Projects)
+        foreach (string built in Projects.Union([project]))
         {
             string library = $"Hhs.{Path.GetFileName(built)}.dll";
             Write(Path.Combine(_world, library), File.ReadAllBytes(Path.Combine(_copy, built, "bin", "Release", "net10.0", library)));

@@ -4,36 +4,16 @@ using Hhs.Actors.Collections;
 namespace Hhs.Hosting;
 
 /// <summary>Wraps the callback that an app passes to <c>MapHhs</c> to decide a user's access to a collection.</summary>
-internal sealed class AccessCallback(Delegate callback, IServiceProvider services, HhsLoginOptions options)
+internal sealed class AccessCallback(Delegate callback)
 {
     private readonly AppCallback<Access> _callback = AppCallback<Access>.HasResultType(callback)
         ? new(callback, typeof(ClaimsPrincipal), typeof(string))
         : throw new ArgumentException($"the callback returns {callback.Method.ReturnType.Name}: it has to return Access or Task<Access>", nameof(callback));
 
     /// <summary>Calls the callback for a user and a collection. Throws the callback's exception, or a <see cref="TimeoutException"/>.</summary>
-    public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name)
-    {
-        await using var scope = new CallbackScope(services, options.CallbackTimeout);
-        return await GetAccessAsync(user, name, scope).ConfigureAwait(false);
-    }
-
-    /// <summary>Calls the callback in a scope that it shares with other calls.</summary>
     public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name, CallbackScope scope)
     {
         var access = await scope.RunAsync((provider, cancel) => _callback.CallAsync(provider, [user, name, cancel])).ConfigureAwait(false);
         return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is not a valid Access value");
-    }
-
-    /// <summary>Calls the callback for a device's request. Its exception is wrapped, so that the exception's text never reaches the device.</summary>
-    public async Task<Access> GetAccessForDeviceAsync(ClaimsPrincipal user, string name, CallbackScope scope)
-    {
-        try
-        {
-            return await GetAccessAsync(user, name, scope).ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            throw new InvalidOperationException("the callback of MapHhs has failed, or has not returned in time", failure);
-        }
     }
 }

@@ -65,12 +65,12 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
         }
         catch (HhsException) when (FrozenObjects.Contains(Journal, id))
         {
-            DeleteSettings($"{StoreKeys.Login}collection/{id}");   // Another instance has deleted the collection, so its name must not remain.
+            _records.DeleteName(id);   // Another instance has deleted the collection, so its name must not remain.
             throw;
         }
     }
 
-    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(node).PrepareAsync(frozen, copy);
+    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(new NodeObjects(node)).PrepareAsync(frozen, copy);
 
     public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) => WithStoreAsync(() =>
     {
@@ -82,10 +82,10 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
     {
         // The node's public DropAsync would first search all other objects for references to this one.
         await ((IDeviceHost)node).DeleteAsync(id).ConfigureAwait(false);
-        await new CollectionFiles(node).FreeAsync(id).ConfigureAwait(false);
+        await node.Kept.FreeOfAsync(id, []).ConfigureAwait(false);
         ObjectSettingsCleanup.DeleteBeforeEntries(Journal, id);   // A node of a cluster skips these settings when it drops an object.
         ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);
-        foreach (string kind in RecordsOfObject) DeleteSettings($"{StoreKeys.Login}{kind}/{id}");
+        _records.DeleteRecordsOf(id);
     }
 
     public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
@@ -96,12 +96,4 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
 
     // A name has no control characters, so the tab cannot make the seed of another name.
     private string SeedOf(string name, long generation) => NodeActor.SeedOf(node.Identity, generation == 0 ? name : $"{name}\t{generation}");
-
-    private void DeleteSettings(string prefix)
-    {
-        foreach (var (key, _) in Journal.Settings(prefix)) Journal.PutSetting(key, null);
-    }
-
-    // The kinds of login records whose keys continue with an object's id.
-    private static readonly string[] RecordsOfObject = ["author", "check", "collection", "copied", "missing", "readable"];
 }

@@ -9,7 +9,7 @@ namespace Hhs.Hosting;
 
 /// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because the app's check fails.</summary>
 /// <remarks>All work runs in the device's request queue, so two rounds of refusals never interleave.</remarks>
-internal sealed class CheckReporter(LoginSocket socket, HhsNode node, HhsUsers users)
+internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
 {
     // The time of the last failure of each collection's check.
     private readonly Dictionary<string, DateTimeOffset> _failedAt = new(StringComparer.Ordinal);
@@ -37,7 +37,7 @@ internal sealed class CheckReporter(LoginSocket socket, HhsNode node, HhsUsers u
         if (socket.Collections.ByName.GetValueOrDefault(name)?.Response.Objects is not [var id, ..]) return;
         try
         {
-            var handle = await node.OpenAsync(id).ConfigureAwait(false);
+            var handle = await host.OpenAsync(id).ConfigureAwait(false);
             var request = new ObjectProtocol.Recheck(socket.Session.Device.Key, inOrder);
             await handle.SendAsync<ObjectProtocol.Applied>(request, CancellationToken.None).ConfigureAwait(false);
         }
@@ -59,7 +59,7 @@ internal sealed class CheckReporter(LoginSocket socket, HhsNode node, HhsUsers u
     private Task SendFailureAsync(string name)
     {
         bool isKnown = IsFailing(name);
-        _failedAt[name] = users.Time.GetUtcNow();
+        _failedAt[name] = host.Time.GetUtcNow();
         // A device asks again after each report, and gets the failure repeated then.
         return isKnown ? Task.CompletedTask : RepeatFailureAsync(name);
     }
@@ -67,7 +67,7 @@ internal sealed class CheckReporter(LoginSocket socket, HhsNode node, HhsUsers u
     private Task SendRecoveryAsync(string name) =>
         _failedAt.Remove(name) && socket.Collections.ByName.TryGetValue(name, out var open) ? socket.SendAsync(open.Response) : Task.CompletedTask;
 
-    private bool IsFailing(string name) => _failedAt.TryGetValue(name, out var at) && users.Time.GetUtcNow() - at < FailureLifetime;
+    private bool IsFailing(string name) => _failedAt.TryGetValue(name, out var at) && host.Time.GetUtcNow() - at < FailureLifetime;
 
     private const string CheckFails = "the server cannot check your changes now: they stay on this device, and are tried again";
 

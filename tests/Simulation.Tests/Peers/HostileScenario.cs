@@ -91,6 +91,7 @@ public static class HostileScenario
         if (words.Intersect(CopyDeeds.All).Any()) first = Plan.FirstWithHub;
         if (words.Contains(ServerPlan.WithRules)) first = Plan.FirstWithServer;
         if (words.Intersect([ServerSteps.Delete, ServerSteps.Forget, ServerSteps.MissedGenerations]).Any()) first = Plan.FirstWithGenerations;
+        if (words.Intersect(RightsSteps.OfSeveralDevices).Any()) first = Plan.FirstWithSeveralDevices;
         var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 

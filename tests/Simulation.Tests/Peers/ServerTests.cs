@@ -16,9 +16,16 @@ public class ServerTests
     public void Each_write_counts_once_or_is_rejected_with_many_seeds(int first) => RunSeeds(first, Edition.Of(290, inCi: 40));
 
     [Fact]
+    public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunWithoutRestores(Plan.FirstWithSeveralDevices, 6);
+
+    [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
+    public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow_with_many_seeds() =>
+        RunWithoutRestores(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, inCi: 30));
+
+    [Fact]
     public void A_seed_always_gives_the_same_run()
     {
-        foreach (var plan in Enumerable.Range(Plan.FirstWithGenerations + 103, 3).Select(Plan.Draw))
+        foreach (var plan in Enumerable.Range(Plan.FirstWithGenerations + 103, 3).Append(Plan.FirstWithSeveralDevices).Select(Plan.Draw))
         {
             ServerRun.Of(plan, out string first);
             ServerRun.Of(plan, out string second);
@@ -88,12 +95,17 @@ public class ServerTests
     private static Plan PlanOf(string kind, params string[] steps) =>
         new(Plan.FirstWithServer, 2, kind, ServerPlan.WithRules, [.. steps.Select((name, index) => new Step(index, name, StepSeed))]);
 
-    private static void RunSeeds(int first, int count)
+    private static void RunSeeds(int first, int count) => Run(Enumerable.Range(first, count).Select(Plan.Draw));
+
+    private static void RunWithoutRestores(int first, int count) =>
+        Run(Enumerable.Range(first, count).Select(Plan.Draw).Where(plan => !plan.Steps.Any(ServerPlan.RestoresServer)));
+
+    private static void Run(IEnumerable<Plan> plans)
     {
-        foreach (int seed in Enumerable.Range(first, count))
+        foreach (var plan in plans)
         {
-            var found = ServerRun.Of(Plan.Draw(seed), out _);
-            Assert.True(found is null, $"{found}\nTo see it: dotnet run --project bench -c Release -- sim --seed {seed}");
+            var found = ServerRun.Of(plan, out _);
+            Assert.True(found is null, $"{found}\nTo see it: dotnet run --project bench -c Release -- sim --seed {plan.Seed}");
         }
     }
 

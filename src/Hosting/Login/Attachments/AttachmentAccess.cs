@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -16,11 +15,11 @@ namespace Hhs.Hosting;
 /// The readers of the second object get the file only if that writer had access to the file when the copy reached the server.
 /// This is checked later, when a device asks for the file. So <see cref="RightsHistory"/> supplies the rights that the writer had at the time.
 /// </remarks>
-internal sealed class AttachmentAccess(HhsNode node)
+internal sealed class AttachmentAccess(IServerObjects server)
 {
-    private readonly LoginRecords _records = new(node.Journal);
-    private readonly RightsHistory _history = new(node.Journal);
-    private readonly AttachmentRecords _attachments = new(node.Journal);
+    private readonly LoginRecords _records = new(server.Journal);
+    private readonly RightsHistory _history = new(server.Journal);
+    private readonly AttachmentRecords _attachments = new(server.Journal);
     // Prevents repeating a download check when nothing has changed.
     // The check reads the objects that refer to a file without approval to share it.
     // This maps each file to the total size of those objects at the last check. The check runs again only if that size changes.
@@ -37,7 +36,7 @@ internal sealed class AttachmentAccess(HhsNode node)
         if (_attachments.Find(file) is not { Referrers.Count: > 0 } record) return isVisited;
         if (SourcesOf(record).Any(id => openObjects.Contains($"{id}"))) return true;
         if (!record.Referrers.Any(id => openObjects.Contains($"{id}"))) return false;
-        long size = UndecidedOf(record).Sum(node.Journal.BytesOf);
+        long size = UndecidedOf(record).Sum(server.Journal.BytesOf);
         if (_checkedSizes.GetValueOrDefault(file) == size) return false;
         _checkedSizes[file] = size;
         _pending.Enqueue(file);
@@ -68,7 +67,7 @@ internal sealed class AttachmentAccess(HhsNode node)
         var objects = new HashSet<ContentHash>();
         while (_pending.TryDequeue(out var file)) objects.UnionWith(_attachments.Find(file) is { } record ? UndecidedOf(record) : []);
         var copies = new List<Copy>();
-        foreach (var id in objects.Where(id => node.Journal.Contains(id, id))) copies.AddRange(await CopiesInAsync(id).ConfigureAwait(false));
+        foreach (var id in objects.Where(id => server.Journal.Contains(id, id))) copies.AddRange(await CopiesInAsync(id).ConfigureAwait(false));
         while (copies.RemoveAll(TryAllow) > 0)
         {
             // Repeat until nothing changes, because approving one copied file reference can justify another reference that was copied from it.
@@ -80,13 +79,13 @@ internal sealed class AttachmentAccess(HhsNode node)
         var found = new List<(AttachmentRecord File, KeyId Author, long Index)>();
         var references = new NewReferences();
         long index = -1;
-        await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
+        await foreach (var entry in (await server.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
         {
             index++;
             if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
             var files = references.In(payload);
             // When the server forgets a history, it signs its users' references without vouching for them. See CollectionFiles.
-            if (author == node.KeyId && CollectionCopy.IsCopied(payload)) continue;
+            if (author == server.Identity.KeyId && CollectionCopy.IsCopied(payload)) continue;
             foreach (var file in files)
             {
                 if (_attachments.Find(file) is { Referrers: [var first, ..] } record && first != id) found.Add((record, author, index));
@@ -108,7 +107,7 @@ internal sealed class AttachmentAccess(HhsNode node)
 
     private bool TryAllow(Copy copy)
     {
-        bool isAllowed = copy.Author == node.KeyId || SourcesOf(copy.File).Intersect(copy.Readable).Any();
+        bool isAllowed = copy.Author == server.Identity.KeyId || SourcesOf(copy.File).Intersect(copy.Readable).Any();
         if (isAllowed) _records.SetCopied(copy.File.Id, copy.To);
         return isAllowed;
     }

@@ -1,40 +1,36 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
 
-/// <summary>Hands a frozen collection's files over to its copy, and frees the files that only the dropped collection needed.</summary>
+/// <summary>Hands a frozen collection's files over to its copy.</summary>
 /// <remarks>The copy's readers get exactly the files that the old collection's readers could get. So a stolen reference stays useless.</remarks>
-internal sealed class CollectionFiles(HhsNode node)
+internal sealed class CollectionFiles(IServerObjects server)
 {
-    private readonly AttachmentRecords _attachments = new(node.Journal);
-    private readonly LoginRecords _records = new(node.Journal);
+    private readonly AttachmentRecords _attachments = new(server.Journal);
+    private readonly LoginRecords _records = new(server.Journal);
 
     /// <summary>Settles the access to a frozen object's files, while its log and its writers' rights still exist.</summary>
     /// <param name="frozen">The frozen object.</param>
     /// <param name="copy">The object that replaces it, or null if the collection is deleted.</param>
     public async Task PrepareAsync(ContentHash frozen, ContentHash? copy)
     {
-        if (!ReferenceMarkers.Has(node.Journal, frozen)) return;
+        if (!ReferenceMarkers.Has(server.Journal, frozen)) return;
         var authors = await FirstAuthorsOfFilesAsync(frozen).ConfigureAwait(false);
         var files = authors.Keys;
         // The scans record a file's referrers with a delay, and miss a reference that was soon removed.
         foreach (var file in files)
             _attachments.Change(file, record => record.Referrers.Contains(frozen) ? record : record with { Referrers = [.. record.Referrers, frozen] });
 
-        var access = new AttachmentAccess(node);
+        var access = new AttachmentAccess(server);
         await access.DecideAsync(files).ConfigureAwait(false);
         if (copy is not { } heir) return;
         foreach (var file in files.Where(file => access.IsAvailableIn(file, frozen))) _records.SetCopied(file, heir);
         NoteMissingFiles(frozen, heir, authors);
     }
-
-    /// <summary>Deletes the files of a dropped object, except those that another object refers to.</summary>
-    public Task FreeAsync(ContentHash dropped) => node.Kept.FreeOfAsync(dropped, []);
 
     // The copy has no authors. But a user who loses her access must still be able to upload the files of her saved writes.
     private void NoteMissingFiles(ContentHash frozen, ContentHash heir, Dictionary<ContentHash, string?> authors)
@@ -52,7 +48,7 @@ internal sealed class CollectionFiles(HhsNode node)
     {
         var authors = new Dictionary<ContentHash, string?>();
         var references = new NewReferences();
-        await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
+        await foreach (var entry in (await server.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
         {
             var payload = (Literal.Map)entry.Payload;
             foreach (var file in references.In(payload)) authors.TryAdd(file, payload.Text(SignedPayload.Author));

@@ -10,14 +10,13 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
 /// <summary>
 /// The endpoint of <c>MapHhs</c>. A plain HTTP request returns the logged-in user, and a WebSocket request syncs. Source: docs/protocol/login.md.
 /// </summary>
-internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjects served, IHostApplicationLifetime lifetime, ILogger<HhsUsers> log)
+internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, IHostApplicationLifetime lifetime)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -70,7 +69,7 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         // Let the server download attached files of any size, unless the app has set its own limit.
         // The device that has a file is often offline, so other devices must be able to get the file from the server.
         if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
-        await new LoginSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users, served, log).RunAsync(end.Token).ConfigureAwait(false);
+        await new LoginWebSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users.ListenOn(node)).RunAsync(end.Token).ConfigureAwait(false);
     }
 
     private static Task RefuseAsync(HttpContext http, int status, string why) => Results.Text(why, statusCode: status).ExecuteAsync(http);

@@ -46,10 +46,10 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     };
 
     /// <summary>Completes the collection's object. Call it before a device gets access.</summary>
-    public async Task PrepareAsync(HhsNode node, ContentHash id)
+    public async Task PrepareAsync(IServerObjects objects, ContentHash id)
     {
         var prepare = Kind == "list" && IsChecked ? CreateOrderAsync : Prepare;
-        if (prepare is not null) await prepare(await node.OpenAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+        if (prepare is not null) await prepare(await objects.OpenAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
     /// <summary>Gives an object that replaces another one a list's order, or a space's members.</summary>

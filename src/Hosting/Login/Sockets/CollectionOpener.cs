@@ -16,10 +16,10 @@ namespace Hhs.Hosting;
 /// </para>
 /// <para>All work runs in the device's request queue. Source: docs/protocol/login.md.</para>
 /// </remarks>
-internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLoginOptions options, ServedObjects served)
+internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 {
-    private readonly LoginRecords _records = new(node.Journal);
-    private readonly GenerationStore _generations = new(node.Journal);
+    private readonly LoginRecords _records = new(host.Journal);
+    private readonly GenerationStore _generations = new(host.Journal);
     private readonly HashSet<string> _sentSchemas = new(StringComparer.Ordinal);
     private volatile string? _answering;
 
@@ -28,20 +28,16 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     /// <summary>Returns true if the collection is open, or is about to open. Any thread may call it.</summary>
     public bool Uses(string name) => _answering == name || socket.Collections.ByName.ContainsKey(name);
 
-    /// <summary>Returns true if the collection was deleted or replaced since the last response, and the device must hear of it.</summary>
-    public bool IsOutdated(OpenCollection open)
-    {
-        var now = _generations.Read(open.Request.Name);
-        // A response after a move would show a user without access that the collection exists.
-        if (open.Allowed == Access.None) return IsCopyDeleted(open.Request, now);
-        return now.Pending is not null || (now.Number, now.IsDeleted) != (open.Generation.Number, open.Generation.IsDeleted);
-    }
+    /// <inheritdoc cref="OpeningRules.IsOutdated"/>
+    public bool IsOutdated(OpenCollection open) =>
+        OpeningRules.IsOutdated(open.Allowed, open.Request.Copy?.Generation, open.Generation, _generations.Read(open.Request.Name));
 
     /// <summary>Tells the device to erase its copy if the collection was deleted. Returns the request that describes the device afterwards.</summary>
     /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
     public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request)
     {
-        if (socket.Version <= LoginMessage.FirstVersion || !IsCopyDeleted(request, _generations.Read(request.Name))) return request;
+        if (socket.Version <= LoginMessage.FirstVersion) return request;
+        if (!OpeningRules.IsCopyDeleted(request.Copy?.Generation, _generations.Read(request.Name))) return request;
         await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
         return request with { Copy = null };
     }
@@ -63,8 +59,8 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
 
     private async Task DecideAsync(LoginMessage.Open request, Access allowed)
     {
-        var type = served.Find(request.Name);
-        var collection = type is null ? new(new(), null, null) : await served.FindAsync(request.Name).ConfigureAwait(false);
+        var type = host.RegistrationOf(request.Name);
+        var collection = type is null ? new(new(), null, null) : await host.FindAsync(request.Name).ConfigureAwait(false);
         if (allowed != Access.None && WhyCannotSync(request, type!, collection.Generation) is { } why)
         {
             await RefuseAsync(request.Name, new LoginMessage.Trouble(request.Name, why)).ConfigureAwait(false);
@@ -86,20 +82,21 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         else if (response is not null) await RefuseAsync(request.Name, response).ConfigureAwait(false);
     }
 
-    // A device of the first version can neither remove a refused write nor move to another generation.
-    private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation)
-    {
-        if (socket.Version <= LoginMessage.FirstVersion && (type.IsChecked || generation.Number > 0)) return OutOfDate;
-        return generation.FateOf(request.Copy?.Generation) == CopyFate.Ahead ? Ahead : null;
-    }
+    private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation) =>
+        OpeningRules.FindObstacle(socket.Version, type.IsChecked, request.Copy?.Generation, generation) switch
+        {
+            SyncObstacle.OutdatedDevice => OutOfDate,
+            SyncObstacle.CopyAhead => Ahead,
+            _ => null,
+        };
 
     private Task<ServedCollection> CreateAsync(string name)
     {
-        int limit = options.CreatedMax ?? options.NamesMax;
+        int limit = host.Options.CreatedMax ?? host.Options.NamesMax;
         // The limit stops a device from inventing names. A kept name comes from the app.
         if (!socket.Kept.Contains(name) && !_records.TryCountCreated(Session.Device.User, limit))
             throw HhsException.Invalid($"you have created {limit} collections, which is the limit");
-        return served.CreateForDeviceAsync(name);
+        return host.CreateForDeviceAsync(name);
     }
 
     private Task RefuseAsync(string name, LoginMessage response)
@@ -140,16 +137,13 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
         return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value));
     }
 
-    // A deletion is also reported without access, because an app usually deletes the rights together with the collection.
-    private string? WhyErase(OpenCollection open)
-    {
-        if (open.Request.Copy is null) return null;
-        if (open.Allowed == Access.None && options.WipeOnLostAccess) return "you no longer have access to it";
-        return IsCopyDeleted(open.Request, open.Generation) ? Deleted : null;
-    }
-
-    private static bool IsCopyDeleted(LoginMessage.Open request, NameGeneration generation) =>
-        request.Copy is { } copy && generation.FateOf(copy.Generation) == CopyFate.Gone;
+    private string? WhyErase(OpenCollection open) =>
+        OpeningRules.FindEraseReason(open.Allowed, host.Options.WipeOnLostAccess, open.Request.Copy?.Generation, open.Generation) switch
+        {
+            EraseReason.AccessLost => AccessLost,
+            EraseReason.Deleted => Deleted,
+            _ => null,
+        };
 
     private async Task SendMoveAsync(LoginMessage.Open request, long generation, ContentHash id)
     {
@@ -164,12 +158,13 @@ internal sealed class CollectionOpener(LoginSocket socket, HhsNode node, HhsLogi
     // The object may run on another instance, which must know of the check and of the device's receipts before an entry arrives.
     private async Task PrepareCheckAsync(string name, ContentHash id, bool isChecked)
     {
-        if (node.IsShared) CheckedObjects.Mark(node.Journal, id, isChecked);
+        if (host.IsShared) CheckedObjects.Mark(host.Journal, id, isChecked);
         var shown = socket.ShownReceipts.Take(name);
         if (isChecked) await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
     }
 
-    private const string Deleted = "it was deleted";
+    public const string Deleted = "it was deleted", AccessLost = "you no longer have access to it";
+
     private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
     private const string Ahead = "the server was restored from a backup that is older than this copy: tell its operator. Your data stays on this device";
 }

@@ -5,7 +5,7 @@ namespace Hhs.Hosting;
 
 /// <summary>Sends one device the names that it should keep, for each family with <c>Keep</c>. All work runs in the device's request queue.</summary>
 /// <remarks>A list is sent only when it has changed. If the app's callback fails, the device goes on with the list that it has.</remarks>
-internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILogger log)
+internal sealed partial class KeptLists(LoginSocket socket, ILoginHost host)
 {
     private readonly Dictionary<string, HashSet<string>> _sent = new(StringComparer.Ordinal);   // By family.
     private bool _isRetryScheduled;
@@ -16,7 +16,7 @@ internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILog
     public async Task RefreshAsync()
     {
         if (socket.Version <= LoginMessage.FirstVersion) return;
-        foreach (var family in users.KeptFamilies)
+        foreach (var family in host.KeptFamilies)
         {
             try
             {
@@ -24,7 +24,7 @@ internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILog
             }
             catch (Exception failure)   // The app's callback can throw anything.
             {
-                LogFailure(log, failure, family.Name, failure.Message);
+                LogFailure(host.Log, failure, family.Name, failure.Message);
                 _sent.Remove(family.Name);
                 await socket.SendAsync(new LoginMessage.Trouble($"{family.Name}/", "the server cannot list your collections now")).ConfigureAwait(false);
                 if (!_isRetryScheduled) _ = RetryAsync();
@@ -34,8 +34,8 @@ internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILog
 
     private async Task RefreshAsync(ServedName family)
     {
-        await using var scope = users.CreateScope();
-        var names = await family.Keep!.GetNamesAsync(scope, socket.Session.Device.Claims, users.Options.NamesMax).ConfigureAwait(false);
+        await using var scope = host.CreateScope();
+        var names = await scope.GetKeptNamesAsync(socket.Session.Device.Claims, family).ConfigureAwait(false);
         if (_sent.TryGetValue(family.Name, out var before) && before.SetEquals(names)) return;
         _sent[family.Name] = [.. names];
         foreach (var part in LoginMessage.Keep.Split(family.Name, names)) await socket.SendAsync(part).ConfigureAwait(false);
@@ -44,7 +44,7 @@ internal sealed partial class KeptLists(LoginSocket socket, HhsUsers users, ILog
     private async Task RetryAsync()
     {
         _isRetryScheduled = true;
-        await Task.Delay(RetryDelay, users.Time).ConfigureAwait(false);
+        await Task.Delay(RetryDelay, host.Time).ConfigureAwait(false);
         await socket.Session.EnqueueAsync("", () =>
         {
             _isRetryScheduled = false;

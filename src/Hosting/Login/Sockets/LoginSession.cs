@@ -12,12 +12,12 @@ namespace Hhs.Hosting;
 /// <summary>Decides which collections the device of one <see cref="LoginSocket"/> may sync.</summary>
 /// <remarks>
 /// <para>
-/// The inputs are the device's requests, a periodic timer, and the calls of <see cref="HhsUsers"/> after rights or collections have changed.
-/// To open a collection, this class calls the app's <see cref="AccessCallback"/>, and passes the result to <see cref="CollectionOpener"/>.
+/// The inputs are the device's requests, a periodic timer, and the calls of <see cref="LoginServer"/> after rights or collections have changed.
+/// To open a collection, this class calls the app's access callback, and passes the result to <see cref="CollectionOpener"/>.
 /// </para>
 /// <para>
 /// The inputs come from different threads, and wait in one <see cref="RequestQueue"/>. Only queued work opens a collection.
-/// A change of rights also takes the user's lock in <see cref="HhsUsers"/>, because a user can have several sockets.
+/// A change of rights also takes the user's lock in <see cref="LoginServer"/>, because a user can have several sockets.
 /// </para>
 /// <para>
 /// No request runs before the device's key is authenticated and registered for the user.
@@ -25,10 +25,10 @@ namespace Hhs.Hosting;
 /// The device never receives the text of an exception from the app's callback. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
-internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
+internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login, LoginServer server)
 {
-    private readonly RequestQueue _queue = new(users.Options.NamesMax);
-    private readonly CollectionOpener _opener = new(socket, node, users.Options, served);
+    private readonly RequestQueue _queue = new(server.Host);
+    private readonly CollectionOpener _opener = new(socket, server.Host);
     private readonly ConcurrentDictionary<string, bool> _replaced = new(StringComparer.Ordinal);   // The names whose reopening is queued.
     private int _regularChecks, _closes;
     private PublicKey? _key;
@@ -42,21 +42,23 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     public LoginDevice Device => login with { Key = Key ?? default };
 
+    private ILoginHost Host => server.Host;
+
     private OpenCollections Collections => socket.Collections;
 
     /// <summary>Registers the authenticated device for its user, and then starts running its requests.</summary>
     public void Start(PublicKey key)
     {
         _key = key;
-        _ = Task.Run(async () =>
+        _ = Host.RunAsync(async () =>
         {
             await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys()))).ConfigureAwait(false);
-            users.CountLogin();
+            server.CountLogin();
             if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
             _queue.Start();
         });
 
-        KeyId[] ConnectedKeys() => [.. users.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
+        KeyId[] ConnectedKeys() => [.. server.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
     }
 
     /// <summary>Ends the session after its socket has closed.</summary>
@@ -65,7 +67,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         // Without a key, the queue has not started. Its requests must still finish, and do nothing.
         if (_key is null) _queue.Start();
         // The socket of a lost connection can end after the device has connected again.
-        else if (!users.SocketsOf(login.User).Any(other => other != socket && other.Session.Key == Key)) socket.Progress.Save(Device, isConnected: false);
+        else if (!server.SocketsOf(login.User).Any(other => other != socket && other.Session.Key == Key)) socket.Progress.Save(Device, isConnected: false);
     }
 
     public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request));
@@ -79,9 +81,9 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         await socket.LostAccess.CancelAsync(name).ConfigureAwait(false);
         await WithUserLockAsync(rights =>
         {
-            new LoginRecords(node.Journal).MarkClosed(Device, name, users.Time.GetUtcNow());
+            new LoginRecords(Host.Journal).MarkClosed(Device, name, Host.Time.GetUtcNow());
             // Trimming reads all the user's rights, so it runs only each time a tenth of the limit has been closed.
-            bool isDue = _closes++ % (1 + (users.Options.ClosedRightsMax / 10)) == 0;
+            bool isDue = _closes++ % (1 + (Host.Options.ClosedRightsMax / 10)) == 0;
             return isDue ? rights.TrimClosedAsync(Device) : Task.CompletedTask;
         }).ConfigureAwait(false);
     });
@@ -99,8 +101,8 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     public void SignOut() => _ = EnqueueAsync("", async () =>
     {
-        await users.WithUserLockAsync(login.User, rights => rights.RetireAsync(Device)).ConfigureAwait(false);
-        socket.End("signed out");
+        await server.WithUserLockAsync(login.User, rights => rights.RetireAsync(Device)).ConfigureAwait(false);
+        socket.End(SignedOut);
     });
 
     /// <summary>Closes the socket if its login is revoked. Otherwise asks the app's access callback again about each open collection.</summary>
@@ -109,7 +111,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     /// </param>
     public async Task RecheckAsync(bool haveRightsChanged)
     {
-        await RunGuardedAsync("", () => Task.FromResult(CloseIfRevoked(new(node, served, users.Options, login.User)))).ConfigureAwait(false);
+        await RunGuardedAsync("", () => Task.FromResult(CloseIfRevoked(new(Host, login.User)))).ConfigureAwait(false);
         if (_key is null || socket.IsClosed) return;
         if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
         await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : CheckRegularlyAsync()).ConfigureAwait(false);
@@ -133,7 +135,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     }
 
     /// <summary>Runs work under the user's lock, unless the socket has closed or the login has been revoked.</summary>
-    public Task WithUserLockAsync(Func<UserRights, Task> work) => users.WithUserLockAsync(login.User, async rights =>
+    public Task WithUserLockAsync(Func<UserRights, Task> work) => server.WithUserLockAsync(login.User, async rights =>
     {
         if (!CloseIfRevoked(rights)) await work(rights).ConfigureAwait(false);
     });
@@ -146,13 +148,13 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         await RecheckAllAsync(mustAnswer: open => IsOutdated(open) || socket.LostAccess.IsStalled(open.Request.Name)).ConfigureAwait(false);
         if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
 
-        bool IsOutdated(OpenCollection open) => node.IsShared && position++ % turns == 0 && _opener.IsOutdated(open);
+        bool IsOutdated(OpenCollection open) => Host.IsShared && position++ % turns == 0 && _opener.IsOutdated(open);
     }
 
     // The device's key may have been retired even if its access is the same. So only a right that is still on record needs no answer.
     private Task ApplyChangedRightsAsync()
     {
-        var rights = new LoginRecords(node.Journal).RightsOf(login.User).Where(right => right.Device == Key);
+        var rights = new LoginRecords(Host.Journal).RightsOf(login.User).Where(right => right.Device == Key);
         var stored = rights.Select(right => (right.Name, right.Writer)).ToHashSet();
         return RecheckAllAsync(mustAnswer: open => !stored.Contains((open.Request.Name, WriterOf(open))));
 
@@ -162,7 +164,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     // Asks the app again about each open collection, and then about the kept names.
     private async Task RecheckAllAsync(Func<OpenCollection, bool> mustAnswer)
     {
-        await using var scope = users.CreateScope();
+        await using var scope = Host.CreateScope();
         foreach (var (name, open) in Collections.ByName)
         {
             await RunGuardedAsync(name, async () =>
@@ -179,17 +181,28 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         request = await _opener.ReportDeletionAsync(request).ConfigureAwait(false);
         Validate(request);
         Access access;
-        await using (var scope = users.CreateScope()) access = await GetAccessAsync(request.Name, scope).ConfigureAwait(false);
+        await using (var scope = Host.CreateScope()) access = await GetAccessAsync(request.Name, scope).ConfigureAwait(false);
         await _opener.AnswerAsync(request, access).ConfigureAwait(false);
     }
 
-    private Task<Access> GetAccessAsync(string name, CallbackScope scope) =>
-        served.Find(name) is null ? Task.FromResult(Access.None) : served.Callback!.GetAccessForDeviceAsync(login.Claims, name, scope);
+    // The callback's exception is wrapped, so that its text never reaches the device.
+    private async Task<Access> GetAccessAsync(string name, IAppScope scope)
+    {
+        if (Host.RegistrationOf(name) is null) return Access.None;
+        try
+        {
+            return await scope.GetAccessAsync(login.Claims, name).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException("the callback of MapHhs has failed, or has not returned in time", failure);
+        }
+    }
 
     private void Validate(LoginMessage.Open request)
     {
-        bool isOverLimit = !Collections.ByName.ContainsKey(request.Name) && Collections.ByName.Count >= users.Options.NamesMax;
-        if (isOverLimit) throw HhsException.Invalid($"this device has reached the limit of {users.Options.NamesMax} open collections");
+        bool isOverLimit = !Collections.ByName.ContainsKey(request.Name) && Collections.ByName.Count >= Host.Options.NamesMax;
+        if (isOverLimit) throw HhsException.Invalid($"this device has reached the limit of {Host.Options.NamesMax} open collections");
         if (!request.IsProvedFor(_key!.KeyId)) throw HhsException.Invalid("the writer's key is not proved");
     }
 
@@ -199,7 +212,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         if (socket.IsClosed || _key is null || !rights.IsLoginRevoked(Device)) return socket.IsClosed;
         socket.Progress.CloseAll();
         socket.Revocation.Start();
-        if (login.Issued is null) LogNoTime(log, login.User);
+        if (login.Issued is null) LogNoTime(Host.Log, login.User);
         return true;
     }
 
@@ -217,7 +230,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
             // Any other exception is only logged, and the device gets a generic message.
             bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
             string? refusal = isRefusal ? failure.Message : null;
-            LogTrouble(log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
+            LogTrouble(Host.Log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
             if (name.Length > 0) Collections.Remove(name);
             await socket.SendAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now")).ConfigureAwait(false);
             if (name.Length == 0) socket.End("refused");
@@ -230,6 +243,8 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     [LoggerMessage(4, LogLevel.Warning, "A device's request for '{Name}' is refused: {Why}")]
     private static partial void LogTrouble(ILogger log, Exception? failure, string name, string why);
+
+    public const string SignedOut = "signed out";
 
     private const int GenerationsPerCheck = 20;
 }

@@ -1,56 +1,47 @@
-using System.Net.WebSockets;
-using Akka.Actor;
-using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
-using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>The server's side of a logged-in device's WebSocket. It separates login messages from sync frames.</summary>
+/// <summary>The server's side of one logged-in device's connection. It passes each login message to the class that decides about it.</summary>
 /// <remarks>
 /// <para>
-/// Sync frames pass through to the node's session actor, for which this class is an ordinary connection.
-/// Login messages go to <see cref="LoginSession"/>, which decides about the device's requests.
-/// <see cref="LoginEndpoint"/> authenticates the HTTP request and creates the socket.
+/// <see cref="LoginSession"/> decides about the device's requests. The bytes travel through an <see cref="ILoginTransport"/>,
+/// which also tells this class of the handshake, of outgoing sync messages, of the regular check and of the connection's end.
 /// </para>
-/// <para>
-/// The socket's reader and writer, the session actor and the app all call this class, from different threads.
-/// The device loses access to all objects before this class closes the socket. Source: docs/protocol/login.md.
-/// </para>
+/// <para>Any thread may call this class. The device loses access to all objects before the connection closes. Source: docs/protocol/login.md.</para>
 /// </remarks>
-internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
+internal sealed class LoginSocket
 {
-    private readonly SemaphoreSlim _sendLock = new(1);
-    private readonly HhsNode _node;
-    private readonly HhsUsers _users;
-    private readonly ContentHash _user;
+    private readonly ILoginTransport _transport;
+    private readonly LoginServer _server;
     private readonly AttachmentAccess _attachments;
     private volatile bool _isClosed;
-    private int _expectedLeaves;
 
-    public LoginSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
-        : base(socket, null, remote, node.Limits)
+    public LoginSocket(ILoginTransport transport, LoginDevice login, LoginServer server)
     {
-        (_node, _users, _user) = (node, users, login.User);
-        _attachments = new(node);
-        Receipts = new(node);
-        ShownReceipts = new(users.Options.NamesMax);
-        Checks = new(this, node, users);
-        Kept = new(this, users, log);
-        Progress = new(node, users.Time);
-        LostAccess = new(this, node, served);
-        Revocation = new(this, users, log);
-        Session = new(this, login, node, users, served, log);
+        var host = server.Host;
+        (_transport, _server, User) = (transport, server, login.User);
+        _attachments = new(host);
+        Collections = new(transport);
+        Receipts = new(host);
+        ShownReceipts = new(host.Options.NamesMax);
+        Checks = new(this, host);
+        Kept = new(this, host);
+        Progress = new(host);
+        LostAccess = new(this, host);
+        Revocation = new(this, server);
+        Session = new(this, login, server);
     }
+
+    /// <summary>The hash of the user's id.</summary>
+    public ContentHash User { get; }
 
     public LoginSession Session { get; }
 
-    public OpenCollections Collections { get; } = new();
+    public OpenCollections Collections { get; }
 
     public SocketReceipts Receipts { get; }
 
@@ -72,102 +63,30 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
     /// <summary>Whether the device has asked for the schemas of its maps.</summary>
     public bool WantsSchemas { get; private set; }
 
-    // A collection has one object for its data, and one for its permissions.
-    public long TopicsMax => 2L * _users.Options.NamesMax;
-
     /// <summary>Whether the socket takes no more requests. After a revocation, it stays connected until the files of saved writes have arrived.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Runs the session until the socket closes or the token is cancelled.</summary>
-    public async Task RunAsync(CancellationToken end)
+    /// <summary>Adds this socket to the server, and greets the device. Call it before the sync session starts.</summary>
+    public Task WelcomeAsync()
     {
-        _users.Add(this, _user, _node);
-        await SendAsync(new LoginMessage.Welcome($"{_user}", _node.KeyId)
+        _server.Add(this);
+        return SendAsync(new LoginMessage.Welcome($"{User}", _server.Host.Identity.KeyId)
         {
             Version = LoginMessage.CurrentVersion,
-            KeptFamilies = [.. _users.KeptFamilies.Select(family => family.Name)],
-        }).ConfigureAwait(false);
-        _node.Accept(this);
-        using var checks = _users.Time.CreateTimer(
-            state => _ = Session.RecheckAsync(haveRightsChanged: false), null, _users.Options.CheckEvery, _users.Options.CheckEvery);
-        await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        End("the login has expired, or the server stops");
+            KeptFamilies = [.. _server.Host.KeptFamilies.Select(family => family.Name)],
+        });
+    }
 
-        // This wait has a timeout, because the connection never reports its end if the node has already stopped.
-        await Ended.WaitAsync(EndTimeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>Removes this socket from the server. Call it after <see cref="End"/>, when the connection has closed.</summary>
+    public void OnEnded()
+    {
         Session.OnEnded();
-        _users.Remove(this);
+        _server.Remove(this);
     }
 
-    public void Identified(PublicKey key, IActorRef session)
-    {
-        Collections.Session = session;
-        Session.Start(key);
-    }
-
-    public bool Shares(ContentHash file, bool isVisited) =>
-        LostAccess.IsFetching(file) || _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
-
-    public void OnSending(string topic, ReadOnlyMemory<byte> message) => Receipts.OnSending(topic, message);
-
-    public void OnReceived(string topic, ReadOnlyMemory<byte> message) => Progress.OnReceived(topic, message);
-
-    /// <summary>Lets the device leave one topic without a penalty. Call it before a message that makes the device reopen an object.</summary>
-    public void ExpectLeave() => Interlocked.Increment(ref _expectedLeaves);
-
-    public bool TryExcuseLeave() => Volatile.Read(ref _expectedLeaves) > 0 && Interlocked.Decrement(ref _expectedLeaves) >= 0;
-
-    void IFrameConnection.Send(ReadOnlyMemory<byte> frame)
-    {
-        Receipts.OnFrameQueued();
-        Send(frame);
-    }
-
-    /// <summary>Sends a login message, and closes the socket if that times out. Otherwise a device that stops reading could delay its revocation.</summary>
-    public async Task SendAsync(LoginMessage message)
-    {
-        // A request that was running during a revocation must not report access afterwards.
-        if (_isClosed && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
-        using var timeout = new CancellationTokenSource(_node.Limits.RequestTimeout);
-        var sent = WriteAsync(message.ToBytes(), timeout.Token).AsTask();
-        await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!sent.IsCompletedSuccessfully) End("the device does not read");
-    }
-
-    /// <summary>Closes the socket. It first withdraws all access, because the device's messages can still arrive for a moment.</summary>
-    public void End(string why)
-    {
-        WithdrawAccess();
-        LostAccess.Stop();
-        Close(why);
-    }
-
-    public void WithdrawAccess()
-    {
-        _isClosed = true;
-        Collections.CloseAll();
-    }
-
-    protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
-    {
-        while (await base.ReadFrameAsync(cancel).ConfigureAwait(false) is { } bytes)
-        {
-            Progress.OnFrame();
-            if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
-            if (!LoginMessage.TryRead(bytes, out var message))
-                throw new FrameFaultException(RejectCode.Malformed, "the frame is not a valid login message");
-            OnMessage(message);
-        }
-        return null;
-    }
-
-    protected override async ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel)
-    {
-        foreach (var receipt in Receipts.TakeForNextFrame()) await WriteAsync(receipt.ToBytes(), cancel).ConfigureAwait(false);
-        await WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel).ConfigureAwait(false);
-    }
-
-    private void OnMessage(LoginMessage message)
+    /// <summary>Handles a login message of the device.</summary>
+    /// <exception cref="FrameFaultException">The device violates the protocol.</exception>
+    public void OnMessage(LoginMessage message)
     {
         switch (message)
         {
@@ -187,7 +106,7 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
                 break;
             case LoginMessage.Close close:
                 // The device leaves the collection's object and its permissions.
-                if (Collections.ByName.ContainsKey(close.Name)) Interlocked.Add(ref _expectedLeaves, 2);
+                if (Collections.ByName.ContainsKey(close.Name)) _transport.ExpectLeaves(2);
                 ShownReceipts.Take(close.Name);
                 Revocation.OnClose(close.Name);
                 Session.Close(close.Name);
@@ -200,18 +119,32 @@ internal sealed class LoginSocket : WebSocketConnection, ILoginConnection
         }
     }
 
-    private async ValueTask WriteAsync(byte[] message, CancellationToken cancel)
+    /// <summary>Returns true if a file may be synced with the device.</summary>
+    public bool Shares(ContentHash file, bool isVisited) =>
+        LostAccess.IsFetching(file) || _attachments.MayDownload(file, isVisited, Collections.Topics, check => _ = Session.EnqueueAsync("", check));
+
+    /// <summary>Lets the device leave one topic without a penalty. Call it before a message that makes the device reopen an object.</summary>
+    public void ExpectLeave() => _transport.ExpectLeaves(1);
+
+    /// <summary>Sends a login message, and closes the socket if that times out. Otherwise a device that stops reading could delay its revocation.</summary>
+    public async Task SendAsync(LoginMessage message)
     {
-        await _sendLock.WaitAsync(cancel).ConfigureAwait(false);
-        try
-        {
-            await base.WriteFrameAsync(message, cancel).ConfigureAwait(false);
-        }
-        finally
-        {
-            _sendLock.Release();
-        }
+        // A request that was running during a revocation must not report access afterwards.
+        if (_isClosed && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
+        if (!await _transport.TrySendAsync(message).ConfigureAwait(false)) End("the device does not read");
     }
 
-    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>Closes the socket. It first withdraws all access, because the device's messages can still arrive for a moment.</summary>
+    public void End(string why)
+    {
+        WithdrawAccess();
+        LostAccess.Stop();
+        _transport.Close(why);
+    }
+
+    public void WithdrawAccess()
+    {
+        _isClosed = true;
+        Collections.CloseAll();
+    }
 }

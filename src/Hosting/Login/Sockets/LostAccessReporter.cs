@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -14,10 +13,10 @@ namespace Hhs.Hosting;
 /// Such a device no longer syncs the collection, so it gets no confirmation there, and the node's downloader does not ask it for files.
 /// Nothing is stored: each connection gets a new report. Any thread may call this class. Source: docs/protocol/login.md#when-a-right-ends.
 /// </remarks>
-internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, ServedObjects served)
+internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
 {
     private readonly ConcurrentDictionary<string, Report> _reports = new(StringComparer.Ordinal);
-    private readonly SemaphoreSlim _fetchTurn = new(1);
+    private readonly SerialQueue _transfers = new(host);
     private volatile SavedWrites.File? _fetching;
     private volatile bool _isStopped;
 
@@ -31,12 +30,12 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
     public async Task ReportAsync(LoginMessage.Open request)
     {
         string name = request.Name;
-        if (served.Find(name) is null) return;
-        var collection = await served.FindAsync(name).ConfigureAwait(false);
+        if (host.RegistrationOf(name) is null) return;
+        var collection = await host.FindAsync(name).ConfigureAwait(false);
         var earlier = _reports.GetValueOrDefault(name);
         if (earlier is { IsStalled: false } && earlier.Collection.Id == collection.Id) return;
 
-        var saved = await new SavedWritesFinder(node, socket.Session.Device).FindAsync(request, collection).ConfigureAwait(false);
+        var saved = await new SavedWritesFinder(host, socket.Session.Device).FindAsync(request, collection).ConfigureAwait(false);
         // An empty report lets the device free the files that an earlier one has listed. A revoked login gets no other answer that does so.
         if (earlier is not null || (socket.IsClosed && collection.Generation.IsDeleted)) saved ??= SavedWrites.None;
         if (saved is null) return;
@@ -50,7 +49,7 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
     public async Task CancelAsync(string name)
     {
         if (!_reports.TryRemove(name, out var report)) return;
-        await report.Cancellation.CancelAsync().ConfigureAwait(false);
+        await EndTransfersAsync(report).ConfigureAwait(false);
         await report.Fetch.ConfigureAwait(false);
     }
 
@@ -61,8 +60,15 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
     public void Stop()
     {
         _isStopped = true;
-        foreach (var report in _reports.Values) _ = report.Cancellation.CancelAsync();
+        foreach (var report in _reports.Values.OrderBy(report => report.Name, StringComparer.Ordinal)) _ = EndTransfersAsync(report);
     }
+
+    // Cancelling resumes the waiting transfers, which must not run on the caller's thread.
+    private Task EndTransfersAsync(Report report) => host.RunAsync(() =>
+    {
+        report.Cancellation.Cancel();
+        return Task.CompletedTask;
+    });
 
     private async Task FetchAsync(Report report)
     {
@@ -71,7 +77,7 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
             foreach (var delay in AttemptDelays)
             {
                 if (report.Missing.Count == 0 || _isStopped) return;
-                await Task.Delay(delay, report.Cancellation.Token).ConfigureAwait(false);
+                await host.DelayAsync(delay, report.Cancellation.Token).ConfigureAwait(false);
                 await FetchEachAsync(report).ConfigureAwait(false);
             }
         }
@@ -83,19 +89,18 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
 
     private async Task FetchEachAsync(Report report)
     {
-        var (sentCount, sinceSent) = (report.Missing.Count, Stopwatch.StartNew());
+        var (sentCount, sentAt) = (report.Missing.Count, host.Elapsed);
         foreach (var file in report.Missing.ToList())
         {
             if (await TryFetchAsync(file, report).ConfigureAwait(false)) report.Missing.Remove(file);
-            if (sinceSent.Elapsed >= UpdateInterval) await SendIfChangedAsync().ConfigureAwait(false);
+            if (host.Elapsed - sentAt >= UpdateInterval) await SendIfChangedAsync().ConfigureAwait(false);
         }
         await SendIfChangedAsync().ConfigureAwait(false);
 
         Task SendIfChangedAsync()
         {
             if (report.Missing.Count == sentCount) return Task.CompletedTask;
-            sentCount = report.Missing.Count;
-            sinceSent.Restart();
+            (sentCount, sentAt) = (report.Missing.Count, host.Elapsed);
             return socket.SendAsync(report.ToMessage());
         }
     }
@@ -103,21 +108,26 @@ internal sealed class LostAccessReporter(LoginSocket socket, HhsNode node, Serve
     private async Task<bool> TryFetchAsync(SavedWrites.File file, Report report)
     {
         var cancel = report.Cancellation.Token;
-        await _fetchTurn.WaitAsync(cancel).ConfigureAwait(false);
-        try
+        bool isComplete = false;
+        await _transfers.RunAsync(async () =>
         {
-            _fetching = file;
-            return await node.Kept.FetchFromAsync(socket.Session.Device.Key, report.Collection.Id!.Value, file.Id, file.Size, cancel).ConfigureAwait(false);
-        }
-        finally
-        {
-            _fetching = null;
-            _fetchTurn.Release();
-        }
+            try
+            {
+                _fetching = file;
+                isComplete = await host.FetchFileAsync(socket.Session.Device.Key, report.Collection.Id!.Value, file, cancel).ConfigureAwait(false);
+            }
+            finally
+            {
+                _fetching = null;
+            }
+        }, cancel).ConfigureAwait(false);
+        return isComplete;
     }
 
     private sealed class Report(string name, ServedCollection collection, SavedWrites saved)
     {
+        public string Name => name;
+
         public ServedCollection Collection => collection;
 
         public List<SavedWrites.File> Missing { get; } = [.. saved.Files];

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Actor;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Mesh;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
@@ -15,16 +13,14 @@ internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Op
 
 /// <summary>The collections that are open on one socket. It keeps the allow list of the socket's sync session equal to their objects.</summary>
 /// <remarks>Any thread may call this class. The allow list starts empty, and stays empty after <see cref="CloseAll"/>.</remarks>
-internal sealed class OpenCollections
+internal sealed class OpenCollections(ILoginTransport transport)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _nameCounts = new(StringComparer.Ordinal);   // By topic, because an object can have several names.
-    private volatile ImmutableDictionary<string, OpenCollection> _byName = ImmutableDictionary.Create<string, OpenCollection>(StringComparer.Ordinal);
+    private volatile ImmutableSortedDictionary<string, OpenCollection> _byName =
+        ImmutableSortedDictionary.Create<string, OpenCollection>(StringComparer.Ordinal);
     private volatile ImmutableHashSet<string> _topics = [];
     private bool _isClosed;
-
-    /// <summary>The actor of the sync session, which is known after the handshake.</summary>
-    public IActorRef Session { get; set; } = ActorRefs.Nobody;
 
     /// <summary>A snapshot of the open collections. It includes the names to which the device has no access.</summary>
     public IReadOnlyDictionary<string, OpenCollection> ByName => _byName;
@@ -69,7 +65,7 @@ internal sealed class OpenCollections
     private void Publish(ImmutableHashSet<string> topics, string[] changed)
     {
         _topics = topics;
-        if (changed.Length > 0) Session.Tell(new AllowList(topics, changed), ActorRefs.NoSender);
+        if (changed.Length > 0) transport.Allow(topics, changed);
     }
 
     private static IEnumerable<string> TopicsOf(OpenCollection? collection) => collection?.Response.Objects.Select(id => id.ToString()) ?? [];

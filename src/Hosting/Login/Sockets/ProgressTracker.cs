@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
@@ -7,12 +6,12 @@ using Hhs.Protocols.Wire;
 namespace Hhs.Hosting;
 
 /// <summary>Collects the <see cref="DeviceProgress"/> of one socket from the heads that its device announces. Any thread may call this class.</summary>
-internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
+internal sealed class ProgressTracker(ILoginHost host)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ContentHash> _versionsByTopic = new(StringComparer.Ordinal);
-    private DateTimeOffset _lastSeen = time.GetUtcNow();
+    private DateTimeOffset _lastSeen = host.Time.GetUtcNow();
     private bool _hasAnswered, _hasChanged;
 
     /// <summary>Returns the progress, or null if no request was answered yet. The progress of the previous connection then still holds.</summary>
@@ -52,7 +51,7 @@ internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
 
     public void OnFrame()
     {
-        lock (_lock) _lastSeen = time.GetUtcNow();
+        lock (_lock) _lastSeen = host.Time.GetUtcNow();
     }
 
     public void OnReceived(string topic, ReadOnlyMemory<byte> message)
@@ -71,12 +70,12 @@ internal sealed class ProgressTracker(HhsNode node, TimeProvider time)
         DateTimeOffset lastSeen;
         lock (_lock)
         {
-            if (isConnected && !_hasChanged && !node.IsShared) return;
-            (_hasChanged, lastSeen) = (false, isConnected ? time.GetUtcNow() : _lastSeen);
+            if (isConnected && !_hasChanged && !host.IsShared) return;
+            (_hasChanged, lastSeen) = (false, isConnected ? host.Time.GetUtcNow() : _lastSeen);
         }
         try
         {
-            var records = new LoginRecords(node.Journal);
+            var records = new LoginRecords(host.Journal);
             if (records.FindDevice(device.User, device.Key) is null) return;
             var versions = (Read() ?? records.ProgressOf(device))?.Versions ?? new Dictionary<ContentHash, ContentHash>();
             records.SetProgress(device, new(lastSeen, isConnected, versions));

@@ -1,39 +1,49 @@
-using System.Diagnostics;
 using Hhs.Protocols.Bounds;
 
 namespace Hhs.Hosting;
 
 /// <summary>Runs the requests of one device one at a time, in order, and with a rate limit. No request runs before <see cref="Start"/>.</summary>
-/// <param name="burst">The number of requests that can run without a delay.</param>
-internal sealed class RequestQueue(int burst)
+internal sealed class RequestQueue
 {
-    private readonly SemaphoreSlim _turn = new(0);
-    private readonly TokenBucket _rateLimit = TokenBucket.Allowing(burst, RequestInterval);
-    private readonly long _created = Stopwatch.GetTimestamp();
+    private readonly TaskCompletionSource _started = new();
+    private readonly ILoginHost _host;
+    private readonly SerialQueue _requests;
+    private readonly TokenBucket _rateLimit;
+    private readonly TimeSpan _created;
     private int _length;
 
+    public RequestQueue(ILoginHost host)
+    {
+        (_host, _created) = (host, host.Elapsed);
+        _requests = new(host, _started.Task);
+        _rateLimit = TokenBucket.Allowing(Burst, RequestInterval);
+    }
+
     /// <summary>True if more requests wait than an honest device causes.</summary>
-    public bool IsFull => Volatile.Read(ref _length) >= (4L * burst) + 16;
+    public bool IsFull => Volatile.Read(ref _length) >= (4L * Burst) + 16;
 
-    public void Start() => _turn.Release();
+    // The number of requests that can run without a delay.
+    private int Burst => _host.Options.NamesMax;
 
-    public async Task RunAsync(Func<Task> request)
+    public void Start() => _started.TrySetResult();
+
+    public Task RunAsync(Func<Task> request)
     {
         Interlocked.Increment(ref _length);
-        await _turn.WaitAsync().ConfigureAwait(false);
-        try
+        return _requests.RunAsync(async () =>
         {
-            _rateLimit.Spend(RequestInterval, Stopwatch.GetElapsedTime(_created));
-            if (_rateLimit.IsOverdrawn(Stopwatch.GetElapsedTime(_created))) await Task.Delay(RequestInterval).ConfigureAwait(false);
-            // Requests read the store, so they must not run on the caller's thread, which can be an actor's.
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            await request().ConfigureAwait(false);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _length);
-            _turn.Release();
-        }
+            try
+            {
+                var now = _host.Elapsed - _created;
+                _rateLimit.Spend(RequestInterval, now);
+                if (_rateLimit.IsOverdrawn(now)) await _host.DelayAsync(RequestInterval).ConfigureAwait(false);
+                await request().ConfigureAwait(false);
+            }
+            finally
+            {
+                Interlocked.Decrement(ref _length);
+            }
+        });
     }
 
     private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(10);

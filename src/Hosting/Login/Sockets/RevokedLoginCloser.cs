@@ -6,7 +6,7 @@ namespace Hhs.Hosting;
 
 /// <summary>Ends the socket of a revoked login. The device first learns which of its writes are saved, and hands over their files.</summary>
 /// <remarks>Any thread may call this class. Source: docs/protocol/login.md#when-a-right-ends.</remarks>
-internal sealed partial class RevokedLoginCloser(LoginSocket socket, HhsUsers users, ILogger log)
+internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer server)
 {
     // A revoked login's requests are never answered, but they name the collections that its device has. They arrive before the handshake ends.
     private readonly ConcurrentDictionary<string, LoginMessage.Open> _requests = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, HhsUsers us
 
     public void OnOpen(LoginMessage.Open request)
     {
-        if (_requests.ContainsKey(request.Name) || _requests.Count < users.Options.NamesMax) _requests[request.Name] = request;
+        if (_requests.ContainsKey(request.Name) || _requests.Count < server.Host.Options.NamesMax) _requests[request.Name] = request;
     }
 
     public void OnClose(string name) => _requests.TryRemove(name, out _);
@@ -23,16 +23,16 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, HhsUsers us
     public void Start()
     {
         socket.WithdrawAccess();
-        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = Task.Run(RunAsync);
+        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = server.Host.RunAsync(RunAsync);
     }
 
     private async Task RunAsync()
     {
         var device = socket.Session.Device;
-        await TryAsync(() => users.WithUserLockAsync(device.User, rights => rights.FinishRevocationAsync(device.Key))).ConfigureAwait(false);
-        foreach (var request in _requests.Values)
+        await TryAsync(() => server.WithUserLockAsync(device.User, rights => rights.FinishRevocationAsync(device.Key))).ConfigureAwait(false);
+        foreach (var request in _requests.Values.OrderBy(request => request.Name, StringComparer.Ordinal))
             await TryAsync(() => WritePermissions.RetryIfReplacedAsync(() => socket.LostAccess.ReportAsync(request))).ConfigureAwait(false);
-        if (users.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", "your login was revoked")).ConfigureAwait(false);
+        if (server.Host.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", Revoked)).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         await socket.LostAccess.WhenFetchedAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         socket.End("the login was revoked");
@@ -47,10 +47,12 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, HhsUsers us
         }
         catch (Exception failure)
         {
-            LogNoReport(log, failure);
+            LogNoReport(server.Host.Log, failure);
         }
     }
 
     [LoggerMessage(9, LogLevel.Warning, "A device with a revoked login cannot be told which of its writes are saved")]
     private static partial void LogNoReport(ILogger log, Exception failure);
+
+    public const string Revoked = "your login was revoked";
 }

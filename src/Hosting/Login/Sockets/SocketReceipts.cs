@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -10,9 +9,9 @@ namespace Hhs.Hosting;
 
 /// <summary>The receipts of one socket: those that the server issues for checked collections, and those that the device shows when it opens one.</summary>
 /// <remarks>Each receipt goes out directly before the sync frame that it covers, so a device never holds accepted entries without a receipt.</remarks>
-internal sealed class SocketReceipts(HhsNode node)
+internal sealed class SocketReceipts(IServerObjects objects)
 {
-    private readonly ReceiptIssuer _issuer = new(node.Identity);
+    private readonly ReceiptIssuer _issuer = new(objects.Identity);
     private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);   // Only queued requests use this field.
     // A collection stays here when the device loses access, because the session may still be sending its entries.
     private readonly ConcurrentDictionary<string, Collection> _byTopic = new(StringComparer.Ordinal);
@@ -29,8 +28,8 @@ internal sealed class SocketReceipts(HhsNode node)
         _byTopic[topic] = new(name, id);
         var heads = Position.Of([.. shown.Where(receipt => _issuer.Verify(id, receipt)).SelectMany(receipt => receipt.Heads).Distinct()]);
         // The store lacks accepted entries only after a restore.
-        if (heads.All(head => node.Journal.Contains(id, head))) return;
-        var handle = await node.OpenAsync(id).ConfigureAwait(false);
+        if (heads.All(head => objects.Journal.Contains(id, head))) return;
+        var handle = await objects.OpenAsync(id).ConfigureAwait(false);
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(device, heads), CancellationToken.None).ConfigureAwait(false);
     }
 

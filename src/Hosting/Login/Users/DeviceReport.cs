@@ -5,12 +5,14 @@ using Hhs.Model.Hashing;
 namespace Hhs.Hosting;
 
 /// <summary>Builds the result of one call of <see cref="HhsUsers.DevicesAsync"/>. It reads the store's summaries, and loads no collection.</summary>
-internal sealed class DeviceReport(HhsNode node, HhsUsers users, AccessCallback access, ContentHash user)
+internal sealed class DeviceReport(LoginServer server, ContentHash user)
 {
-    private readonly LoginRecords _records = new(node.Journal);
-    private readonly LocalNames _names = new(node.Journal);
-    private readonly Dictionary<ContentHash, ContentHash> _versions = node.Journal.Objects
+    private readonly LoginRecords _records = new(server.Host.Journal);
+    private readonly LocalNames _names = new(server.Host.Journal);
+    private readonly Dictionary<ContentHash, ContentHash> _versions = server.Host.Journal.Objects
         .Where(summary => summary.Frontier is not null).ToDictionary(summary => summary.ObjectId, summary => DeviceProgress.HashOf(summary.Frontier!));
+
+    private ILoginHost Host => server.Host;
 
     public async Task<IReadOnlyList<DeviceStatus>> BuildAsync()
     {
@@ -34,25 +36,25 @@ internal sealed class DeviceReport(HhsNode node, HhsUsers users, AccessCallback 
 
     private DeviceProgress ProgressOf(LoginDevice device)
     {
-        var sockets = users.SocketsOf(user).Where(socket => socket.Session.Key == device.Key).ToList();
+        var sockets = server.SocketsOf(user).Where(socket => socket.Session.Key == device.Key).ToList();
         if (sockets.Select(socket => socket.Progress.Read()).OfType<DeviceProgress>().MaxBy(progress => progress.LastSeen) is { } live) return live;
         var stored = _records.ProgressOf(device) ?? new(device.Used, IsConnected: false, new Dictionary<ContentHash, ContentHash>());
         // Another instance renews the record at each regular check, until that instance crashes.
-        bool isElsewhere = node.IsShared && stored.IsConnected && users.Time.GetUtcNow() - stored.LastSeen < 2 * users.Options.CheckEvery;
+        bool isElsewhere = Host.IsShared && stored.IsConnected && Host.Time.GetUtcNow() - stored.LastSeen < 2 * Host.Options.CheckEvery;
         return stored with { IsConnected = sockets.Count > 0 || isElsewhere };
     }
 
     // Returns the existing collections that the device should keep and may read, but does not have.
     private async Task<List<string>> MissingAsync(LoginDevice device, HashSet<string> held)
     {
-        await using var scope = users.CreateScope();
+        await using var scope = Host.CreateScope();
         var missing = new List<string>();
-        foreach (var family in users.KeptFamilies)
+        foreach (var family in Host.KeptFamilies)
         {
-            var kept = await family.Keep!.GetNamesAsync(scope, device.Claims, users.Options.NamesMax).ConfigureAwait(false);
+            var kept = await scope.GetKeptNamesAsync(device.Claims, family).ConfigureAwait(false);
             foreach (string name in kept.Where(name => !held.Contains(name) && _names.TryFind(name, out _)))
             {
-                if (await access.GetAccessAsync(device.Claims, name, scope).ConfigureAwait(false) != Access.None) missing.Add(name);
+                if (await scope.GetAccessAsync(device.Claims, name).ConfigureAwait(false) != Access.None) missing.Add(name);
             }
         }
         return missing;

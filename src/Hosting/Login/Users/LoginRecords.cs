@@ -90,6 +90,17 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetName(ContentHash objectId, string name) => Put($"collection/{objectId}", name);
 
+    public void DeleteName(ContentHash objectId) => Put($"collection/{objectId}", null);
+
+    /// <summary>Deletes the records about a dropped object.</summary>
+    public void DeleteRecordsOf(ContentHash objectId)
+    {
+        foreach (string kind in (string[])["author", "check", "collection", "copied", "missing", "readable"])
+        {
+            foreach (var (key, _) in journal.Settings($"{StoreKeys.Login}{kind}/{objectId}")) journal.PutSetting(key, null);
+        }
+    }
+
     /// <summary>Returns the id of the user who wrote to an object with a key, or null if it is unknown. The record outlasts the key's permission.</summary>
     public string? UserIdOf(ContentHash objectId, KeyId writer) => Get($"author/{objectId}/{writer}");
 
@@ -107,7 +118,7 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void DeleteNameAndAuthor(DeviceRight right)
     {
-        Put($"collection/{right.Object}", null);
+        DeleteName(right.Object);
         if (right.Writer is { } writer) Put($"author/{right.Object}/{writer}", null);
     }
 

@@ -28,12 +28,12 @@ internal sealed class ReplayPermits(LoginRecords records, ContentHash user)
     }
 
     /// <summary>Ends the permits of the logins that may no longer write, in one collection or in all.</summary>
-    public async Task ReviewAsync(AccessCallback callback, string? name = null)
+    public async Task ReviewAsync(ILoginHost host, string? name = null)
     {
         foreach (var permit in records.PermitsOf(user, name))
         {
             var device = records.FindDevice(user, permit.Device) ?? records.FindRetiredDevice(user, permit.Device);
-            bool mayWrite = device is not null && await callback.GetAccessAsync(device.Claims, permit.Name).ConfigureAwait(false) == Access.Write;
+            bool mayWrite = device is not null && await host.GetAccessAsync(device.Claims, permit.Name).ConfigureAwait(false) == Access.Write;
             if (!mayWrite) records.Delete(user, permit);
         }
     }

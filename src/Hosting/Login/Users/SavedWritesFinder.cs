@@ -1,6 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -10,9 +9,9 @@ namespace Hhs.Hosting;
 
 /// <summary>Finds the saved writes of a user who has lost all access to a collection, and those of their files that the server lacks.</summary>
 /// <remarks>The user's keys come from the server's own records, because a device could name another user's keys as its former ones.</remarks>
-internal sealed class SavedWritesFinder(HhsNode node, LoginDevice device)
+internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice device)
 {
-    private readonly LoginRecords _records = new(node.Journal);
+    private readonly LoginRecords _records = new(objects.Journal);
 
     /// <summary>Returns null if the user has never been a writer. Such a user must not learn whether the collection exists.</summary>
     public async Task<SavedWrites?> FindAsync(LoginMessage.Open request, ServedCollection collection)
@@ -22,7 +21,7 @@ internal sealed class SavedWritesFinder(HhsNode node, LoginDevice device)
         var forgotten = ForgottenHeadsOf(request, collection.Generation, isKnownWriter: query.Keys.Count > 0);
         if (query is { Keys: [], EarlierFiles: [] }) return forgotten.Length == 0 ? null : new(forgotten, []);
 
-        var handle = await node.OpenAsync(id).ConfigureAwait(false);
+        var handle = await objects.OpenAsync(id).ConfigureAwait(false);
         var saved = await handle.AskAsync<SavedWrites>(query).ConfigureAwait(false);
         return new([.. forgotten, .. saved.Heads], [.. saved.Files.Where(file => IsMissing(file.Id, id)).OrderBy(file => file.Size)]);
     }
@@ -34,7 +33,7 @@ internal sealed class SavedWritesFinder(HhsNode node, LoginDevice device)
     private ContentHash[] ForgottenHeadsOf(LoginMessage.Open request, NameGeneration generation, bool isKnownWriter)
     {
         if (request.Copy is not { } copy || generation.FateOf(copy.Generation) != CopyFate.Moved) return [];
-        var store = new GenerationStore(node.Journal);
+        var store = new GenerationStore(objects.Journal);
         if (!isKnownWriter && store.LastEntriesOf(request.Name, copy.Generation, [device.Key]).Count == 0) return [];
         KeyId[] keys = [.. copy.FormerWriters, request.Writer?.KeyId ?? device.Key];
         return [.. store.LastEntriesOf(request.Name, copy.Generation, keys)];
@@ -43,9 +42,9 @@ internal sealed class SavedWritesFinder(HhsNode node, LoginDevice device)
     // A transfer works in both directions. So a reference that was copied from another collection must not start one.
     private bool IsMissing(ContentHash file, ContentHash collection)
     {
-        var attachments = new AttachmentRecords(node.Journal);
+        var attachments = new AttachmentRecords(objects.Journal);
         var record = attachments.Find(file);
         if (record is { IsComplete: true } || attachments.FromLog(file, record) is { IsComplete: true }) return false;
-        return record is not { Referrers.Count: > 0 } || new AttachmentAccess(node).IsAvailableIn(file, collection);
+        return record is not { Referrers.Count: > 0 } || new AttachmentAccess(objects).IsAvailableIn(file, collection);
     }
 }

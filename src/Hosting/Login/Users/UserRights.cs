@@ -15,19 +15,17 @@ namespace Hhs.Hosting;
 /// <para>The server keeps its own record of each right. It writes the record before a grant, and deletes it after a revocation.
 /// So the record survives a crash during either change, and the next access check can complete the change.</para>
 /// </remarks>
-internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOptions options, ContentHash user)
+internal sealed class UserRights(ILoginHost host, ContentHash user)
 {
-    private readonly LoginRecords _records = new(node.Journal);
+    private readonly LoginRecords _records = new(host.Journal);
 
     private ReplayPermits Permits => new(_records, user);
 
     /// <summary>True if this instance has revoked a key, so that the user's sockets must check their rights again.</summary>
     public bool HasRevoked { get; private set; }
 
-    /// <summary>
-    /// Returns true if the app has revoked a login. A login without a time also counts as revoked, because it could be older than the revocation.
-    /// </summary>
-    public bool IsLoginRevoked(LoginDevice device) => _records.RevokedAt(user) is { } revoked && (device.Issued is null || device.Issued < revoked);
+    /// <summary>Returns true if the app has revoked a device's login.</summary>
+    public bool IsLoginRevoked(LoginDevice device) => RightsRules.IsLoginRevoked(device.Issued, _records.RevokedAt(user));
 
     /// <summary>Registers a device for the user. At the device limit, it retires the least recently used device that is not connected.</summary>
     /// <exception cref="HhsException">The key belongs to another user, or the limit is reached and all devices are connected.</exception>
@@ -35,9 +33,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     {
         RequireOwnKey(device.Key);
         var others = _records.DevicesOf(user).Where(other => other.Key != device.Key).ToList();
-        int excess = others.Count + 1 - options.DevicesMax;
-        var evicted = others.Where(other => !connected.Contains(other.Key)).OrderBy(other => other.Used).Take(excess).ToList();
-        if (evicted.Count < excess) throw HhsException.Invalid($"you have {options.DevicesMax} devices connected: close one of them");
+        var evicted = RightsRules.ChooseEvicted(others, connected, host.Options.DevicesMax)
+            ?? throw HhsException.Invalid($"you have {host.Options.DevicesMax} devices connected: close one of them");
         foreach (var other in evicted) await RetireAsync(other).ConfigureAwait(false);
         Register(device);
     }
@@ -59,7 +56,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     public Task TrimClosedAsync(LoginDevice device)
     {
         var closed = _records.RightsOf(user).Where(right => right.Device == device.Key && right.ClosedAt is not null);
-        return RemoveAsync(closed.OrderByDescending(right => right.ClosedAt).Skip(options.ClosedRightsMax), mayReplay: false);
+        return RemoveAsync(closed.OrderByDescending(right => right.ClosedAt).Skip(host.Options.ClosedRightsMax), mayReplay: false);
     }
 
     /// <summary>Revokes the rights of all the user's devices.</summary>
@@ -97,15 +94,15 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         var old = _records.RightsOf(user, name).FirstOrDefault(held => held.Device == device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
-        var permissions = await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false);
+        var permissions = await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false);
         if (permissions is not null && await FindRetiredAsync(permissions, request, access).ConfigureAwait(false) is { } retired) return retired;
         if (access == Access.None) return new LoginMessage.Opened(name, Access.None, "", []);
 
-        var (type, id) = (served.Find(name)!, collection.Id!.Value);
+        var (type, id) = (host.RegistrationOf(name)!, collection.Id!.Value);
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
         if (permissions is null && type.IsChecked) throw HhsException.Invalid($"'{name}' was made without permissions, so its writes cannot be checked");
         RequireOwnKey(writer.KeyId);
-        await type.PrepareAsync(node, id).ConfigureAwait(false);
+        await type.PrepareAsync(host, id).ConfigureAwait(false);
         var former = access == Access.Write ? await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false) : null;
         var right = new DeviceRight(device.Key, name, id, access == Access.Write ? writer.KeyId : null) { FormerWriter = former };
         await RecordAsync(right, device.UserId!, type.IsChecked).ConfigureAwait(false);
@@ -124,17 +121,18 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     /// Asks the app's access callback again about each collection that the user's devices have access to, and lowers the access where
     /// needed. Each call uses the claims of that device's latest login.
     /// </summary>
-    public async Task RefreshAsync(CallbackScope scope)
+    public async Task RefreshAsync()
     {
+        await using var scope = host.CreateScope();
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
         await ForEachAsync(_records.RightsOf(user), async right =>
         {
             // Skip a right whose device is no longer stored. That happens while another cluster node is removing the device.
             if (!devices.TryGetValue(right.Device, out var device)) return;
-            var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name, scope).ConfigureAwait(false);
+            var access = await scope.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        await Permits.ReviewAsync(served.Callback!).ConfigureAwait(false);
+        await Permits.ReviewAsync(host).ConfigureAwait(false);
     }
 
     // A device can lose its connection before it has used a permit, and the user can lose the right meanwhile.
@@ -165,11 +163,11 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         _records.Put(user, right);
         if (right.Writer is { } writer) _records.SetUserId(right.Object, writer, userId);
         if (isChecked) _records.SetName(right.Object, right.Name);
-        if (!FrozenObjects.Contains(node.Journal, right.Object)) return;
+        if (!FrozenObjects.Contains(host.Journal, right.Object)) return;
 
         // A deletion or a move has overtaken this request, and its cleanup may have missed these records.
         // Wait for its end, and remove them. The caller's next try corrects the right.
-        await served.FindAsync(right.Name).ConfigureAwait(false);
+        await host.FindAsync(right.Name).ConfigureAwait(false);
         _records.DeleteNameAndAuthor(right);
         throw new HhsException(FrozenObjects.Refusal);
     }
@@ -199,27 +197,24 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         first?.Throw();
     }
 
-    // Lowers a device's access to read-only or none.
-    // This device could still send entries signed with the keys of the user's other devices, so their write permissions are revoked too.
-    // Another device is spared if the app's callback still lets it write.
-    // When this device's access is first lowered, only devices with a newer login can be spared.
-    // An older login that may still write loses only its key: its device repeats the unsaved writes with a new one.
+    // Lowers a device's access to read-only or none. That can also retire the keys of the user's other devices.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
-        bool isNewlyLowered = access == Access.None ? old is not null : old is not { Writer: null };
+        bool isNewlyLowered = RightsRules.IsNewlyLowered(access, old);
         foreach (var right in _records.RightsOf(user, name).Where(right => right.Writer is not null))
         {
             var other = right.Device == device.Key ? null : _records.FindDevice(user, right.Device);
-            bool mayWrite = other is not null && await served.Callback!.GetAccessAsync(other.Claims, name).ConfigureAwait(false) == Access.Write;
-            if (mayWrite && (!isNewlyLowered || other!.Issued > device.Issued)) continue;
-            await RevokeWritersAsync(right, mayReplay: mayWrite).ConfigureAwait(false);
+            bool mayWrite = other is not null && await host.GetAccessAsync(other.Claims, name).ConfigureAwait(false) == Access.Write;
+            var fate = RightsRules.FateOf(mayWrite, isNewlyLowered, other?.Issued, device.Issued);
+            if (fate == KeyFate.Kept) continue;
+            await RevokeWritersAsync(right, mayReplay: fate == KeyFate.Replaced).ConfigureAwait(false);
             // Read the right again, because a deletion or a forgetting may have removed or moved it meanwhile.
             var current = _records.RightsOf(user, name).FirstOrDefault(held => held.Device == right.Device);
             if (current is not null) _records.Put(user, current with { Writer = null, FormerWriter = null });
         }
         if (access == Access.None)
             await RemoveAsync(_records.RightsOf(user, name).Where(right => right.Device == device.Key), mayReplay: false).ConfigureAwait(false);
-        await Permits.ReviewAsync(served.Callback!, name).ConfigureAwait(false);
+        await Permits.ReviewAsync(host, name).ConfigureAwait(false);
     }
 
     // Returns the previous key of a device that now writes with another one. Any key before that is revoked.
@@ -240,21 +235,22 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     // The collection is found by its name, because it may have moved to another object since the grant.
     private Task RevokeWriterAsync(DeviceRight right, KeyId writer, bool mayReplay) => WritePermissions.RetryIfReplacedAsync(async () =>
     {
-        if (served.Find(right.Name) is null) return;
-        var collection = await served.FindAsync(right.Name).ConfigureAwait(false);
-        if (await WritePermissions.OpenAsync(node, collection).ConfigureAwait(false) is not { } permissions) return;
+        if (host.RegistrationOf(right.Name) is null) return;
+        var collection = await host.FindAsync(right.Name).ConfigureAwait(false);
+        if (await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false) is not { } permissions) return;
         HasRevoked = true;
         // The permit comes first, because a device on another instance can learn of the revocation at once.
         if (mayReplay && await permissions.HasAsync(writer).ConfigureAwait(false)) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
         await permissions.RevokeAsync(writer).ConfigureAwait(false);
         // A move during the revocation can have applied the earlier permissions to the new object.
-        if ((await served.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
+        if ((await host.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
             await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);
         if (writer != right.Device) _records.SetOwner(writer, null);
     });
 
     private void RequireOwnKey(KeyId key)
     {
-        if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw HhsException.Invalid("this device belongs to another user");
+        bool isForeign = key == host.Identity.KeyId || (_records.OwnerOf(key) is { } owner && owner != user);
+        if (isForeign) throw HhsException.Invalid("this device belongs to another user");
     }
 }

@@ -8,15 +8,15 @@ using Hhs.Model.Identity;
 namespace Hhs.Hosting;
 
 /// <summary>The replicated write permissions of one collection, which every replica enforces. Each change can be repeated.</summary>
-internal sealed class WritePermissions(HhsNode node, ContentHash collection, CapabilitiesHandle permissions)
+internal sealed class WritePermissions(ILoginHost host, ContentHash collection, CapabilitiesHandle permissions)
 {
     /// <summary>Opens the permissions. Returns null if the collection does not exist, or was made without permissions.</summary>
     /// <exception cref="HhsException">A deletion or a forgetting has dropped the object. Call it inside <see cref="RetryIfReplacedAsync"/>.</exception>
-    public static async Task<WritePermissions?> OpenAsync(HhsNode node, ServedCollection collection)
+    public static async Task<WritePermissions?> OpenAsync(ILoginHost host, ServedCollection collection)
     {
         if (collection is not { Id: { } id, Permissions: { } permissions }) return null;
-        if (node.Journal.Contains(id, id)) return new(node, id, new(await node.OpenAsync(permissions).ConfigureAwait(false)));
-        return FrozenObjects.Contains(node.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
+        if (host.Journal.Contains(id, id)) return new(host, id, new(await host.OpenAsync(permissions).ConfigureAwait(false)));
+        return FrozenObjects.Contains(host.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
     }
 
     /// <summary>Runs work on a collection, and repeats it if a deletion or a forgetting has frozen the collection's object meanwhile.</summary>
@@ -61,11 +61,11 @@ internal sealed class WritePermissions(HhsNode node, ContentHash collection, Cap
     // Permissions are stored in a separate object. In a cluster, the node that runs the collection may receive the change a moment later.
     private async Task AdvanceAsync(KeyId writer, bool mayWrite)
     {
-        var handle = await node.OpenAsync(collection).ConfigureAwait(false);
+        var handle = await host.OpenAsync(collection).ConfigureAwait(false);
         for (int tries = 0; await handle.AskAsync<bool>(new WriterMessages.MayWrite(writer)).ConfigureAwait(false) != mayWrite; tries++)
         {
             if (tries == TriesMax) throw new HhsException(new(RejectCode.TimedOut, $"the new permissions have not reached object {collection}"));
-            await Task.Delay(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);
+            await host.DelayAsync(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);
             await handle.AdvanceReferenceAsync().ConfigureAwait(false);
         }
     }

@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -43,9 +44,14 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         return result.Task;
     }
 
-    public void OnHeld(KeyId device, ContentHash entry) => world.Server.SocketOf(device)?.SendHeld(entry);
+    public void OnHeld(KeyId device, ContentHash entry) =>
+        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnRefused(KeyId device, RefusalRound round) => world.Server.SocketOf(device)?.SendRefusals(round);
+    public void OnRefused(KeyId device, RefusalRound round)
+    {
+        if (world.Devices.FirstOrDefault(one => one.Key == device) is { } sender) world.Limits.OnRefused(sender, round.Root);
+        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Refused, round.ToBytes()));
+    }
 
     private ItemRefusal? Judge(ItemChange change)
     {

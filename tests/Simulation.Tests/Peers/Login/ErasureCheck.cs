@@ -36,7 +36,7 @@ internal sealed class ErasureCheck(ServerWorld world)
         if (world.Server.Generation.Number == 0) return;
         world.Pass(ScrubSecondsMax);
         ((FileJournal)world.Server.Peer.Journal).Scrub();
-        foreach (var process in world.Processes.Where(process => process != world.Forger))
+        foreach (var process in world.Processes.Where(process => process != world.Forger && process != world.Visitor))
         {
             var writes = world.Writes.Where(write => IsDeleted(write) && !IsListedAsRejected(write, process)).ToList();
             if (_erased.Concat(writes.Select(write => write.Token)).FirstOrDefault(process.HasOnDisk) is { } value)

@@ -10,7 +10,7 @@ using Hhs.Protocols.Wire;
 namespace Hhs.Simulation.Tests.Peers.Login;
 
 /// <summary>A modified client of a user who may write. It pushes entries that have passed neither the library's commands nor its own replica.</summary>
-internal sealed class ForgingDevice(ServerWorld world) : SimulatedDevice(world, "forger")
+internal sealed class ForgingDevice(ServerWorld world) : SimulatedDevice(world, "forger", new("forger"))
 {
     private readonly List<Entry> _sent = [];
 

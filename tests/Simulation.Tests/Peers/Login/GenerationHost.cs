@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Hosting;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -12,8 +13,10 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 
 /// <summary>Carries out the real <see cref="GenerationSteps"/> on the simulated server, from one start to the next crash.</summary>
 /// <remarks>Each use of the store takes some virtual time, so that the messages of devices arrive between the stages.</remarks>
-internal sealed class GenerationHost(ServerWorld world, LoopPeer peer) : IGenerationHost
+internal sealed class GenerationHost(ServerWorld world, LoopPeer peer, IServerObjects objects) : IGenerationHost
 {
+    private readonly LoginRecords _records = new(peer.Journal);
+
     public IJournal Journal => peer.Journal;
 
     public SecretKey Identity => peer.Identity;
@@ -44,11 +47,15 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer) : IGenera
         return done.Task;
     }
 
-    public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation) =>
-        world.Workload.CreatePayloads(Identity.PublicKey, $"{name} {origin}", $"{name} {generation}");
+    public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation)
+    {
+        var workload = name == ServerWorld.CollectionName ? world.Workload : world.Notes.Workload;
+        return workload.CreatePayloads(Identity.PublicKey, $"{name} {origin}", $"{name} {generation}");
+    }
 
     public Task CreateAsync(string name, IReadOnlyList<Literal.Map> payloads) => WithStoreAsync(() =>
     {
+        _records.SetName(GenerationSteps.IdOf(payloads[^1]), name);
         foreach (var create in payloads.Select(payload => TypeRegistry.BuiltIn.CreateEntry(payload, null)))
         {
             if (Journal.Contains(create.Hash, create.Hash)) continue;
@@ -57,23 +64,24 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer) : IGenera
         }
     });
 
-    // With one collection, there is no access to files to decide.
-    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => WithStoreAsync(() => { });
+    public Task PrepareFilesAsync(ContentHash frozen, ContentHash? copy) => new CollectionFiles(objects).PrepareAsync(frozen, copy);
 
-    public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) =>
-        copy is null ? WithStoreAsync(() => DeleteSettings(ServerRights.Prefix)) : Task.CompletedTask;
+    public Task MoveRightsAsync(string name, IReadOnlyList<ContentHash> obsolete, ContentHash? copy) => WithStoreAsync(() =>
+    {
+        if (copy is { } id) _records.MoveRights(name, obsolete[0], id);
+        else _records.DeleteRights(name, obsolete);
+    });
 
     public async Task DropAsync(ContentHash id)
     {
         await peer.DeleteAsync(id).ConfigureAwait(false);
         await peer.Attachments.FreeOfAsync(id, []).ConfigureAwait(false);
-        await WithStoreAsync(() => DeleteSettings(CheckKeys.Of(id))).ConfigureAwait(false);
+        await WithStoreAsync(() => _records.DeleteRecordsOf(id)).ConfigureAwait(false);
     }
 
-    public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete) => world.Server.Trace($"has dropped {obsolete.Count} objects");
-
-    private void DeleteSettings(string prefix)
+    public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
     {
-        foreach (var (key, _) in Journal.Settings(prefix)) Journal.PutSetting(key, null);
+        world.Server.Trace($"has dropped {obsolete.Count} objects");
+        world.Server.Logins.OnReplaced(name);
     }
 }

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
+using Hhs.Hosting;
 using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
@@ -16,6 +17,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
             if (!world.Workload.Read(device.Copy!).SequenceEqual(_items)) world.Fail("agreement", $"{device.Name} and the server have different items");
         }
         foreach (var write in world.Writes) Check(write);
+        world.Notes.CheckOutcome();
         if (world.IsChecked && world.Server.HasOnDisk(AppRules.ForbiddenMark + "]")) world.Fail("leak", "the server has stored a forbidden value");
     }
 
@@ -57,8 +59,8 @@ internal sealed class OutcomeCheck(ServerWorld world)
         // A device's backup can propose a write again in another generation, where it is judged anew.
         if (write.Device.WasRestored && write.ObjectId != world.Server.Id) return true;
         // The server reports its newest entries of the device, which the device's backup can lack.
-        return write.Device is { WasRestored: true, WasDemoted: true } && world.Server.WipesOnLostAccess
-            && rejected.Reason is ServerSocket.ErasedReason or LogReplay.RightLost;
+        return write.Device is { WasRestored: true, WasDemoted: true } && world.Options.WipeOnLostAccess
+            && rejected.Reason is CollectionOpener.AccessLost or RevokedLoginCloser.Revoked or LogReplay.RightLost;
     }
 
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)

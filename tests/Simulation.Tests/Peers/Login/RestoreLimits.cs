@@ -8,11 +8,13 @@ internal sealed class RestoreLimits(ServerWorld world)
 {
     private readonly HashSet<SimulatedDevice> _hadUnsavedWrites = [], _judgedTwice = [];
     private readonly HashSet<TrackedWrite> _saved = [];
-    private bool _wasRestored, _haveRightsChanged;
+    private bool _haveRightsChanged;
+
+    public bool WasRestored { get; private set; }
 
     public void BeforeRestore()
     {
-        _wasRestored = true;
+        WasRestored = true;
         _hadUnsavedWrites.UnionWith(world.Devices.Where(device => device.State?.Unsaved != 0));
         _haveRightsChanged |= !world.Server.IsServing || !world.Devices.All(device => device is { ShowsSaved: true, Access: Access.Write });
         if (_haveRightsChanged) return;
@@ -20,7 +22,7 @@ internal sealed class RestoreLimits(ServerWorld world)
         _saved.UnionWith(world.Writes.Where(write => write.CountIn(items) > 0));
     }
 
-    public void OnRightsChanged() => _haveRightsChanged |= _wasRestored;
+    public void OnRightsChanged() => _haveRightsChanged |= WasRestored;
 
     public void OnRefused(SimulatedDevice device, ContentHash entry)
     {
@@ -38,14 +40,14 @@ internal sealed class RestoreLimits(ServerWorld world)
     public bool MayHaveLostRight(TrackedWrite write)
     {
         if (_saved.Contains(write) && !_haveRightsChanged) return false;
-        return write.Device.WasDemoted || (write.Device.WasRetired && _wasRestored);
+        return write.Device.WasDemoted || (write.Device.WasRetired && WasRestored);
     }
 
     /// <summary>Returns true if the restored server may have voided an addition whose amount stays in a later total. Source: docs/data/counters.md.</summary>
     public bool MayStayInTotal(TrackedWrite write) => write.IsAddition && _haveRightsChanged && MayHaveLostRight(write);
 
     /// <summary>Returns true for a saved transaction that has lost against one which the restored server has accepted.</summary>
-    public bool IsRolledBack(RejectedWrite rejected) => _wasRestored && rejected.Reason.Contains("conflicting transaction", StringComparison.Ordinal);
+    public bool IsRolledBack(RejectedWrite rejected) => WasRestored && rejected.Reason.Contains("conflicting transaction", StringComparison.Ordinal);
 
     /// <summary>Returns true if a device cannot know a write's outcome, because the forgotten history had entries of its key that it lacks.</summary>
     public bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>

@@ -14,11 +14,22 @@ internal static class ServerPlan
         Add(ServerSteps.UserWrite, random.Next(4, 16));
         Add(ServerSteps.ServerWrite, random.Next(4));
         if (hasRules && random.Next(4) == 0) Add(ServerSteps.Forge, random.Next(4, 12));
+        bool hasSeveralDevices = seed >= Plan.FirstWithSeveralDevices;
+        // Rights are not judged after a restore, so only a few of these plans keep theirs.
+        if (hasSeveralDevices && random.Next(5) > 0) steps.RemoveAll(RestoresServer);
         // If both sides forget that a write was replayed, nothing can keep it from counting twice.
-        bool restoresServer = steps.Exists(step => step.What is "restore" or "busy-restore");
+        bool restoresServer = steps.Exists(RestoresServer);
         if (!restoresServer) Add(ServerSteps.DeviceRestore, random.Next(2));
-        if (seed >= Plan.FirstWithGenerations) AddGenerations();
-        return new(seed, random.Next(2, 4), kind, hasRules ? WithRules : "no-rules", [.. steps.OrderBy(step => step.At)]);
+        if (seed >= Plan.FirstWithGenerations && (!hasSeveralDevices || random.Next(3) == 0)) AddGenerations();
+        if (hasSeveralDevices) AddRights();
+        int devices = random.Next(2, 4) + (hasSeveralDevices ? 1 : 0);
+        return new(seed, devices, kind, hasRules ? WithRules : "no-rules", [.. steps.OrderBy(step => step.At)]);
+
+        void AddRights()
+        {
+            foreach (string change in RightsSteps.OfSeveralDevices.Where(_ => random.Next(5) < 2)) Add(change, random.Next(1, 3));
+            Add(ServerSteps.Note, random.Next(2, 8));
+        }
 
         void AddGenerations()
         {
@@ -37,6 +48,8 @@ internal static class ServerPlan
             for (int i = 0; i < times; i++) steps.Add(new(Math.Round(random.NextDouble() * Seconds, 2), name, random.Next()));
         }
     }
+
+    public static bool RestoresServer(Step step) => step.What is "restore" or "busy-restore";
 
     public const string WithRules = "with-rules";
 

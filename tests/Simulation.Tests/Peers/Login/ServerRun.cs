@@ -54,15 +54,19 @@ internal sealed class ServerRun(Plan plan)
     private bool Settle(string phase)
     {
         if (World.Violation is not null) return false;
-        if (World.RunUntil(SettleSecondsMax, () => World.Server.IsServing && World.Devices.All(IsSynced))) return true;
-        var stuck = World.Devices.Where(device => !IsSynced(device))
-            .Select(device => $"{device.Name} has {device.Copy?.Count} entries, {device.State?.Unsaved} unsaved, and shows {device.State?.Access}");
+        if (World.RunUntil(SettleSecondsMax, () => World.Server.IsServing && World.App.IsIdle && World.Devices.All(IsSynced))) return true;
+        var stuck = World.Devices.Where(device => !IsSynced(device)).Select(Describe).DefaultIfEmpty("a change of rights never completes");
         World.Fail("progress", $"{phase}, the server has {World.Server.Copy?.Count} entries, but {string.Join("; ", stuck)}");
         return false;
     }
 
     private bool IsSynced(SimulatedDevice device) =>
-        device.ShowsSaved && device.Copy?.Durable.Frontier.Equals(World.Server.Copy?.Durable.Frontier) == true;
+        device.ShowsSaved && device.Copy?.Durable.Frontier.Equals(World.Server.Copy?.Durable.Frontier) == true && UnsyncedNoteOf(device) is null;
+
+    private string? UnsyncedNoteOf(SimulatedDevice device) => World.HasSeveralDevices ? World.Notes.FindUnsynced(device) : null;
+
+    private string Describe(SimulatedDevice device) =>
+        UnsyncedNoteOf(device) ?? $"{device.Name} has {device.Copy?.Count} entries, {device.State?.Unsaved} unsaved, and shows {device.State?.Access}";
 
     private const double SettleSecondsMax = 150;
 }

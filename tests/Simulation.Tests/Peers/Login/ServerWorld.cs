@@ -1,3 +1,5 @@
+using Hhs.Actors.Collections;
+using Hhs.Hosting;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
@@ -14,9 +16,12 @@ internal sealed class ServerWorld
         Workload = Workload.Of(Kind);
         Rules = new(this);
         Server = new(this);
-        Devices = [.. Enumerable.Range(0, plan.Honest).Select(number => new SimulatedDevice(this, $"d{number}"))];
+        HasSeveralDevices = plan.Seed >= Plan.FirstWithSeveralDevices;
+        Devices = [.. UsersOfDevices(plan).Select((user, number) => new SimulatedDevice(this, $"d{number}", user))];
         Forger = plan.Has(ServerSteps.Forge) ? new(this) : null;
-        Processes = Forger is null ? [Server, .. Devices] : [Server, .. Devices, Forger];
+        if (HasSeveralDevices) SetUpUsers(plan);
+        Visitor = plan.Has(RightsSteps.Visit) ? new(this, "visitor", Devices[0].User) { IsOffline = true } : null;
+        Processes = [Server, .. Devices, .. new[] { Forger, Visitor }.OfType<SimulatedDevice>()];
     }
 
     public World Clock { get; }
@@ -29,6 +34,15 @@ internal sealed class ServerWorld
     /// <summary>True if the app has rules for the collection.</summary>
     public bool IsChecked { get; }
 
+    /// <summary>True if two users share the devices, and the server also has <see cref="Notes"/>. Otherwise each device has a user of its own.</summary>
+    public bool HasSeveralDevices { get; }
+
+    public HhsLoginOptions Options { get; } = new();
+
+    public SimulatedApp App => field ??= new(this);
+
+    public KeptNotes Notes => field ??= new(this);
+
     public Workload Workload { get; }
 
     public AppRules Rules { get; }
@@ -40,11 +54,18 @@ internal sealed class ServerWorld
 
     public ForgingDevice? Forger { get; }
 
+    /// <summary>A device beyond its user's limit, which connects only for a moment and never writes.</summary>
+    public SimulatedDevice? Visitor { get; }
+
     public IReadOnlyList<SimulatedProcess> Processes { get; }
 
     public RestoreLimits Limits => field ??= new(this);
 
     public ErasureCheck Erasure => field ??= new(this);
+
+    public RightsCheck Rights => field ??= new(this);
+
+    public SiblingCheck Siblings => field ??= new(this);
 
     public List<TrackedWrite> Writes { get; } = [];
 
@@ -59,6 +80,7 @@ internal sealed class ServerWorld
             return Task.FromException<IFrameTransport>(new IOException("the server cannot be reached"));
         var wire = new Wire(Clock, device.Name, Server.Name);
         _wires.Add(wire);
+        if (device == Visitor) device.User.Changes++;
         Clock.After(TimeSpan.FromMilliseconds(20), () => { if (!wire.IsOver) Server.Accept(device, wire.Other); });
         return Task.FromResult<IFrameTransport>(wire.One);
     }
@@ -77,6 +99,24 @@ internal sealed class ServerWorld
     {
         RunQueuedWork();
         return Clock.RunUntil(Clock.Now + TimeSpan.FromSeconds(seconds), () => Violation is not null || condition()) && Violation is null;
+    }
+
+    private IEnumerable<AppUser> UsersOfDevices(Plan plan)
+    {
+        var numbers = Enumerable.Range(0, plan.Honest);
+        if (!HasSeveralDevices) return numbers.Select(number => new AppUser($"user{number}"));
+        var (ann, bob, devicesOfAnn) = (new AppUser("ann"), new AppUser("bob"), Math.Max(2, plan.Honest - 1 - (plan.Seed % 2)));
+        return numbers.Select(number => number < devicesOfAnn ? ann : bob);
+    }
+
+    private void SetUpUsers(Plan plan)
+    {
+        var ann = Devices[0].User;
+        (Options.DevicesMax, Options.CheckEvery) = (ann.Devices.Count, TimeSpan.FromSeconds(10));
+        // A trimmed right gives no permit to replay, which an old backup of a device would need.
+        if (!plan.Has(ServerSteps.DeviceRestore)) Options.ClosedRightsMax = 0;
+        foreach (var device in Devices) device.User.Kept.UnionWith(KeptNotes.Names);
+        Notes.SetAccess(ann, KeptNotes.Names[^1], (Access)(plan.Seed % 3));
     }
 
     private void RunQueuedWork()

@@ -6,22 +6,35 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
 using Hhs.Peer.Login;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
 /// <summary>A user's device. It runs the real login client and the real replay.</summary>
-internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProcess(world, name)
+internal class SimulatedDevice : SimulatedProcess
 {
     private readonly List<RejectedWrite> _dismissed = [];
     private OpenViewCheck? _view;
+    private bool _isSignedOut;
+
+    public SimulatedDevice(ServerWorld world, string name, AppUser user) : base(world, name)
+    {
+        Login = world.App.LogIn(user);
+        user.Devices.Add(this);
+    }
 
     public KeyId Key => Peer.Identity.KeyId;
 
-    /// <summary>The keys that the device has used in its requests. They stand for the server's records of authors.</summary>
-    public HashSet<KeyId> WriterKeys { get; } = [];
+    /// <summary>The login with which the device connects.</summary>
+    public AppLogin Login { get; private set; }
 
-    /// <summary>The user's access according to the app's own database, which a restore of the server does not affect.</summary>
-    public Access Access { get; set; } = Access.Write;
+    public AppUser User => Login.User;
+
+    /// <summary>The access to the main collection, according to the app's own database.</summary>
+    public Access Access => Login.AccessTo(ServerWorld.CollectionName);
+
+    /// <summary>True from an attempt to sign out until its refusal, or until the store is deleted.</summary>
+    public bool IsSigningOut { get; private set; }
 
     /// <summary>True if the user has lost the right to write at some time.</summary>
     public bool WasDemoted { get; set; }
@@ -40,16 +53,49 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
     public SyncState? State => Collection?.State;
 
     /// <summary>True if the app would show that it is online and that everything is saved.</summary>
-    public bool ShowsSaved =>
-        IsUp && Collection is { } open && Peer.Login.States.CurrentStateOf(open) is { Status: SyncStatus.Online, Unsaved: 0 } state && state.Access == Access;
+    public bool ShowsSaved => IsUp && !IsSigningOut && Collection is { } open
+        && Peer.Login.States.CurrentStateOf(open) is { Status: SyncStatus.Online, Unsaved: 0 } state && state.Access == Access;
 
     /// <summary>The refused writes that the user was shown, including the dismissed ones.</summary>
     public IEnumerable<RejectedWrite> Refused => _dismissed.Concat(State!.Refused);
 
-    protected ServerCollection? Collection => Peer.Login.Collections.Values.FirstOrDefault();
+    protected ServerCollection? Collection => Find(ServerWorld.CollectionName);
 
     /// <summary>True if the app can show the collection with its items.</summary>
-    protected bool IsOpen => Collection is { State: not null, IsNamed: true, IsGone: false } && Copy?.Count > 1;
+    protected bool IsOpen => IsShown(Collection) && Copy?.Count > 1;
+
+    /// <summary>Returns the sync state of a collection, or null if the device does not hold it.</summary>
+    public SyncState? StateOf(string name) => Find(name)?.State;
+
+    public LocalObject? CopyOf(string name) => Find(name)?.Id is { } id ? CopyOf(id) : null;
+
+    public void SetOffline(bool isOffline)
+    {
+        IsOffline = isOffline;
+        if (isOffline) World.Disconnect(this);
+        else Post(Peer.DialNow);
+    }
+
+    /// <summary>Connects with a new login.</summary>
+    public void LogIn()
+    {
+        Trace("logs in");
+        Login = World.App.LogIn(User);
+        World.Disconnect(this);
+        World.Clock.After(TimeSpan.FromMilliseconds(10), () => Post(Peer.DialNow));
+    }
+
+    /// <summary>Dismisses the refused writes, and signs out if the library allows that. The device then begins anew, with an empty store.</summary>
+    public void TrySignOut() => Post(() =>
+    {
+        if (!IsSigningOut && TryDismiss()) Observe(SignOutAsync());
+    });
+
+    /// <summary>Writes to another collection than the main one, if the device has it open.</summary>
+    public void Write(string name, IObjectCommand command, Action onStored) => Post(() =>
+    {
+        if (Find(name) is { Id: { } id } collection && IsShown(collection)) Observe(WriteAsync(id, command, onStored));
+    });
 
     public void Write(Random random) => Write(() => World.Workload.NextUserWrite(this, random));
 
@@ -67,9 +113,7 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
     /// <summary>Dismisses the refused writes, and closes the collection if the library allows that.</summary>
     public void TryClose() => Post(() =>
     {
-        if (!IsOpen || Peer.Login.States.ComputeState(Collection!) is not { Rejected: [] } state) return;
-        _dismissed.AddRange(state.Refused);
-        if (Disk.Room == long.MaxValue) Peer.Login.Dismiss(CollectionId!.Value);
+        if (!TryDismiss()) return;
         string? refusal = Peer.Login.Closer.TryClose(Collection!);
         Trace(refusal is null ? "has closed the collection" : $"cannot close: {refusal}");
         if (refusal is null) _view = null;
@@ -96,6 +140,54 @@ internal class SimulatedDevice(ServerWorld world, string name) : SimulatedProces
         _view = null;
         Open();
         Post(() => Peer.Login.Start(new("ws://server"), World.Server.WelcomeFor(this)));
+    }
+
+    protected override void OnCrashed()
+    {
+        if (_isSignedOut) Disk.PutBack([]);
+        (IsSigningOut, _isSignedOut) = (false, false);
+    }
+
+    private bool IsShown(ServerCollection? collection) => !_isSignedOut && collection is { State: not null, IsNamed: true, IsGone: false };
+
+    private ServerCollection? Find(string name) => Peer.Login.Find(name) is { Id: not null } collection ? collection : null;
+
+    // The writes of a revoked key are not dismissed, because only the device's log can identify them at the end of the run.
+    private bool TryDismiss()
+    {
+        if (!IsOpen || Peer.Login.States.ComputeState(Collection!) is not { Rejected: [] } state) return false;
+        _dismissed.AddRange(state.Refused);
+        if (Disk.Room == long.MaxValue) Peer.Login.Dismiss(CollectionId!.Value);
+        return true;
+    }
+
+    // The library's own sign-out would wait on the thread pool, so only its check for data loss runs here.
+    private async Task SignOutAsync()
+    {
+        var peer = Peer;
+        IsSigningOut = true;
+        User.Changes++;
+        try
+        {
+            await peer.Login.CheckSignOutAsync().ConfigureAwait(false);
+            if (!IsUp || peer != Peer) return;
+            Trace("signs out");
+            _isSignedOut = true;
+            peer.Login.Send(new LoginMessage.Ended());
+            World.Clock.After(TimeSpan.FromMilliseconds(200), () => { if (peer == Peer) Crash(); });
+        }
+        catch (HhsException refused)
+        {
+            Trace($"cannot sign out: {refused.Message}");
+            if (peer == Peer) IsSigningOut = false;
+        }
+    }
+
+    private async Task WriteAsync(ContentHash id, IObjectCommand command, Action onStored)
+    {
+        object response = await RequestAsync(id, new ObjectProtocol.Apply(command)).ConfigureAwait(false);
+        Trace($"{(response is ObjectProtocol.Applied ? "has stored" : "cannot write")} {command} in {id.Short}");
+        if (IsUp && response is ObjectProtocol.Applied) onStored();
     }
 
     private async Task AttachAsync(MapWorkload workload, Random random)

@@ -38,9 +38,11 @@ internal abstract class SimulatedProcess
     public abstract ContentHash? CollectionId { get; }
 
     /// <summary>This process's copy of the collection; null until it is stored.</summary>
-    public LocalObject? Copy => CollectionId is { } id && (_copies.Find(id) ?? Peer.Replicas.Find(id)?.Local) is { Durable.Count: > 0 } copy ? copy : null;
+    public LocalObject? Copy => CollectionId is { } id ? CopyOf(id) : null;
 
     protected ServerWorld World { get; }
+
+    public LocalObject? CopyOf(ContentHash id) => (_copies.Find(id) ?? Peer.Replicas.Find(id)?.Local) is { Durable.Count: > 0 } copy ? copy : null;
 
     public void Start()
     {
@@ -74,6 +76,7 @@ internal abstract class SimulatedProcess
         IsUp = false;
         _file!.Dispose();
         World.Disconnect(this);
+        OnCrashed();
         World.Clock.After(World.Clock.Between(50, 1_500), Start);
     }
 
@@ -107,20 +110,24 @@ internal abstract class SimulatedProcess
         if (IsUp) World.Clock.Trace($"{Name} {text}");
     }
 
-    protected ObjectDriver Driver(ContentHash id) => Peer.Replicas.GetOrOpen(id);
-
-    protected virtual PeerEnvironment Configure(PeerEnvironment environment) => environment;
-
-    protected abstract void OnStarted();
-
     /// <summary>Fails the run if a task fails, unless this process has crashed in the meantime.</summary>
-    protected void Observe(Task task)
+    public void Observe(Task task)
     {
         var peer = Peer;
         task.ConfigureAwait(false).GetAwaiter().OnCompleted(() =>
         {
             if (task.Exception is { } failure && IsUp && peer == Peer) World.Fail("exception", $"{Name}: {failure}");
         });
+    }
+
+    protected ObjectDriver Driver(ContentHash id) => Peer.Replicas.GetOrOpen(id);
+
+    protected virtual PeerEnvironment Configure(PeerEnvironment environment) => environment;
+
+    protected abstract void OnStarted();
+
+    protected virtual void OnCrashed()
+    {
     }
 
     private void OnLogged(string message)

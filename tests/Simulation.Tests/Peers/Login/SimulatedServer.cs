@@ -1,9 +1,9 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Hosting;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Capabilities;
 using Hhs.Peer;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
@@ -11,14 +11,14 @@ using Hhs.Protocols.Mux;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>An app's server with one collection.</summary>
+/// <summary>An app's server with one main collection, and in some worlds with <see cref="KeptNotes"/>.</summary>
 /// <remarks>
-/// The gate, the generations, the sync and the store are real. The sockets and the rights are models.
+/// The sockets, the rights, the gate, the generations, the sync and the store are real.
 /// As on a real server, requests for the collection wait while it is being created, deleted or copied. Its sync goes on meanwhile.
 /// </remarks>
 internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(world, "server")
 {
-    private readonly Dictionary<KeyId, ServerSocket> _sockets = [];
+    private readonly List<SimulatedTransport> _sockets = [];
     private readonly Queue<Action> _waiting = [];
     private ServedCollection _collection = new(new(), null, null);
     private bool _isChanging, _usesName = true;
@@ -30,42 +30,61 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     public ContentHash Id => _collection.Id!.Value;
 
-    public ContentHash PermissionsId => _collection.Permissions!.Value;
-
     /// <summary>The ids of the collection and its permissions, if they exist. A space holds its own permissions.</summary>
     public ContentHash[] ObjectIds => [.. new[] { _collection.Id, _collection.Permissions }.OfType<ContentHash>().Distinct()];
 
     /// <summary>True if the collection exists, and no step is pending.</summary>
     public bool IsServing => IsUp && !_isChanging && CollectionId is not null;
 
-    /// <summary>True if devices must erase their copy when their user loses all access.</summary>
-    public bool WipesOnLostAccess { get; set; }
+    /// <summary>The host of the present start.</summary>
+    public SimulatedHost Host { get; private set; } = null!;
 
-    public ServerRights Rights => field ??= new(this);
-
-    public ReceiptIssuer Receipts => field ??= new(Peer.Identity);
+    public LoginServer Logins { get; private set; } = null!;
 
     public AdmissionCheck Admissions => field ??= new(World);
 
-    public LoginMessage.Welcome WelcomeFor(SimulatedDevice device) => new(device.Name, Peer.Identity.KeyId) { Version = LoginMessage.CurrentVersion };
+    public LoginMessage.Welcome WelcomeFor(SimulatedDevice device) =>
+        new($"{device.User.Id}", Peer.Identity.KeyId) { Version = LoginMessage.CurrentVersion };
 
-    public ServerSocket? SocketOf(KeyId device) => _sockets.GetValueOrDefault(device);
-
-    public void Accept(SimulatedDevice device, IFrameTransport wire) => Post(() =>
+    /// <summary>Returns the objects of a name. Returns null if the server is down, if the name is unused, or if a step is pending.</summary>
+    public ServedCollection? Find(string name)
     {
-        SocketOf(device.Key)?.Close("the device has connected again");
-        (_sockets[device.Key] = new(World, device, wire)).Start();
-    });
+        if (name == ServerWorld.CollectionName) return IsServing ? _collection : null;
+        if (!IsUp || !new LocalNames(Peer.Journal).TryFind(name, out var id)) return null;
+        return new(new(), id, GenerationSteps.IdOf(Host.Generations.PayloadsOf(name, origin: 0, generation: 0)[0]));
+    }
 
-    /// <summary>Offers each object to exactly those devices that have opened it on their current socket.</summary>
-    public void UpdateAllowLists()
+    /// <summary>Returns the main collection when no step is pending.</summary>
+    public Task<ServedCollection> WhenServedAsync()
     {
-        foreach (var id in ObjectIds)
+        var served = new TaskCompletionSource<ServedCollection>();
+        Enqueue(() => served.SetResult(_collection));
+        return served.Task;
+    }
+
+    public void Accept(SimulatedDevice device, IFrameTransport wire)
+    {
+        // A LoopPeer has allow lists by key, and not by session. So a device can have only one socket.
+        foreach (var earlier in _sockets.FindAll(socket => socket.Device == device)) earlier.Socket.End("the device has connected again");
+        _sockets.Add(new(World, device, wire));
+        _sockets[^1].Start();
+    }
+
+    public void OnEnded(SimulatedTransport socket)
+    {
+        _sockets.Remove(socket);
+        socket.Socket.OnEnded();
+    }
+
+    /// <summary>Offers each of these objects to exactly the devices whose sockets allow it.</summary>
+    public void UpdateAllowLists(IEnumerable<string> topics) => Post(() =>
+    {
+        foreach (var id in topics.Order(StringComparer.Ordinal).Select(topic => ContentHash.Parse(topic)).Where(id => Peer.Journal.Contains(id, id)))
         {
-            var devices = _sockets.Where(socket => socket.Value.OpenedIds.Contains(id)).Select(socket => socket.Key);
+            var devices = _sockets.Where(socket => socket.Socket.Collections.Topics.Contains($"{id}")).Select(socket => socket.Key);
             Peer.SetAllowListAsync(id, [Peer.Identity.KeyId, .. devices]).GetAwaiter().GetResult();
         }
-    }
+    });
 
     /// <summary>Queues work that runs on the event loop when no step is pending.</summary>
     public void Enqueue(Action work) => Post(() =>
@@ -115,13 +134,14 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     public override void CheckAfterStep()
     {
+        foreach (var socket in _sockets) socket.PollHandshake();
         if (World.IsChecked) Admissions.CheckNewEntries();
     }
 
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
     {
         Rank = CopyRank.Listening,
-        Checks = (target, _, _) => World.IsChecked && target is not (ReplicatedCapabilities or AttachmentObject) ? World.Rules : null,
+        Checks = (target, journal, _) => World.IsChecked && new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName ? World.Rules : null,
     };
 
     protected override void OnStarted()
@@ -129,7 +149,11 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         _sockets.Clear();
         _waiting.Clear();
         _isChanging = true;
+        Host = new(World, Peer);
+        Logins = new(Host);
+        UpdateAllowLists([.. Peer.Journal.Settings(StoreKeys.Audience).Select(list => list.Key[StoreKeys.Audience.Length..])]);
         Post(() => Observe(ChangeAsync(_ => Task.CompletedTask)));
+        World.App.OnServerStarted();
     }
 
     private void Change(Func<GenerationSteps, Task> change) => Enqueue(() => Observe(ChangeAsync(change)));
@@ -137,8 +161,7 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     private async Task ChangeAsync(Func<GenerationSteps, Task> change)
     {
         _isChanging = true;
-        var host = new GenerationHost(World, Peer);
-        var steps = new GenerationSteps(host);
+        var (host, steps) = (Host.Generations, Host.Steps);
         await change(steps).ConfigureAwait(false);
         var collection = await steps.OpenAsync(ServerWorld.CollectionName, mayReuse: _usesName).ConfigureAwait(false);
         await host.WithStoreAsync(() => Serve(collection)).ConfigureAwait(false);
@@ -156,7 +179,6 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
             World.Erasure.OnChanged(previous.Generation);
             World.Limits.OnRightsChanged();
             BackUp();   // An older backup would leave the devices ahead, where they wait for the operator.
-            foreach (var socket in _sockets.Values) socket.Recheck();
         }
         RunWaiting();
     }

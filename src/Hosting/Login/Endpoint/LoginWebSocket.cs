@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using System.Net.WebSockets;
+using Akka.Actor;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Transport;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Carries a <see cref="LoginSocket"/> over a WebSocket. It separates login messages from sync frames, and decides nothing.</summary>
+/// <remarks>
+/// Sync frames pass through to the node's session actor, for which this class is an ordinary connection.
+/// The socket's reader and writer, the session actor and the app all call this class, from different threads.
+/// </remarks>
+internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, ILoginTransport
+{
+    private readonly SemaphoreSlim _sendLock = new(1);
+    private readonly HhsNode _node;
+    private readonly ILoginHost _host;
+    private readonly LoginSocket _login;
+    private volatile IActorRef _session = ActorRefs.Nobody;   // The actor of the sync session is known after the handshake.
+    private int _expectedLeaves;
+
+    public LoginWebSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, LoginServer server) : base(socket, null, remote, node.Limits)
+    {
+        (_node, _host) = (node, server.Host);
+        _login = new(this, login, server);
+    }
+
+    // A collection has one object for its data, and one for its permissions.
+    public long TopicsMax => 2L * _host.Options.NamesMax;
+
+    /// <summary>Runs the session until the socket closes or the token is cancelled.</summary>
+    public async Task RunAsync(CancellationToken end)
+    {
+        await _login.WelcomeAsync().ConfigureAwait(false);
+        _node.Accept(this);
+        var interval = _host.Options.CheckEvery;
+        using var checks = _host.Time.CreateTimer(state => _ = _login.Session.RecheckAsync(haveRightsChanged: false), null, interval, interval);
+        await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _login.End("the login has expired, or the server stops");
+
+        // This wait has a timeout, because the connection never reports its end if the node has already stopped.
+        await Ended.WaitAsync(EndTimeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _login.OnEnded();
+    }
+
+    public void Identified(PublicKey key, IActorRef session)
+    {
+        _session = session;
+        _login.Session.Start(key);
+    }
+
+    public bool Shares(ContentHash file, bool isVisited) => _login.Shares(file, isVisited);
+
+    public void OnSending(string topic, ReadOnlyMemory<byte> message) => _login.Receipts.OnSending(topic, message);
+
+    public void OnReceived(string topic, ReadOnlyMemory<byte> message) => _login.Progress.OnReceived(topic, message);
+
+    public bool TryExcuseLeave() => Volatile.Read(ref _expectedLeaves) > 0 && Interlocked.Decrement(ref _expectedLeaves) >= 0;
+
+    void IFrameConnection.Send(ReadOnlyMemory<byte> frame)
+    {
+        _login.Receipts.OnFrameQueued();
+        Send(frame);
+    }
+
+    async Task<bool> ILoginTransport.TrySendAsync(LoginMessage message)
+    {
+        using var timeout = new CancellationTokenSource(_node.Limits.RequestTimeout);
+        var sent = WriteAsync(message.ToBytes(), timeout.Token).AsTask();
+        await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return sent.IsCompletedSuccessfully;
+    }
+
+    void ILoginTransport.Allow(ImmutableHashSet<string> topics, string[] changed) => _session.Tell(new AllowList(topics, changed), ActorRefs.NoSender);
+
+    void ILoginTransport.ExpectLeaves(int count) => Interlocked.Add(ref _expectedLeaves, count);
+
+    void ILoginTransport.Close(string why) => Close(why);
+
+    protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
+    {
+        while (await base.ReadFrameAsync(cancel).ConfigureAwait(false) is { } bytes)
+        {
+            _login.Progress.OnFrame();
+            if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
+            if (!LoginMessage.TryRead(bytes, out var message))
+                throw new FrameFaultException(RejectCode.Malformed, "the frame is not a valid login message");
+            _login.OnMessage(message);
+        }
+        return null;
+    }
+
+    protected override async ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel)
+    {
+        foreach (var receipt in _login.Receipts.TakeForNextFrame()) await WriteAsync(receipt.ToBytes(), cancel).ConfigureAwait(false);
+        await WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel).ConfigureAwait(false);
+    }
+
+    private async ValueTask WriteAsync(byte[] message, CancellationToken cancel)
+    {
+        await _sendLock.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            await base.WriteFrameAsync(message, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _sendLock.Release();
+        }
+    }
+
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
+}

@@ -1,0 +1,19 @@
+using System.Collections.Immutable;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>The connection and the sync session below a <see cref="LoginSocket"/>: a WebSocket, or a wire of the simulator.</summary>
+internal interface ILoginTransport
+{
+    /// <summary>Sends a login message. Returns false if that fails or times out.</summary>
+    Task<bool> TrySendAsync(LoginMessage message);
+
+    /// <summary>Replaces the ids of the objects that the device may sync. It must not block.</summary>
+    void Allow(ImmutableHashSet<string> topics, string[] changed);
+
+    /// <summary>Lets the device leave a number of topics without a penalty.</summary>
+    void ExpectLeaves(int count);
+
+    void Close(string why);
+}

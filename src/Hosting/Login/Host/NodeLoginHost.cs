@@ -1,0 +1,57 @@
+using System.Diagnostics;
+using System.Security.Claims;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Runs a <see cref="LoginServer"/> on a node, with the thread pool and the app's services.</summary>
+internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : NodeObjects(node), ILoginHost
+{
+    private readonly ServedObjects _served = services.GetRequiredService<ServedObjects>();
+    private readonly long _created = Stopwatch.GetTimestamp();
+
+    public required HhsLoginOptions Options { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required IReadOnlyList<ServedName> KeptFamilies { get; init; }
+
+    public ILogger Log { get; } = services.GetRequiredService<ILogger<HhsUsers>>();
+
+    public bool IsShared => Node.IsShared;
+
+    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_created);
+
+    public Task RunAsync(Func<Task> work) => Task.Run(work);
+
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancel) => Task.Delay(delay, cancel);
+
+    public ServedName? RegistrationOf(string name) => _served.Find(name);
+
+    public Task<ServedCollection> FindAsync(string name) => _served.FindAsync(name);
+
+    public Task<ServedCollection> CreateForDeviceAsync(string name) => _served.CreateForDeviceAsync(name);
+
+    public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
+
+    public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.File file, CancellationToken cancel) =>
+        Node.Kept.FetchFromAsync(device, collection, file.Id, file.Size, cancel);
+
+    public void NotifyOtherInstances(ContentHash user) => Node.NotifyOtherNodes(new UserChanged(user));
+
+    private sealed class AppScope(CallbackScope scope, AccessCallback access, int namesMax) : IAppScope
+    {
+        public Task<Access> GetAccessAsync(ClaimsPrincipal user, string name) => access.GetAccessAsync(user, name, scope);
+
+        public Task<List<string>> GetKeptNamesAsync(ClaimsPrincipal user, ServedName family) => family.Keep!.GetNamesAsync(scope, user, namesMax);
+
+        public ValueTask DisposeAsync() => scope.DisposeAsync();
+    }
+}

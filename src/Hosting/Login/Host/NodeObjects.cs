@@ -1,0 +1,18 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Hosting;
+
+/// <summary>The store and the objects of a node.</summary>
+internal class NodeObjects(HhsNode node) : IServerObjects
+{
+    public IJournal Journal => node.Journal;
+
+    public SecretKey Identity => node.Identity;
+
+    protected HhsNode Node => node;
+
+    public Task<ObjectHandle> OpenAsync(ContentHash id) => node.OpenAsync(id);
+}

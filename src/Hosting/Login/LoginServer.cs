@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Hhs.Actors.Mesh;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Hosting;
+
+/// <summary>The login's decisions on one instance of an app: it holds the devices' sockets, and orders the changes of each user's rights.</summary>
+/// <remarks>
+/// <para>
+/// The inputs are new sockets, the app's calls of <see cref="HhsUsers"/>, the results of checks, and the news of replaced collections.
+/// Each <see cref="LoginSocket"/> answers one device, and <see cref="UserRights"/> changes the permissions.
+/// All of them reach the node, the app and the clock only through <see cref="ILoginHost"/>, so the simulator runs this same code.
+/// </para>
+/// <para>Any thread may call this class. Only one change of a user's rights runs at a time.</para>
+/// </remarks>
+internal sealed class LoginServer(ILoginHost host)
+{
+    // The hash of the user's id selects the queue.
+    private readonly SerialQueue[] _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
+    private ImmutableList<LoginSocket> _sockets = [];
+    private long _loginCount;
+
+    public ILoginHost Host => host;
+
+    /// <summary>The number of logins that this instance has stored. Cached claims may be outdated once it changes.</summary>
+    public long LoginCount => Interlocked.Read(ref _loginCount);
+
+    private ImmutableList<LoginSocket> Sockets => Volatile.Read(ref _sockets);
+
+    public IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => [.. Sockets.Where(socket => socket.User == user)];
+
+    public void Add(LoginSocket socket) => ImmutableInterlocked.Update(ref _sockets, sockets => sockets.Add(socket));
+
+    public void Remove(LoginSocket socket) => ImmutableInterlocked.Update(ref _sockets, sockets => sockets.Remove(socket));
+
+    public void CountLogin() => Interlocked.Increment(ref _loginCount);
+
+    /// <summary>Asks the app's access callback again about all collections of a user, and lowers the rights where needed.</summary>
+    public Task RefreshAsync(ContentHash user) => ChangeAsync(user, rights => rights.RefreshAsync());
+
+    /// <summary>Revokes all rights and logins of a user.</summary>
+    public Task RevokeAsync(ContentHash user) => RevokeAsync(user, rights => rights.RevokeAllAsync());
+
+    /// <summary>Revokes a user, and deletes the records of the user's devices.</summary>
+    public Task DeleteAsync(ContentHash user) => RevokeAsync(user, rights => rights.DeleteAsync());
+
+    /// <summary>Runs work on a user's rights under that user's lock, so that only one change per user runs at a time on this instance.</summary>
+    public async Task WithUserLockAsync(ContentHash user, Func<UserRights, Task> work)
+    {
+        var rights = new UserRights(host, user);
+        try
+        {
+            await _userQueues[BitConverter.ToUInt16(user.ToBytes()) % _userQueues.Length].RunAsync(() => work(rights)).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (rights.HasRevoked) _ = RecheckEverywhereAsync(user);
+        }
+    }
+
+    /// <summary>Makes a user's sockets on this instance recheck their access.</summary>
+    public Task RecheckAsync(ContentHash user) =>
+        Task.WhenAll(SocketsOf(user).Select(socket => host.RunAsync(() => socket.Session.RecheckAsync(haveRightsChanged: true))));
+
+    /// <summary>Tells the devices that have a collection open that it was deleted or has a new generation. It does not block.</summary>
+    public void OnReplaced(string name)
+    {
+        foreach (var socket in Sockets) socket.Session.OnReplaced(name);
+    }
+
+    /// <summary>Passes a result of the app's check to the device's sockets. It does not block.</summary>
+    public void Report(CheckReported report)
+    {
+        foreach (var socket in Sockets.Where(socket => socket.Session.Key == report.Device)) socket.Checks.Report(report);
+    }
+
+    // Cookies and tokens record their time only in whole seconds, so the revocation covers all logins until the current second ends.
+    // The method returns only after that second, so that the user can then log in again.
+    private async Task RevokeAsync(ContentHash user, Func<UserRights, Task> revoke)
+    {
+        var end = DateTimeOffset.FromUnixTimeSeconds(host.Time.GetUtcNow().ToUnixTimeSeconds() + 1);
+        new LoginRecords(host.Journal).Revoke(user, end);
+        var remaining = end - host.Time.GetUtcNow();
+        var secondOver = host.DelayAsync(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
+        await ChangeAsync(user, revoke).ConfigureAwait(false);
+        await secondOver.ConfigureAwait(false);
+    }
+
+    // The user's open sockets recheck their access first, so that a user who loses access receives no more data while the change is being stored.
+    private async Task ChangeAsync(ContentHash user, Func<UserRights, Task> change)
+    {
+        await RecheckEverywhereAsync(user).ConfigureAwait(false);
+        await WithUserLockAsync(user, change).ConfigureAwait(false);
+    }
+
+    // If the message to another instance is lost, that instance finds the change at its next periodic check.
+    private Task RecheckEverywhereAsync(ContentHash user)
+    {
+        host.NotifyOtherInstances(user);
+        return RecheckAsync(user);
+    }
+}

@@ -1,0 +1,53 @@
+using Hhs.Actors.Collections;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>The reason why a device cannot sync a collection to which its user has access.</summary>
+internal enum SyncObstacle
+{
+    None,
+
+    /// <summary>The device's protocol version can neither remove a refused write nor move to another generation.</summary>
+    OutdatedDevice,
+
+    /// <summary>The device's copy has a generation that the restored server lacks.</summary>
+    CopyAhead,
+}
+
+/// <summary>The reason why a device must erase its copy.</summary>
+internal enum EraseReason
+{
+    None,
+    AccessLost,
+    Deleted,
+}
+
+/// <summary>The pure rules that <see cref="CollectionOpener"/> carries out. Source: docs/protocol/login.md#opening.</summary>
+internal static class OpeningRules
+{
+    public static SyncObstacle FindObstacle(int deviceVersion, bool isChecked, long? copyGeneration, NameGeneration current)
+    {
+        if (deviceVersion <= LoginMessage.FirstVersion && (isChecked || current.Number > 0)) return SyncObstacle.OutdatedDevice;
+        return current.FateOf(copyGeneration) == CopyFate.Ahead ? SyncObstacle.CopyAhead : SyncObstacle.None;
+    }
+
+    /// <remarks>A deletion is also reported without access, because an app usually deletes the rights together with the collection.</remarks>
+    public static EraseReason FindEraseReason(Access allowed, bool wipesOnLostAccess, long? copyGeneration, NameGeneration current)
+    {
+        if (copyGeneration is null) return EraseReason.None;
+        if (allowed == Access.None && wipesOnLostAccess) return EraseReason.AccessLost;
+        return IsCopyDeleted(copyGeneration, current) ? EraseReason.Deleted : EraseReason.None;
+    }
+
+    /// <summary>Returns true if the collection was deleted or replaced since the last response, and the device must hear of it.</summary>
+    public static bool IsOutdated(Access allowed, long? copyGeneration, NameGeneration answered, NameGeneration current)
+    {
+        // A response after a move would show a user without access that the collection exists.
+        if (allowed == Access.None) return IsCopyDeleted(copyGeneration, current);
+        return current.Pending is not null || (current.Number, current.IsDeleted) != (answered.Number, answered.IsDeleted);
+    }
+
+    public static bool IsCopyDeleted(long? copyGeneration, NameGeneration current) =>
+        copyGeneration is not null && current.FateOf(copyGeneration) == CopyFate.Gone;
+}

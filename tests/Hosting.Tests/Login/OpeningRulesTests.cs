@@ -1,0 +1,57 @@
+using Hhs.Actors.Collections;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>The pure rules for a device's request to open a collection, as tables. A copy is given by its generation, and null is no copy.</summary>
+public sealed class OpeningRulesTests
+{
+    [Theory]
+    // deviceVersion, isChecked, copy, state
+    [InlineData(1, false, null, Original, nameof(SyncObstacle.None))]
+    [InlineData(1, true, null, Original, nameof(SyncObstacle.OutdatedDevice))]
+    [InlineData(1, false, null, Forgotten, nameof(SyncObstacle.OutdatedDevice))]
+    [InlineData(2, true, null, Forgotten, nameof(SyncObstacle.None))]
+    [InlineData(2, true, 0, Forgotten, nameof(SyncObstacle.None))]
+    [InlineData(2, true, 0, Deleted, nameof(SyncObstacle.None))]
+    [InlineData(2, false, 5, Original, nameof(SyncObstacle.CopyAhead))]
+    [InlineData(2, false, 5, Deleted, nameof(SyncObstacle.CopyAhead))]
+    public void An_outdated_device_and_a_copy_ahead_of_the_server_cannot_sync(int deviceVersion, bool isChecked, int? copy, string state, string obstacle) =>
+        Assert.Equal(obstacle, $"{OpeningRules.FindObstacle(deviceVersion, isChecked, copy, StateOf(state))}");
+
+    [Theory]
+    // allowed, wipes, copy, state
+    [InlineData(Access.None, true, null, Deleted, nameof(EraseReason.None))]
+    [InlineData(Access.None, true, 0, Original, nameof(EraseReason.AccessLost))]
+    [InlineData(Access.None, true, 0, Deleted, nameof(EraseReason.AccessLost))]
+    [InlineData(Access.None, false, 0, Original, nameof(EraseReason.None))]
+    [InlineData(Access.None, false, 0, Deleted, nameof(EraseReason.Deleted))]
+    [InlineData(Access.Read, true, 0, Original, nameof(EraseReason.None))]
+    [InlineData(Access.Write, false, 0, Forgotten, nameof(EraseReason.None))]
+    [InlineData(Access.Write, false, 0, Reused, nameof(EraseReason.Deleted))]
+    [InlineData(Access.Write, false, 5, Reused, nameof(EraseReason.None))]
+    public void A_copy_is_erased_after_a_deletion_or_when_the_app_wipes_on_lost_access(Access allowed, bool wipes, int? copy, string state, string reason) =>
+        Assert.Equal(reason, $"{OpeningRules.FindEraseReason(allowed, wipes, copy, StateOf(state))}");
+
+    [Theory]
+    [InlineData(Access.Read, Original, Original, false)]
+    [InlineData(Access.Read, Original, Forgetting, true)]
+    [InlineData(Access.Read, Original, Forgotten, true)]
+    [InlineData(Access.Read, Original, Deleted, true)]
+    [InlineData(Access.Read, Deleted, Reused, true)]
+    [InlineData(Access.None, Original, Forgetting, false)]
+    [InlineData(Access.None, Original, Forgotten, false)]
+    [InlineData(Access.None, Original, Deleted, true)]
+    public void A_user_without_access_hears_of_a_deletion_but_not_of_a_move(Access allowed, string answered, string current, bool isOutdated) =>
+        Assert.Equal(isOutdated, OpeningRules.IsOutdated(allowed, copyGeneration: 0, StateOf(answered), StateOf(current)));
+
+    private static NameGeneration StateOf(string state) => state switch
+    {
+        Forgetting => new() { Pending = new("boards/a", CopyTo: 5, []) },
+        Forgotten => new() { Number = 5 },
+        Deleted => new() { Number = 5, Origin = 5, IsDeleted = true },
+        Reused => new() { Number = 5, Origin = 5 },
+        _ => new(),
+    };
+
+    private const string Original = "original", Forgetting = "forgetting", Forgotten = "forgotten", Deleted = "deleted", Reused = "reused";
+}
