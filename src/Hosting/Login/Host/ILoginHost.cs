@@ -48,7 +48,7 @@ internal interface ILoginHost : IServerObjects
     IAppScope CreateScope();
 
     /// <summary>Downloads a file from a device that does not sync its collection. Returns true if the file is then complete.</summary>
-    Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.File file, CancellationToken cancel);
+    Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel);
 
     /// <summary>Tells the other instances that a user's rights may have changed. The message can be lost.</summary>
     void NotifyOtherInstances(ContentHash user);

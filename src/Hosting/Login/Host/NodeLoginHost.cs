@@ -41,7 +41,7 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
 
-    public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.File file, CancellationToken cancel) =>
+    public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>
         Node.Kept.FetchFromAsync(device, collection, file.Id, file.Size, cancel);
 
     public void NotifyOtherInstances(ContentHash user) => Node.NotifyOtherNodes(new UserChanged(user));

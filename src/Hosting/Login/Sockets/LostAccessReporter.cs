@@ -17,7 +17,7 @@ internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
 {
     private readonly ConcurrentDictionary<string, Report> _reports = new(StringComparer.Ordinal);
     private readonly SerialQueue _transfers = new(host);
-    private volatile SavedWrites.File? _fetching;
+    private volatile SavedWrites.FileReference? _fetching;
     private volatile bool _isStopped;
 
     /// <summary>Returns true while the server fetches a file from the device. No other file of the collection may be synced with it.</summary>
@@ -105,7 +105,7 @@ internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
         }
     }
 
-    private async Task<bool> TryFetchAsync(SavedWrites.File file, Report report)
+    private async Task<bool> TryFetchAsync(SavedWrites.FileReference file, Report report)
     {
         var cancel = report.Cancellation.Token;
         bool isComplete = false;
@@ -130,7 +130,7 @@ internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
 
         public ServedCollection Collection => collection;
 
-        public List<SavedWrites.File> Missing { get; } = [.. saved.Files];
+        public List<SavedWrites.FileReference> Missing { get; } = [.. saved.Files];
 
         public CancellationTokenSource Cancellation { get; } = new();
 

@@ -10,12 +10,12 @@ namespace Hhs.Actors.Objects;
 /// <summary>The writes of one user that count in a server's collection or space.</summary>
 /// <param name="Heads">The newest entries of each of the user's keys, newest first.</param>
 /// <param name="Files">The attachments that those writes refer to, and that the collection still refers to.</param>
-internal sealed record SavedWrites(ContentHash[] Heads, SavedWrites.File[] Files)
+internal sealed record SavedWrites(ContentHash[] Heads, SavedWrites.FileReference[] Files)
 {
     public static readonly SavedWrites None = new([], []);
 
     /// <summary>An attachment, with the size that its reference claims.</summary>
-    public sealed record File(ContentHash Id, long Size);
+    public sealed record FileReference(ContentHash Id, long Size);
 
     /// <summary>A query for the <see cref="SavedWrites"/> of some keys. It reads the whole log.</summary>
     /// <param name="Keys">The user's keys.</param>
@@ -48,11 +48,11 @@ internal sealed record SavedWrites(ContentHash[] Heads, SavedWrites.File[] Files
             return Attachment.FindIn(scope.PayloadOf(entry)).SelectMany(file => new[] { file, file.Preview }).OfType<Attachment>().Select(file => file.Id);
         }
 
-        private static File[] StillReferenced(HashSet<ContentHash> files, ReplicatedObject target, DagVersion at)
+        private static FileReference[] StillReferenced(HashSet<ContentHash> files, ReplicatedObject target, DagVersion at)
         {
             if (files.Count == 0) return [];
             var present = (NamingMessages.Naming)new NamingMessages.GetNamed(null, [], InFull: false).Answer(target, at);
-            var references = present.Ids.Zip(present.Sizes, (id, size) => new File(id, size));
+            var references = present.Ids.Zip(present.Sizes, (id, size) => new FileReference(id, size));
             return [.. references.Where(file => file.Size > 0 && files.Contains(file.Id)).DistinctBy(file => file.Id)];
         }
     }

@@ -69,7 +69,7 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
 
     public IAppScope CreateScope() => this;
 
-    public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.File file, CancellationToken cancel) =>
+    public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>
         // A cancelled transfer would end on the thread pool, so only the wait is cancelled.
         OffLoopAsync(peer.Attachments.FetchFromAsync(device, collection, file.Id, file.Size, CancellationToken.None).WaitAsync(cancel));
 
