@@ -245,7 +245,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     public static TheoryData<string> Types => [.. Calls.Select(calls => calls.Type)];
 
     [Fact]
-    public void Every_method_of_the_types_is_called()
+    public void Every_method_in_the_TypeScript_declarations_is_called_by_a_test()
     {
         Assert.SkipWhen(Site.Folder is null, "the tab's files are not built");
         string types = File.ReadAllText(Path.Combine(Site.Folder!, "hhs.d.ts"));
@@ -272,7 +272,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [MemberData(nameof(Types))]
-    public async Task Each_method_does_what_its_type_says(string type)
+    public async Task The_JavaScript_methods_of_each_type_return_the_expected_results(string type)
     {
         var (_, script, answer) = Calls.Single(calls => calls.Type == type);
         var page = await PageAsync();
@@ -302,7 +302,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("h.set()", "InvalidOperation 'name' is to be a text")]
     [InlineData("h.connect('nonsense')", "InvalidOperation 'nonsense' is not a peer address: expected KEYID@ws://HOST:PORT")]
     [InlineData("hhs.open({ keep: false, runtime: 'nowhere' })", "Failed the runtime does not load from *")]
-    public async Task What_cannot_be_done_is_an_error_with_a_code_and_a_sentence(string call, string expected)
+    public async Task An_invalid_call_throws_an_HhsError_with_a_code_and_an_explanation(string call, string expected)
     {
         var page = await PageAsync();
         string error = await page.EvaluateFunctionAsync<string>($$"""async () => { await h.set('of numbers'); try { await {{call}}; } catch (e) { return e instanceof hhs.HhsError ? `${e.code} ${e.message}` : `no HhsError: ${e}`; } }""");

@@ -21,7 +21,7 @@ public sealed class ForgottenGrantTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task The_only_copy_stays_until_the_right_is_back_and_then_leaves_the_device(bool isInBackup)
+    public async Task If_a_restore_loses_a_users_access_the_device_keeps_its_copy_until_the_server_has_the_data_again(bool isInBackup)
     {
         await SaveAfterBackupAsync(isInBackup, withFile: true);
         await using var restored = await StartAsync(_backup, kept: []);
@@ -40,7 +40,7 @@ public sealed class ForgottenGrantTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_that_may_only_read_returns_its_copy_before_it_deletes_it()
+    public async Task A_read_only_device_uploads_its_copy_to_a_restored_server_before_deleting_it()
     {
         await SaveAfterBackupAsync(withFile: true);
         await using var restored = await StartAsync(_backup, kept: []);
@@ -50,7 +50,7 @@ public sealed class ForgottenGrantTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Deleting_the_collection_on_the_server_releases_the_copy()
+    public async Task Deleting_the_collection_on_a_restored_server_lets_the_device_delete_its_retained_copy()
     {
         await SaveAfterBackupAsync();
         await using var restored = await StartAsync(_backup, kept: []);
@@ -61,7 +61,7 @@ public sealed class ForgottenGrantTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Access.None), InlineData(Access.Read)]
-    public async Task Without_a_restore_a_reassigned_board_leaves_the_device(Access left)
+    public async Task Without_a_restore_a_device_deletes_a_collection_that_is_no_longer_assigned_to_its_user(Access left)
     {
         await SaveAfterBackupAsync(withFile: true);
         await using var server = await StartAsync(_folder, kept: []);

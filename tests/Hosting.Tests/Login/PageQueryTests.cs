@@ -17,7 +17,7 @@ public sealed class PageQueryTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public async Task Random_queries_find_the_same_items_as_in_CSharp_also_in_a_family_and_after_a_restart_offline(int seed)
+    public async Task Random_page_queries_find_the_same_items_as_CSharp_also_in_a_family_and_after_an_offline_restart(int seed)
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Order>("orders").Keep(() => (string[])["a"]));
         var (random, store) = (new RandomOrders(seed), new MemoryJournal());
@@ -77,7 +77,7 @@ public sealed class PageQueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Prefixes_of_dates_and_searches_in_text_compare_the_stored_strings()
+    public async Task Date_prefixes_and_text_searches_in_a_page_query_compare_the_stored_strings()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Order>("orders"));
         await using var page = await VisitAsync(server, new MemoryJournal());
@@ -93,7 +93,7 @@ public sealed class PageQueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_schema_covers_dictionaries_recursive_and_derived_classes_but_no_converter_or_changing_default()
+    public async Task The_query_schema_covers_dictionaries_recursive_and_derived_classes_but_not_converters_or_varying_defaults()
     {
         await using var server = await StartAsync(hhs => hhs.AddMap<Part>("orders/a"));
         await using var page = await VisitAsync(server, new MemoryJournal());
@@ -125,7 +125,7 @@ public sealed class PageQueryTests
         Assert.Equal("""[{"Price":{"default":0,"kind":"number"}}]""", ItemSchemaWriter.Write<Leaflet>(() => null));
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Without_a_server_a_page_declares_the_kinds()
+    public async Task Without_a_server_compareAs_sets_how_a_page_query_orders_each_property()
     {
         await using var peer = new LoopPeer(new MemoryJournal(), _ => throw new IOException("no network"));
         var plain = Literal.Map.Of(("id", ((Literal.Map)await CallAsync(peer, "peer.create", Literal.Map.Empty, "{'type':'record'}"))["id"]!));

@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login.Replay;
 public sealed class RefusedWriteTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Later_edits_and_additions_count_once_without_the_refused_values()
+    public async Task Edits_and_increments_after_a_refused_write_are_saved_once_without_the_refused_values()
     {
         await using var server = await StartAsync();
         await server.Parts().PutAsync("pen", new("pen", Stock: 5));
@@ -31,7 +31,7 @@ public sealed class RefusedWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refused_item_passes_once_it_is_corrected_and_needs_no_removal()
+    public async Task A_refused_item_is_saved_once_it_is_corrected_and_removing_a_refused_item_causes_no_further_refusal()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -70,7 +70,7 @@ public sealed class RefusedWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_list_keeps_its_order_around_a_refused_move_removal_and_item()
+    public async Task A_list_keeps_its_order_when_a_move_a_removal_and_an_insert_are_refused()
     {
         await using var server = await StartAsync();
         var keys = await server.Steps().AddRangeAsync([new("a"), new("frozen"), new("b"), new("c")]);
@@ -126,7 +126,7 @@ public sealed class RefusedWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refusal_that_overtakes_the_refresh_of_the_state_is_not_shown_as_saved()
+    public async Task A_write_that_is_refused_before_the_sync_state_is_refreshed_is_never_shown_as_saved()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -148,7 +148,7 @@ public sealed class RefusedWriteTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Access.Read, false), InlineData(Access.None, false), InlineData(Access.None, true)]
-    public async Task Writes_after_a_lost_right_are_reported_once_and_do_not_block_those_after_a_new_grant(Access lowered, bool dismisses)
+    public async Task Writes_made_without_access_are_reported_once_and_do_not_block_writes_after_a_new_grant(Access lowered, bool dismisses)
     {
         await using var server = await StartAsync();
         await using var eve = await UserDevice.LogInAsync(server, "eve");
@@ -168,7 +168,7 @@ public sealed class RefusedWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_app_gets_typed_rejected_writes_that_outlast_a_restart_and_block_the_sign_out()
+    public async Task An_app_gets_typed_rejected_writes_that_survive_a_restart_and_prevent_signing_out()
     {
         using var folder = new DataFolder();
         await using var server = await StartAsync();

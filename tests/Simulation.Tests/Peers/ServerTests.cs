@@ -23,7 +23,7 @@ public class ServerTests
         RunWithoutRestores(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, inCi: 30));
 
     [Fact]
-    public void A_seed_always_gives_the_same_run()
+    public void A_simulation_with_a_server_is_deterministic_for_a_given_seed()
     {
         foreach (var plan in Enumerable.Range(Plan.FirstWithGenerations + 103, 3).Append(Plan.FirstWithSeveralDevices).Select(Plan.Draw))
         {
@@ -38,7 +38,7 @@ public class ServerTests
         Assert.NotEmpty(CrashAtEachStoreCall("map", refusalRate: 0.5, "backlog").Devices[0].Refused);
 
     [Fact]
-    public void A_device_that_misses_two_generations_keeps_its_additions_and_its_file()
+    public void A_device_that_was_offline_while_history_was_forgotten_twice_keeps_its_increments_and_its_file()
     {
         var run = new ServerRun(PlanOf("map", ServerSteps.MissedGenerations));
         Assert.Null(run.Run());

@@ -26,7 +26,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Connecting_the_sync_state_and_signing_out_read_no_log()
+    public async Task Connecting_reading_the_sync_state_and_checking_a_sign_out_load_no_collection()
     {
         await using var ann = await RestartAsync();
         await AllSavedAsync(ann);
@@ -38,7 +38,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_a_changed_board_is_loaded_and_it_is_unloaded_again()
+    public async Task On_connecting_only_a_changed_collection_is_loaded_and_it_is_unloaded_afterwards()
     {
         await _server.Boards["a"].AddAsync(new("news"));
         await using var ann = await RestartAsync();
@@ -51,7 +51,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Access.Write), InlineData(Access.Read)]
-    public async Task An_unsaved_write_is_saved_or_reported_although_its_board_is_never_opened_again(Access access)
+    public async Task An_unsaved_write_is_saved_or_rejected_even_if_the_app_never_opens_its_collection_again(Access access)
     {
         await using (var offline = await RestartAsync())
         {
@@ -67,7 +67,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_deletion_erases_an_unloaded_board()
+    public async Task A_deletion_on_the_server_erases_a_collection_that_the_device_has_not_loaded()
     {
         await using var ann = await RestartAsync();
         await AllSavedAsync(ann);
@@ -77,7 +77,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_board_with_a_file_is_scanned_once_and_not_at_each_start()
+    public async Task A_collection_with_an_attachment_is_scanned_once_and_not_at_each_start()
     {
         await using (var writer = await RestartAsync()) await writer.SaveAsync("plan", await writer.AttachAsync());
         await using (var scanner = await RestartAsync()) await AllSavedAsync(scanner);
@@ -88,7 +88,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_store_of_an_earlier_release_is_loaded_once()
+    public async Task Collections_stored_by_an_earlier_release_are_loaded_only_at_the_first_start()
     {
         foreach (var (key, _) in _store.Journal.Settings(StoreKeys.Result)) _store.Journal.PutSetting(key, null);
         await using (var upgraded = await RestartAsync()) await AllSavedAsync(upgraded);

@@ -57,7 +57,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Batches_counters_stale_forms_resolved_conflicts_and_undo_all_pass_after_work_offline()
+    public async Task Offline_batches_increments_stale_forms_resolved_conflicts_and_undo_all_pass_the_check()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
@@ -86,7 +86,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_call_that_shows_a_value_of_the_server_under_the_user_is_marked_as_merged()
+    public async Task A_change_that_shows_the_check_a_concurrent_value_of_the_server_is_marked_as_merged()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
@@ -125,7 +125,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_locked_item_cannot_be_moved_by_any_operation_on_the_order()
+    public async Task No_list_operation_can_move_an_item_that_the_check_has_locked()
     {
         await using var server = await StartAsync(hhs => hhs.AddLists<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedLists<Part>>()["a"];
@@ -156,7 +156,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_unique_title_holds_against_a_batch_and_a_backlog()
+    public async Task A_uniqueness_check_refuses_duplicates_within_one_batch_and_across_offline_writes()
     {
         await using var server = await new TeamServer { Collections = AddUniqueParts }.StartAsync();
         await using var eve = await UserDevice.LogInAsync(server, "eve");

@@ -22,7 +22,8 @@ public sealed partial class RoundTripTests
         Assert.Equal($"The item is not valid: '{path}' is not a finite number", Problem(null, item));
 
     [Fact]
-    public void A_key_that_is_not_finite_is_refused() => Assert.Contains("has a key that is not a finite number", Problem(null, "{'byRate':{'NaN':1}}"));
+    public void A_dictionary_key_that_is_not_a_finite_number_is_refused() =>
+        Assert.Contains("has a key that is not a finite number", Problem(null, "{'byRate':{'NaN':1}}"));
 
     [Fact]
     public void A_plain_value_that_is_not_finite_is_refused() => Assert.Contains("it is not a finite number", Problem<double>("'NaN'"));
@@ -43,7 +44,7 @@ public sealed partial class RoundTripTests
     [InlineData("{'day':'2030-01-01T10:00:00Z'}", "day")]
     [InlineData("{'cost':{'cents':-5}}", "cost.cents")]
     [InlineData("{'extra':{'list':[{'role':'user','ROLE':'admin'}]}}", "extra")]
-    public void A_value_that_the_class_reads_as_another_is_refused_even_if_unknown_properties_are_allowed(string item, string path)
+    public void A_value_that_changes_when_deserialized_is_refused_even_if_unknown_properties_are_allowed(string item, string path)
     {
         string expected = $"The item is not valid: '{path}' is read as another value by the server's class";
         Assert.Equal(expected, Problem(null, item));
@@ -54,7 +55,7 @@ public sealed partial class RoundTripTests
     [InlineData("{'cost':{'cents':5,'free':true}}", "cost.free")]
     [InlineData("{'payment':{'$type':'gift'}}", "payment.$type")]
     [InlineData("{'obsolete':1}", "obsolete")]
-    public void A_property_that_a_converter_a_base_class_or_a_setter_drops_is_unknown(string item, string path)
+    public void A_property_that_deserialization_drops_is_refused_as_unknown(string item, string path)
     {
         Assert.Equal($"The item is not valid: '{path}' is not a known property", Problem(null, item));
         Assert.Null(Problem(null, item, allowUnknown: true));
@@ -64,7 +65,7 @@ public sealed partial class RoundTripTests
     public void An_undefined_enum_value_is_refused_with_a_converter_too() => Assert.Contains("'phase' is not a valid State", Problem(null, "{'phase':9}"));
 
     [Fact]
-    public void A_false_computed_property_of_a_log_item_is_refused()
+    public void A_log_item_with_a_wrong_computed_property_is_refused()
     {
         Assert.Null(Problem<Line>("{'price':1,'count':2,'total':2}"));
         Assert.Contains("'total' is read as another value", Problem<Line>("{'price':1,'count':2,'total':0}"));
@@ -83,25 +84,25 @@ public sealed partial class RoundTripTests
     [InlineData("{'tags':['b','a'],'byDay':{'01':{'price':1,'count':1}},'vector':[0.5],'ratio':null}")]
     [InlineData("{'cost':{'cents':'5'},'extra':{'a':[null,'1.10',{'b':1e21}]},'any':{'b':1,'B':null},'wrapped':[1]}")]
     [InlineData("{'payment':{'$type':'card','number':'1'},'stamp':{}}")]
-    public void The_spellings_of_an_honest_page_are_accepted(string item) => Assert.Null(Problem(null, item));
+    public void All_JSON_formats_that_a_page_normally_writes_are_accepted(string item) => Assert.Null(Problem(null, item));
 
     [Theory]
     [InlineData("{'count':-5,'hours':'NaN'}", "{'count':-5,'hours':'NaN','note':'n'}")]
     [InlineData("{'lines':[{'count':2,'total':9}]}", "{'lines':[{'count':1},{'count':2,'total':9}]}")]
     [InlineData("{'cost':{'cents':5,'old':1}}", "{'cost':{'cents':6,'old':1}}")]
     [InlineData("{'lines':[],'counts':[]}", "{'lines':[{'count':1}],'counts':[]}")]
-    public void A_difference_that_the_write_has_not_caused_does_not_prevent_an_edit(string before, string after) => Assert.Null(Problem(before, after));
+    public void An_invalid_value_that_was_already_stored_does_not_prevent_an_edit(string before, string after) => Assert.Null(Problem(before, after));
 
     [Theory]
     [InlineData("{'count':-5}", "{'count':-6}", "count")]
     [InlineData("{'lines':[{'price':1,'count':2,'total':2}]}", "{'lines':[{'price':1,'count':9,'total':2}]}", "lines[0].total")]
     [InlineData("{'lines':[{'count':5000}]}", "{'lines':[{'count':5000},{'count':5000}]}", "lines[1].count")]
     [InlineData("{'count':5,'reserved':5}", "{'count':1,'reserved':5}", "reserved")]
-    public void An_edit_that_causes_a_new_difference_is_refused(string before, string after, string path) =>
+    public void An_edit_that_makes_a_value_change_when_deserialized_is_refused(string before, string after, string path) =>
         Assert.Contains($"'{path}' is read as another value", Problem(before, after));
 
     [Fact]
-    public void Everything_that_CSharp_writes_is_accepted()
+    public void An_item_with_many_property_types_that_CSharp_has_serialized_is_accepted()
     {
         var sheet = new Sheet
         {
