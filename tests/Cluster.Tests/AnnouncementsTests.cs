@@ -18,7 +18,7 @@ public sealed class AnnouncementsTests(ITestOutputHelper output)
 {
     /// <summary>Prints what it took; with HHS_CHANGES=200, 310 messages crossed in place of 120,000.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task An_announcement_of_new_heads_is_sent_between_nodes_once_and_not_once_per_session()
+    public async Task A_change_announcement_for_many_connected_peers_is_sent_between_cluster_nodes_once_and_not_once_per_peer()
     {
         int changes = int.TryParse(Environment.GetEnvironmentVariable("HHS_CHANGES"), CultureInfo.InvariantCulture, out int asked) ? asked : 20;
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Sync = settings.Sync with { PeersMax = Sessions, AnnounceEvery = TimeSpan.FromMilliseconds(1), KeepAliveEvery = TimeSpan.FromMinutes(5) } });

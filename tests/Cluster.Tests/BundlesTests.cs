@@ -9,7 +9,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class BundlesTests
 {
     [Fact]
-    public void The_same_message_to_many_sessions_is_sent_as_one_bundle()
+    public void The_same_message_for_many_peer_connections_is_bundled_into_one_message_between_cluster_nodes()
     {
         var bundles = new MessageBundles();
         for (int route = 1; route <= 300; route++) bundles.Add(new(route, Number: 1, Channel: 1), new byte[] { 1, 2, 3 });

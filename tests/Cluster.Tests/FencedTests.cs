@@ -13,7 +13,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class FencedTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_fenced_node_refuses_the_write_and_takes_the_object_back_only_after_a_delay()
+    public async Task A_node_whose_object_was_taken_over_by_another_refuses_the_write_and_takes_the_object_back_only_after_a_delay()
     {
         await using var one = await TestCluster.OfAsync(1);
         await using var other = await TestCluster.OfAsync(1, settings => settings with { Store = one.Store.Open() });
@@ -34,7 +34,7 @@ public sealed class FencedTests
 
     /// <summary>The region hears of it a moment later, and passes on until then.</summary>
     [Fact(Timeout = Hang.Test)]
-    public async Task Messages_for_a_lost_object_are_not_forwarded_to_the_registry_that_lost_it()
+    public async Task A_cluster_node_stops_forwarding_messages_to_its_local_copy_of_an_object_once_it_has_lost_ownership()
     {
         using var system = ActorSystem.Create("lost");
         var said = Channel.CreateUnbounded<object>();

@@ -16,7 +16,7 @@ public sealed class PassivationTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Idle_objects_are_passivated_and_reload_at_the_next_request()
+    public async Task Idle_objects_are_unloaded_and_reload_at_the_next_request()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
         var sets = new List<SetHandle>();
@@ -52,7 +52,7 @@ public sealed class PassivationTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task No_write_is_lost_or_duplicated_while_an_object_is_passivated()
+    public async Task No_write_is_lost_or_duplicated_while_an_object_is_unloaded()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);
         var set = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "set" });

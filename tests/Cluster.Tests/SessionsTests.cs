@@ -43,7 +43,7 @@ public sealed class SessionsTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peers_message_is_released_from_back_pressure_when_the_channel_has_processed_it()
+    public async Task A_peer_message_forwarded_in_a_cluster_counts_against_back_pressure_until_the_objects_sync_actor_processes_it()
     {
         var (_, proxy) = await JoinedAsync();
         Say(1, 2, 3);
@@ -60,7 +60,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_channel_is_told_when_its_own_sent_bytes_have_left_the_sessions_node()
+    public async Task An_objects_sync_actor_is_told_when_the_bytes_that_it_sent_have_left_the_cluster_node_with_the_peer_connection()
     {
         var (_, proxy) = await JoinedAsync();
         proxy.Tell(new MeshProtocol.SendOnTopic(Topic, new byte[100]), _channel.Ref);
@@ -84,7 +84,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Messages_wait_until_the_channel_exists_and_penalty_points_reach_the_session()
+    public async Task Peer_messages_in_a_cluster_wait_until_the_objects_sync_actor_exists_and_its_penalties_reach_the_connection()
     {
         Join();
         Say(7);
@@ -96,7 +96,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_channel_that_stops_releases_its_unprocessed_messages()
+    public async Task When_an_objects_sync_actor_stops_its_unprocessed_peer_messages_no_longer_count_against_back_pressure()
     {
         await JoinedAsync();
         Say(1, 2);
@@ -107,7 +107,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Peers_rejoin_a_topic_if_their_session_proxy_is_removed_stops_or_never_answers()
+    public async Task Peers_restart_syncing_an_object_if_their_forwarding_actor_on_its_cluster_node_is_removed_stops_or_never_answers()
     {
         _remote = Remote(lostAfter: TimeSpan.FromSeconds(1));
         var (_, proxy) = await JoinedAsync();
@@ -129,7 +129,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_timeout_for_an_unresponsive_channel_doubles_after_each_rejoin()
+    public async Task The_timeout_for_an_unresponsive_sync_actor_in_a_cluster_doubles_after_each_restart_of_the_sync()
     {
         var first = TimeSpan.FromMilliseconds(500);
         _remote = Remote(lostAfter: first);
@@ -148,7 +148,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sessions_proxy_stops_when_the_session_ends()
+    public async Task The_actor_that_forwards_a_peers_messages_inside_the_cluster_stops_when_the_peer_disconnects()
     {
         var (_, proxy) = await JoinedAsync();
         var watcher = new Probe(_system, "watcher");
@@ -160,7 +160,7 @@ public sealed class SessionsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_leaving_node_sends_no_new_joins_to_its_shard_region()
+    public async Task A_node_that_is_leaving_the_cluster_forwards_no_new_sync_requests_to_its_shard_region()
     {
         var region = new Probe(_system, "region");
         _remote = _system.ActorOf(RemoteSessionsActor.Props(region.Ref, _topics.Ref, new(10, Hang.Wait, Hang.Wait, Hang.Wait)));

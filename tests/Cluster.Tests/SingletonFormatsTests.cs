@@ -20,7 +20,7 @@ public sealed class SingletonFormatsTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Every_singleton_message_survives_a_serialization_round_trip(string name)
+    public void Every_message_of_the_cluster_singletons_survives_a_serialization_round_trip(string name)
     {
         var messages = All.Where(m => m.GetType().Name == name).ToList();
         Assert.NotEmpty(messages);
@@ -33,7 +33,7 @@ public sealed class SingletonFormatsTests
     }
 
     [Fact]
-    public void An_unknown_manifest_is_refused_and_corrupted_bytes_throw_only_InvalidDataException()
+    public void Deserializing_a_cluster_singleton_message_throws_only_InvalidDataException_for_an_unknown_manifest_or_corrupt_bytes()
     {
         Assert.Throws<InvalidDataException>(() => SingletonFormats.All.Read([], "hello-2"));
         Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<(byte At, byte Value, byte Cut, byte Which)>(), mutation =>

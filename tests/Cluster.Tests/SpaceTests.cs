@@ -21,7 +21,7 @@ public sealed class SpaceTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Transactions_write_and_read_every_object_type_in_a_space_on_another_node()
+    public async Task Transactions_write_and_read_every_object_type_hosted_on_another_cluster_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         var counter = await space.AddCounterAsync("counter", 5);
@@ -77,7 +77,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Finalizing_a_space_through_all_nodes_never_conflicts_even_when_the_space_moves_to_another_node()
+    public async Task Finalizing_transactions_through_all_cluster_nodes_never_conflicts_even_when_their_data_moves_to_another_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));
         await SealThroughAllAsync();
@@ -92,7 +92,7 @@ public sealed class SpaceTests : IAsyncLifetime
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Permissions_of_a_space_on_another_node_can_be_granted_and_required_in_transactions()
+    public async Task Permissions_hosted_on_another_cluster_node_can_be_granted_and_required_in_transactions()
     {
         var space = await ElsewhereAsync(seed => Here.SpaceAsync(seed, options => options with
         {

@@ -6,7 +6,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class TopicSubscribersTests
 {
     [Fact]
-    public void Removing_a_session_searches_only_the_topics_that_it_subscribed_to()
+    public void Removing_a_peer_connection_searches_only_the_objects_that_it_subscribed_to()
     {
         var members = new TopicSubscribers<Session>();
         Session stays = new(), ends = new();

@@ -11,7 +11,7 @@ public sealed class TypedSpaceTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Two_nodes_create_a_counter_of_a_typed_space_once_and_both_see_a_rolled_back_transaction()
+    public async Task Two_cluster_nodes_create_a_transactional_counter_once_and_both_see_a_rolled_back_transaction()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var all = await Task.WhenAll(cluster.Nodes.Select(node => node.SpaceAsync<Shop>("shop")));

@@ -8,7 +8,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class PrivateCollectionTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Private_collections_can_be_injected_and_survive_a_restart()
+    public async Task Encrypted_collections_can_be_injected_and_survive_a_restart()
     {
         using var folder = new DataFolder();
         for (int run = 1; run <= 2; run++)
@@ -30,7 +30,7 @@ public sealed class PrivateCollectionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_fails_to_start_if_a_collection_registered_as_private_is_stored_unencrypted()
+    public async Task A_host_fails_to_start_if_a_collection_registered_as_encrypted_is_stored_unencrypted()
     {
         using var folder = new DataFolder();
         using (var open = await TestHost.StartAsync(("data-directory", folder.Path))) await open.StopAsync();
@@ -41,7 +41,7 @@ public sealed class PrivateCollectionTests
     }
 
     [Fact]
-    public void Registering_one_name_as_both_private_and_unencrypted_is_refused()
+    public void Registering_one_name_as_both_encrypted_and_unencrypted_is_refused()
     {
         var hhs = new ServiceCollection().AddHhs(_ => { }).AddPrivateMap<Todo>("notes").AddPrivateMap<Todo>("notes").AddMap<Todo>("todos");
         Assert.Throws<ArgumentException>(() => hhs.AddMap<Todo>("notes"));

@@ -79,7 +79,7 @@ public sealed class WebFilesTests : IAsyncLifetime
     [InlineData("../secret.js")]
     [InlineData("_framework/../../secret.js")]
     [InlineData("..\\secret.js")]
-    public async Task Only_the_scripts_of_the_folder_are_served(string file)
+    public async Task The_script_endpoint_answers_404_for_anything_but_the_scripts_in_its_web_folder(string file)
     {
         // Not by the client, which would resolve the dots.
         var answer = await _app.GetTestServer().SendAsync(http => (http.Request.Method, http.Request.Path) = ("GET", $"/sync/{file}"));
@@ -87,7 +87,7 @@ public sealed class WebFilesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_missing_folder_is_explained_without_its_path()
+    public async Task A_missing_WebFolder_gives_a_404_that_names_the_setting_but_not_the_path()
     {
         using var answer = await _http.GetAsync("/missing/hhs.js");
         string text = await answer.Content.ReadAsStringAsync();

@@ -106,7 +106,7 @@ public sealed class LanDiscoveryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Serve_without_an_address_says_that_it_listens_on_all_networks_and_how_to_turn_that_off()
+    public async Task The_serve_command_without_an_address_says_that_it_listens_on_all_networks_and_how_to_turn_that_off()
     {
         Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
         using var host = new NetworkHost();

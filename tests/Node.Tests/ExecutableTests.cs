@@ -23,7 +23,7 @@ public sealed class ExecutableTests
     }
 
     [Fact]
-    public void The_stub_of_the_help_option_has_the_same_name_and_aliases_as_the_real_option()
+    public void The_stub_of_the_command_line_help_option_has_the_same_name_and_aliases_as_the_real_option()
     {
         var help = new HelpOption();
         Assert.Equal(help.Name, CommandCall.HelpOptionStub.Name);

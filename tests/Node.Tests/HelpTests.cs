@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests;
 public sealed partial class HelpTests
 {
     [Fact]
-    public async Task The_first_screen_has_at_most_40_lines_of_100_columns_with_the_exit_codes()
+    public async Task The_main_help_screen_has_at_most_40_lines_of_100_columns_with_the_exit_codes()
     {
         string help = await HelpAsync("--help");
         Assert.InRange(Lines(help).Length, 1, 40);
@@ -59,7 +59,7 @@ public sealed partial class HelpTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_examples_create_share_and_join_a_list_in_the_order_shown()
+    public async Task The_examples_in_the_help_create_share_and_join_a_list_in_the_order_shown()
     {
         using DataFolder ann = new(), bob = new();
         var examples = ExamplesIn(await HelpAsync("--help"));

@@ -68,7 +68,7 @@ public abstract class KillTests
 public sealed class KillFirstTests : KillTests
 {
     [Fact(Timeout = Hang.Test)]
-    public Task No_acknowledged_write_is_lost_in_five_kills() => KillAndReopenAsync(5, Random.Shared.Next());
+    public Task No_acknowledged_write_is_lost_when_the_process_is_killed_five_times() => KillAndReopenAsync(5, Random.Shared.Next());
 }
 
 [Trait("Category", "Long")]
@@ -76,9 +76,9 @@ public sealed class KillFirstTests : KillTests
 public sealed class KillSecondTests : KillTests
 {
     [Fact(Timeout = Hang.Test)]
-    public Task No_acknowledged_write_is_lost_in_thirteen_kills() => KillAndReopenAsync(13, Random.Shared.Next());
+    public Task No_acknowledged_write_is_lost_when_the_process_is_killed_thirteen_times() => KillAndReopenAsync(13, Random.Shared.Next());
 
     [Fact(Timeout = Hang.Test)]
-    public Task No_acknowledged_write_is_lost_in_twelve_kills_of_a_node_that_keeps_passivating_its_object() =>
+    public Task No_acknowledged_write_is_lost_in_twelve_kills_of_a_node_that_keeps_unloading_its_idle_object() =>
         KillAndReopenAsync(12, Random.Shared.Next(), sleepy: true);
 }

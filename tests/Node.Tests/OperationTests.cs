@@ -51,7 +51,7 @@ public sealed class OperationTests
     [InlineData("0.0.0.0", null)]
     [InlineData("node.example:4080", null)]
     [InlineData("0.0.0.0:65536", null)]
-    public void The_health_option_binds_to_loopback_unless_a_full_address_is_given(string typed, string? address) =>
+    public void The_health_endpoint_option_binds_to_loopback_unless_a_full_address_is_given(string typed, string? address) =>
         Assert.Equal(address, HealthOption.Read(typed)?.ToString());
 
     [Theory]

@@ -64,7 +64,7 @@ public sealed class RecoveryTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task Conflicting_seals_from_two_copies_of_one_identity_are_reported_on_both_nodes_and_the_documented_repair_works()
+    public async Task Conflicting_finalizations_from_two_copies_of_one_identity_are_reported_on_both_nodes_and_the_documented_repair_works()
     {
         Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();

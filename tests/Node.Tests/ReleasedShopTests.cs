@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests;
 public sealed class ReleasedShopTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_earlier_release_syncs_a_typed_space_and_its_losing_transaction_appears_for_review()
+    public async Task An_earlier_release_syncs_a_typed_transaction_space_and_its_losing_transaction_appears_for_review()
     {
         string released = ReleasedProgram.Any();
         var cancel = TestContext.Current.CancellationToken;

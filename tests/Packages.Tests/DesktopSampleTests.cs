@@ -14,7 +14,7 @@ namespace Hhs.Packages.Tests;
 public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_NativeAOT_desktop_apps_and_a_web_page_share_a_private_list_through_a_relay()
+    public async Task Two_NativeAOT_desktop_apps_and_a_web_page_share_an_encrypted_list_through_a_relay()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/clang") || File.Exists("/usr/bin/gcc"), "NativeAOT needs clang or gcc");
         Assert.SkipWhen(SharedChromium.Executable is null, "no Chromium is installed");

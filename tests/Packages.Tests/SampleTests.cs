@@ -47,7 +47,7 @@ public sealed partial class SampleTests(Packed packed)
     public void The_readme_of_the_main_package_contains_a_sample_program() => Assert.NotEmpty(ProgramsOf("src/Actors/README.md"));
 
     [Fact]
-    public async Task The_sample_of_the_cluster_starts_a_node()
+    public async Task The_sample_in_the_readme_of_the_cluster_package_starts_a_node()
     {
         string sample = Code().Match(Repository.Tests.Repository.Read("src/Cluster/README.md")).Groups["code"].Value;
         // In place of a database server.

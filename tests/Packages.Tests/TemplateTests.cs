@@ -32,7 +32,7 @@ public sealed class TemplateTests(Packed packed, SharedChromium chromium)
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public async Task A_new_team_app_runs_and_its_page_syncs()
+    public async Task An_app_created_from_the_team_template_runs_and_its_web_page_syncs_between_two_users()
     {
         Visitor.SkipWithoutBrowser();
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);

@@ -151,7 +151,7 @@ public sealed class LoopPeerTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_selection_replaces_the_partial_copy_without_reconnecting()
+    public async Task Requesting_another_range_of_a_log_replaces_the_partial_copy_without_reconnecting()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var log = await node.Objects.CreateAsync<LogHandle>();

@@ -12,7 +12,7 @@ public class WakeUpTests
 {
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_swarm_does_not_busy_loop_on_its_timer_under_random_inputs(int seed)
+    public void The_dialling_of_discovered_peers_does_not_busy_loop_on_its_timer_under_random_inputs(int seed)
     {
         var random = new Random(seed);
         var settings = SwarmSettings.Default with { TargetPeers = random.Next(1, 4), PeersMax = random.Next(1, 6), DialsMax = random.Next(1, 4) };

@@ -21,7 +21,7 @@ public sealed partial class ApiOverviewTests
     [Fact]
     [Refuses("src/Tab/wwwroot/hhs.js", "throw new HhsError('Frobnicated', why);")]
     [Refuses(Page, "`Gone`", Instead = "`OverLimit`")]
-    public void The_overview_names_each_error_code()
+    public void The_API_overview_names_each_error_code()
     {
         var ofPages = Repository.Files.Where(file => file.StartsWith("src/Tab/wwwroot/", StringComparison.Ordinal) && Path.GetExtension(file) == ".js")
             .SelectMany(file => Thrown().Matches(Repository.Read(file))).Select(thrown => thrown.Groups["code"].Value).Some();

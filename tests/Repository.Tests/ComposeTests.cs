@@ -44,7 +44,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("Dockerfile", "/app/other", Instead = "/app/hhs")]
-    public void The_entry_point_is_the_executable_that_is_published()
+    public void The_entry_point_of_the_Dockerfile_is_the_executable_that_is_published()
     {
         string project = Regex.Match(Dockerfile, @"dotnet publish (?<project>\S+) .*-o (?<output>\S+)").Groups["project"].Value;
         string output = Regex.Match(Dockerfile, @"dotnet publish .*-o (?<output>\S+)").Groups["output"].Value;
@@ -56,7 +56,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("Dockerfile", "USER root", Instead = "USER $APP_UID")]
-    public void The_image_does_not_run_as_root() => Assert.Matches(@"(?m)^USER \$APP_UID$", Dockerfile);
+    public void The_Docker_image_does_not_run_as_root() => Assert.Matches(@"(?m)^USER \$APP_UID$", Dockerfile);
 
     [Fact]
     [Refuses("Dockerfile", "EXPOSE 4001", Instead = "EXPOSE 4000")]
@@ -94,7 +94,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "one-data:/other", Instead = "one-data:/data")]
-    public void Every_volume_is_declared_and_mounted_on_a_folder_that_the_containers_user_owns()
+    public void Every_Compose_volume_is_declared_and_mounted_on_a_folder_that_the_containers_user_owns()
     {
         string declared = Compose[Compose.LastIndexOf("\nvolumes:", StringComparison.Ordinal)..];
         string[] owned = Regex.Match(Dockerfile, @"mkdir (?<folders>.*?) && chown \$APP_UID (?<owned>.*)").Groups["owned"].Value.Split(' ');
@@ -110,7 +110,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "./hocon/missing.conf", Instead = "./hocon/compose.conf")]
-    public void Mounted_files_exist_and_config_options_point_to_their_mount_paths()
+    public void Files_that_Compose_mounts_exist_and_config_options_point_to_their_mount_paths()
     {
         foreach (var (name, text) in Services.Some())
         {
@@ -124,7 +124,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("docker-compose.yml", "      database:", Instead = "      db:")]
-    public void Services_depend_only_on_existing_services_and_each_long_running_one_has_a_health_check()
+    public void Compose_services_depend_only_on_existing_services_and_each_long_running_one_has_a_health_check()
     {
         string[] names = [.. Services.Select(s => s.Name)];
         Assert.Equal(["identity", "db", "tracker", "one", "two", "three"], names);
@@ -136,7 +136,7 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("hocon/compose.conf", "four:4053", Instead = "two:4053")]
-    public void Each_node_uses_its_service_name_as_its_address_and_the_seeds_list_all_nodes()
+    public void Each_Compose_node_uses_its_service_name_as_its_address_and_the_cluster_seeds_list_all_nodes()
     {
         string[] seeds = [.. Shared.GetStringList("hhs.cluster.seeds")];
         string[] places = [.. Nodes.Select(n => Regex.Match(n.Text, @"""--cluster"", ""([^""]+)""").Groups[1].Value)];

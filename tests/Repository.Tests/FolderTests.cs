@@ -19,7 +19,7 @@ public sealed partial class FolderTests
     [Fact]
     [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Types.Sealed;\nnamespace Hhs.Model.Hashing;\nclass Bad(SealedType type);")]
     [Refuses("docs/internals/folders.md", "| Model | Encryption | `ContentHash` |\n")]
-    public void The_folders_page_lists_exactly_the_core_files_that_use_a_feature()
+    public void The_documentation_of_source_folders_lists_exactly_the_core_files_that_use_a_feature()
     {
         var found = Uses().Where(use => use.Feature is not null).Select(use => $"{use.Feature}: {Path.GetFileNameWithoutExtension(use.File.Path)}").Some();
         string[] listed = [.. FeatureRow().Matches(Repository.Read("docs/internals/folders.md")).SelectMany(row =>
@@ -30,7 +30,7 @@ public sealed partial class FolderTests
 
     [Fact]
     [Refuses("src/Model/Unlisted/Bad.cs", "")]
-    public void Every_source_folder_is_listed_on_the_folders_page()
+    public void Every_source_folder_is_listed_in_the_documentation_of_source_folders()
     {
         string[] folders = [.. Sources.Select(FolderOf).Distinct()];
         Assert.Equal(folders.Order(StringComparer.Ordinal), Order.Order(StringComparer.Ordinal));

@@ -7,7 +7,7 @@ public sealed class MutationTests
 {
     [Fact]
     [Refuses("bench/Tools/Mutations/Mutations.txt", "\nlost: agreement\nsrc/Actors/HandlerActor.cs\n- Nowhere();\n+ Anywhere();\n")]
-    public void Every_listed_mutation_still_applies_to_its_source_file()
+    public void Every_mutation_listed_for_mutation_testing_still_applies_to_its_source_file()
     {
         var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/Mutations.txt"));
         Assert.True(all.Count >= 30, "there were thirty");

@@ -32,16 +32,16 @@ public sealed partial class ReferenceConfTests
     [Theory]
     [MemberData(nameof(Keys))]
     [OwnSamples]
-    public void Each_key_changes_exactly_one_setting(string key) => Assert.Single(ChangedBy(key));
+    public void Each_configuration_key_changes_exactly_one_setting(string key) => Assert.Single(ChangedBy(key));
 
     [Fact]
     [OwnSamples]
-    public void A_key_that_only_Akka_reads_changes_no_setting() =>
+    public void A_configuration_key_that_only_Akka_reads_changes_no_setting() =>
         Assert.Empty(ChangedBy("hhs.objects.dispatcher.dedicated-thread-pool.thread-count"));
 
     [Fact]
     [Refuses("hocon/reference.conf", "", Instead = "redial-min = 500ms")]
-    public void Every_setting_of_a_node_has_its_key()
+    public void Every_setting_of_a_node_has_its_configuration_key()
     {
         var reached = OwnKeys.SelectMany(ChangedBy).ToHashSet(StringComparer.Ordinal);
         Assert.Empty(Describe(new HhsSettings()).Keys.Except(reached).Except(OnlyInCode));
@@ -50,7 +50,7 @@ public sealed partial class ReferenceConfTests
     [Theory]
     [MemberData(nameof(Keys))]
     [OwnSamples]
-    public void An_invalid_value_is_refused_with_an_error_that_names_its_key(string key)
+    public void An_invalid_configuration_value_is_refused_with_an_error_that_names_its_key(string key)
     {
         if (IsPath(key) || key == "hhs.name") return;   // any text names a file, a folder or a person
         foreach (string nonsense in NonsenseFor(key, HhsSettings.Reference.GetString(key), IsList(key)))
@@ -65,7 +65,7 @@ public sealed partial class ReferenceConfTests
     [InlineData("hhs.mesh.redail-min = 1s", "hhs.mesh.redail-min")]
     [InlineData("hhs.jounal { commit-entries-max = 5 }", "hhs.jounal")]
     [OwnSamples]
-    public void A_mistyped_key_is_refused_with_an_error_that_names_the_key(string text, string key)
+    public void A_mistyped_configuration_key_is_refused_with_an_error_that_names_the_key(string text, string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => HhsSettings.FromConfig(ConfigurationFactory.ParseString(text)));
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "\nhhs.unexplained = 1\n")]
-    public void Every_key_has_a_comment_above_it()
+    public void Every_key_in_reference_conf_has_a_comment_above_it()
     {
         string[] lines = Text.Split('\n');
         Assert.Contains(lines, KeyLine().IsMatch);
@@ -101,7 +101,7 @@ public sealed partial class ReferenceConfTests
 
     [Fact]
     [Refuses("hocon/reference.conf", "hhs.name = Ann\n")]
-    public void No_key_is_defined_twice() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
+    public void No_key_is_defined_twice_in_reference_conf() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
 
     [Fact]
     [Refuses("hocon/node.conf", "hhs.no-such-key = 1\n")]

@@ -12,7 +12,7 @@ public sealed class ShareTests : IDisposable
     public void Dispose() => _checkout.Delete(recursive: true);
 
     [Fact, OwnSamples]
-    public void Each_test_belongs_to_exactly_one_CI_share_regardless_of_the_other_tests()
+    public void Each_test_belongs_to_exactly_one_CI_test_shard_regardless_of_the_other_tests()
     {
         string[] names = [.. Enumerable.Range(0, 500).Select(i => $"Hhs.Model.Tests.Tests{i % 7}.So_it_is_in_{i}_histories")];
         string[][] shares = [.. Enumerable.Range(0, 10).Select(share => Run($"bash .ci/share {share}", names))];
@@ -22,7 +22,7 @@ public sealed class ShareTests : IDisposable
     }
 
     [Fact, OwnSamples]
-    public void Ten_consecutive_commits_run_all_ten_CI_shares()
+    public void Ten_consecutive_commits_run_all_ten_CI_test_shards()
     {
         const string Commit = "git -c user.name=Ann -c user.email=ann@git.example commit -q --no-gpg-sign --allow-empty -m more";
         string[] shares = Run($"git init -q; for i in $(seq 11); do {Commit}; bash .ci/share; done");
@@ -30,7 +30,7 @@ public sealed class ShareTests : IDisposable
     }
 
     [Fact, OwnSamples]
-    public void Without_Git_history_the_CI_share_is_1_and_an_environment_variable_overrides_it() =>
+    public void Without_Git_history_the_CI_test_shard_is_1_and_an_environment_variable_overrides_it() =>
         Assert.Equal(["1", "7", "refused"], Run("bash .ci/share; HHS_SHARE=7 bash .ci/share; HHS_SHARE=10 bash .ci/share 2>/dev/null || echo refused"));
 
     private string[] Run(string script, params string[] input)

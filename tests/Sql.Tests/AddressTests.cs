@@ -35,7 +35,7 @@ public sealed class AddressTests
     [InlineData("postgresql://[::1]:6432/my%20shop", "Host=::1;Port=6432;Database=my shop")]
     [InlineData("postgresql:///shop?host=/run/postgresql", "Host=/run/postgresql;Database=shop")]
     [InlineData("postgresql://a.example:1,b.example/shop", "Host=a.example:1,b.example;Database=shop;Target Session Attributes=primary")]
-    public void Addresses_are_read_as_libpq_reads_them(string address, string npgsql) => Same(npgsql, address);
+    public void PostgreSQL_addresses_are_read_as_libpq_reads_them(string address, string npgsql) => Same(npgsql, address);
 
     [Theory]
     [InlineData("postgresql://me:Sec^ret{7}@db.example/shop?sslmode=verify-full")]
@@ -52,7 +52,7 @@ public sealed class AddressTests
     [InlineData("postgresql://db.example/shop?Pwd=Secret", "postgresql://db.example/shop")]
     [InlineData("postgresql://db.example/shop?passfile=/etc/pgpass", "postgresql://db.example/shop?passfile=/etc/pgpass")]
     [InlineData("my files/host=a.db", "my files/host=a.db")]
-    public void An_address_is_shown_without_its_passwords(string address, string shown)
+    public void A_PostgreSQL_address_is_shown_without_its_passwords(string address, string shown)
     {
         Assert.Equal(shown, PostgresAddress.Redact(address));
         Assert.Equal($"no object '{shown}'. See the help", PostgresAddress.RedactIn($"no object '{address}'. See the help"));
@@ -71,7 +71,7 @@ public sealed class AddressTests
     [InlineData("jdbc:postgresql://127.0.0.1/shop?password=Secret", "postgresql://USER@HOST")]
     [InlineData("User ID=me;Password=Secret;Host=127.0.0.1", "postgresql://USER@HOST")]
     [InlineData("dbname=shop password=Secret", "postgresql://USER@HOST")]
-    public async Task An_invalid_address_is_refused_without_revealing_any_part_of_its_password(string address, string says)
+    public async Task An_invalid_PostgreSQL_address_is_refused_without_revealing_any_part_of_its_password(string address, string says)
     {
         await using var node = await HhsNode.StartAsync(new());
         string refusal = (await Assert.ThrowsAsync<HhsException>(() => node.TablesAsync(address, []))).Message;

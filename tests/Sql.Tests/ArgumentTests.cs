@@ -10,7 +10,7 @@ public sealed class ArgumentTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_named_by_NameAsync_is_a_table_and_null_arguments_throw_ArgumentNullException()
+    public async Task An_object_named_by_NameAsync_can_be_queried_as_a_SQL_table_and_null_arguments_throw_ArgumentNullException()
     {
         await using var node = await HhsNode.StartAsync(new());
         var tags = await node.Objects.CreateAsync<SetHandle>();

@@ -74,7 +74,7 @@ public sealed class CellValueTests
     [InlineData(typeof(string[]), "{}", null)]
     [InlineData(typeof(string[]), "a, b", null)]
     [InlineData(typeof(Money), "{\"Currency\": \"EUR\", \"Amount\": 1.10}", "{\"Amount\":\"1.10\",\"Currency\":\"EUR\"}")]
-    public void A_cell_is_converted_to_the_type_of_its_property_or_refused(Type type, object cell, string? stored)
+    public void An_edited_SQL_cell_is_converted_to_the_type_of_its_property_or_refused(Type type, object cell, string? stored)
     {
         // As a node has it that reads the note of the table, without the app.
         var column = JsonSerializer.Deserialize<TableColumn>(JsonSerializer.Serialize(new TableColumn("p", "name") { Type = CellType.Of(type) }))!;
@@ -107,7 +107,7 @@ public sealed class CellValueTests
     [InlineData("[[1]]", "[1,", null)]
     [InlineData("[5, \"n/a\"]", "12", "\"12\"")]
     [InlineData("[]", "12", "\"12\"")]
-    public void A_cell_is_converted_to_the_type_inferred_from_its_column_or_refused(string values, object cell, string? stored) =>
+    public void An_edited_SQL_cell_is_converted_to_the_type_inferred_from_its_column_or_refused(string values, object cell, string? stored) =>
         Check(ColumnOf(values, value => new("name", value)), cell, stored);
 
     [Theory]
@@ -115,7 +115,7 @@ public sealed class CellValueTests
     [InlineData("[5]", "red", "\"red\"")]
     [InlineData("[5]", "", "\"\"")]
     [InlineData("[\"red\"]", 12L, "12")]
-    public void The_fields_of_a_record_accept_values_of_any_type(string values, object cell, string stored) =>
+    public void SQL_edits_to_the_fields_of_a_record_accept_values_of_any_type(string values, object cell, string stored) =>
         Check(ColumnOf(values, value => new("name", value, ColumnRole.Item, IsField: true)), cell, stored);
 
     [Theory]
@@ -125,11 +125,11 @@ public sealed class CellValueTests
     [InlineData("5", "\"[1]\"", "[1]")]
     [InlineData("\"a\"", "\"12\"", "\"12\"")]
     [InlineData("\"2024-05-01T08:00:00Z\"", "\"2024-05-01 12:15:00\"", "\"2024-05-01T12:15:00Z\"")]
-    public void An_edited_register_keeps_the_type_of_its_value_if_the_cell_can_be_converted(string before, string cell, string stored) =>
+    public void A_register_edited_by_SQL_keeps_the_type_of_its_value_if_the_cell_can_be_converted(string before, string cell, string stored) =>
         Assert.Equal(stored, CellValue.ConvertLike(Read(before), Read(cell)).ToString());
 
     [Fact]
-    public void The_error_for_an_invalid_cell_names_the_column_and_the_expected_type()
+    public void The_error_for_an_invalid_SQL_cell_names_the_column_and_the_expected_type()
     {
         var column = ColumnOf("[5]", value => new("qty", value));
         Assert.Equal("qty takes a number such as 12.5, and 'many' is none", SqliteCells.Read(column, "many").Error);

@@ -38,7 +38,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Versions_dates_and_keys_that_look_like_prices_stay_texts()
+    public async Task Versions_dates_and_keys_that_look_like_prices_stay_text_in_SQL_tables_and_queries()
     {
         var apps = await _node.MapAsync<App>("apps");
         await apps.PutAsync([new("1.10", new("1.10.0", "24.12.2020", new(1.10m, "1.10"))), new("2.50", new("10.2.0.0", "01.10", new(2m, "1.2")))]);
@@ -51,7 +51,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Decimals_compare_as_numbers_including_repeating_fractions_and_nested_values()
+    public async Task In_SQL_decimals_compare_as_numbers_including_repeating_fractions_and_nested_values()
     {
         var goods = await _node.MapAsync<Good>("goods");
         await goods.PutAsync("ink", Of(7.25m));
@@ -73,7 +73,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_rebuild_updates_the_column_types_from_the_current_values()
+    public async Task Rebuilding_a_SQL_table_updates_the_column_types_from_the_current_values()
     {
         var versions = await _node.MapAsync<Setting>("versions");
         await versions.PutAsync("a", new("shop", "1.10"));
@@ -116,7 +116,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_property_gets_its_column_without_losing_pending_edits()
+    public async Task A_new_property_gets_its_SQL_column_without_losing_pending_edits()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
         var todos = await _node.MapAsync<NextTodo>("todos");
@@ -134,7 +134,7 @@ public sealed class ColumnTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_property_is_refused_if_the_user_has_added_a_column_of_that_name()
+    public async Task A_new_property_is_refused_if_the_user_has_added_a_SQL_column_of_that_name()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
         await (await _node.TablesAsync(File, ["todos"])).DisposeAsync();

@@ -132,7 +132,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_a_sequence_are_changed_moved_and_deleted()
+    public async Task SQL_edits_change_move_and_delete_the_items_of_an_untyped_list()
     {
         var (steps, tasks) = (await _node.Objects.CreateAsync<SequenceHandle>(), await _node.Objects.CreateAsync<SequenceHandle>());
         new LocalNames(_node.Journal).Assign("steps", steps.Id);
@@ -157,7 +157,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Fields_of_a_record_are_rows()
+    public async Task The_fields_of_a_record_appear_as_SQL_rows_that_can_be_updated_deleted_and_inserted()
     {
         var record = await _node.Objects.CreateAsync<RecordHandle>();
         await record.SetAsync("legs", 4);
@@ -172,7 +172,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refused_row_is_reverted_and_listed_with_the_reason_while_the_other_rows_are_written()
+    public async Task A_refused_SQL_row_edit_is_reverted_and_listed_with_the_reason_while_the_other_rows_are_written()
     {
         await _node.RecordAsync("todos", schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
         var map = await _node.MapAsync<Todo>("todos");
@@ -187,7 +187,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Edits_that_were_written_before_a_crash_are_not_written_twice()
+    public async Task SQL_edits_that_were_applied_before_a_crash_are_not_applied_twice()
     {
         var log = await _node.Objects.CreateAsync<LogHandle>();
         var list = await _node.ListAsync<string>("list");
@@ -222,7 +222,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Pending_edits_are_applied_even_if_the_table_is_reopened_as_read_only()
+    public async Task Pending_SQL_edits_are_applied_even_if_the_table_is_reopened_as_read_only()
     {
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", Done: false));
@@ -303,7 +303,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task EditsAsync_reports_whether_each_edit_was_accepted_or_refused()
+    public async Task EditsAsync_reports_whether_each_SQL_edit_was_accepted_or_refused()
     {
         var (map, seats) = (await _node.MapAsync<Todo>("todos"), await _node.Objects.CreateAsync<CounterHandle>());
         new LocalNames(_node.Journal).Assign("seats", seats.Id);
@@ -324,7 +324,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_edit_subscriber_that_never_reads_is_ended_with_an_OverLimit_error()
+    public async Task A_subscriber_to_SQL_edits_that_never_reads_is_ended_with_an_OverLimit_error()
     {
         var listeners = new EditListeners();
         var told = listeners.Subscribe(CancellationToken.None, CancellationToken.None);
@@ -335,7 +335,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_are_recreated_if_their_file_was_deleted_before_a_transaction()
+    public async Task SQL_tables_are_recreated_if_their_file_was_deleted_before_a_transaction()
     {
         await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("milk", Done: false));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);

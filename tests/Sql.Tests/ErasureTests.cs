@@ -32,7 +32,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [InlineData("sqlite", false)]
     [InlineData("postgres", true)]
     [InlineData("postgres", false)]
-    public async Task A_table_stays_in_sync_through_forgetting_history_deleting_the_collection_and_reusing_its_name(string kind, bool isTyped)
+    public async Task A_SQL_table_stays_in_sync_through_forgetting_history_deleting_the_collection_and_reusing_its_name(string kind, bool isTyped)
     {
         _database = databases.New(kind);
         await StartAsync(Choose("jobs/north", isTyped), Choose("jobs/south", isTyped));
@@ -78,7 +78,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_restart_applies_missed_erasures_and_keeps_the_user_columns_of_remaining_rows(bool isTyped)
+    public async Task After_a_restart_SQL_tables_catch_up_on_deleted_collections_and_history_and_keep_the_user_columns_of_remaining_rows(bool isTyped)
     {
         string[] teams = ["east", "north", "south", "west"];
         TableChoice[] chosen = [.. teams.Select(team => Choose($"jobs/{team}", isTyped))];
@@ -102,7 +102,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [Theory(Timeout = Hang.Test)]
     [InlineData("shops/a", false)]
     [InlineData("shops/a_Orders", true)]
-    public async Task The_tables_of_a_deleted_space_stay_empty_across_a_restart_until_its_name_is_used_again(string name, bool isTyped)
+    public async Task The_SQL_tables_of_a_deleted_transaction_space_stay_empty_across_a_restart_until_its_name_is_used_again(string name, bool isTyped)
     {
         await StartAsync();
         await Shops["a"].TransactAsync((shop, tx) => tx.Put(shop.Orders, "1", new Job("pen")));
@@ -119,7 +119,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_insert_concurrent_with_ForgetHistoryAsync_is_applied_once_or_listed_as_refused()
+    public async Task Each_SQL_insert_concurrent_with_ForgetHistoryAsync_is_applied_once_or_listed_as_refused()
     {
         await StartAsync(TableChoice.Of<Job>("jobs/north"));
         var forgetting = Task.Run(async () =>
@@ -146,7 +146,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     [InlineData("visits", 2)]
     [InlineData("plans", 1)]
     [InlineData("jobs", 1)]
-    public async Task An_insert_that_is_still_pending_when_history_is_forgotten_is_applied_once(string family, int forgettings)
+    public async Task A_SQL_insert_that_is_still_pending_when_history_is_forgotten_is_applied_once(string family, int forgettings)
     {
         var (choice, table) = (Choose($"{family}/north", isTyped: true), $"{family}_north");
         await StartAsync(choice);
@@ -175,7 +175,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_that_has_missed_two_ForgetHistoryAsync_calls_does_not_treat_them_as_a_deletion()
+    public async Task A_SQL_table_that_has_missed_two_ForgetHistoryAsync_calls_does_not_treat_them_as_a_deletion()
     {
         await StartAsync(Choose("jobs/north", isTyped: true));
         await Jobs["north"].PutAsync("1", new("boiler"));
@@ -195,7 +195,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_trigger_that_keeps_the_rows_of_a_deleted_collection_is_reported()
+    public async Task A_SQL_trigger_that_keeps_the_rows_of_a_deleted_collection_is_reported()
     {
         await StartAsync("jobs/north");
         await Jobs["north"].PutAsync("1", new("boiler"));

@@ -33,7 +33,8 @@ public sealed class LibpqEnvironmentTests : IDisposable
     [InlineData("PGDATABASE=other", "postgresql://db.example", "Database", "other")]
     [InlineData("PGDATABASE=other", Address, "Database", "shop")]
     [InlineData("PGPORT=6432 PGSERVICE=other", "Host=db.example", "Port", "5432")]
-    public void An_environment_variable_applies_only_if_the_address_omits_that_setting(string variables, string address, string setting, string value) =>
+    public void A_PostgreSQL_environment_variable_applies_only_if_the_address_omits_that_setting(
+        string variables, string address, string setting, string value) =>
         Assert.Equal(value, $"{Read(address, variables)[setting]}");
 
     [Theory]
@@ -54,11 +55,11 @@ public sealed class LibpqEnvironmentTests : IDisposable
     [InlineData("PGREQUIREPEER=postgres")]
     [InlineData("PGSSLROOTCERT=system")]
     [InlineData("PGHOSTADDR=192.0.2.7")]
-    public void An_invalid_or_unsupported_environment_variable_is_refused_by_name(string variable) =>
+    public void An_invalid_or_unsupported_PostgreSQL_environment_variable_is_refused_by_name(string variable) =>
         Assert.Contains(variable.Split('=')[0], Assert.Throws<ArgumentException>(() => Read(Address, variable)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_root_certificate_in_the_home_folder_enables_verification_and_a_revocation_list_there_is_refused()
+    public void A_root_certificate_in_the_home_folder_enables_PostgreSQL_TLS_verification_and_a_revocation_list_there_is_refused()
     {
         const string Required = Address + "?sslmode=require";
         Assert.Equal(SslMode.Require, Read(Required).SslMode);

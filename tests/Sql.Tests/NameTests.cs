@@ -17,7 +17,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_is_selected_by_its_seed_or_id_and_a_second_space_with_that_seed_does_not_take_over_its_tables()
+    public async Task SQL_finds_a_transaction_space_by_its_seed_or_id_and_a_second_one_with_that_seed_does_not_take_over_its_tables()
     {
         var (database, theatre) = (databases.New("sqlite"), await _node.CreateSpaceAsync("theatre"));
         await theatre.AddRecordAsync("seats");
@@ -37,7 +37,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_name_wins_over_a_seed_whichever_came_first()
+    public async Task A_SQL_table_name_refers_to_the_object_with_that_name_rather_than_one_with_that_seed_whichever_was_created_first()
     {
         await (await _node.MapAsync<int>("before")).PutAsync("a", 1);
         await (await _node.CreateSpaceAsync("Before")).AddRecordAsync("seats");
@@ -50,7 +50,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_error_for_an_object_without_a_name_suggests_NameAsync()
+    public async Task The_SQL_error_for_an_object_without_a_name_suggests_NameAsync()
     {
         await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });

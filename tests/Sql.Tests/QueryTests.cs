@@ -30,11 +30,11 @@ public sealed class QueryTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
-    public async Task Two_objects_are_joined_grouped_and_sorted() => Assert.Equal(["Ann 21.6 2", "Bob 3 1"],
+    public async Task A_SQL_query_joins_groups_and_sorts_the_items_of_two_collections() => Assert.Equal(["Ann 21.6 2", "Bob 3 1"],
         await AskAsync($"select p.name, round(sum(o.total), 2), count(*) from people p join order_ o on o.person = p.key group by 1 order by 2 desc"));
 
     [Fact]
-    public async Task Text_keys_and_columns_match_numbers_in_joins_and_conditions()
+    public async Task Text_keys_and_columns_match_numbers_in_SQL_joins_and_conditions()
     {
         var (clients, bills) = (await _node.MapAsync<Person>("clients"), await _node.MapAsync<Dictionary<string, int>>("bills"));
         await clients.PutAsync("7", new("Ann", "3600", "0471"));
@@ -45,7 +45,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_empty_object_returns_no_rows()
+    public async Task A_SQL_query_of_an_empty_collection_returns_no_rows()
     {
         new LocalNames(_node.Journal).Assign("shopping", (await _node.Objects.CreateAsync<SetHandle>()).Id);
         Assert.Empty(await AskAsync($"select value from shopping"));
@@ -72,10 +72,10 @@ public sealed class QueryTests : IAsyncLifetime
         await AskAsync($"select typeof(total), paid, group_ from order_ where key = '1'"));
 
     [Fact]
-    public async Task Queries_keep_their_temporary_data_in_memory() => Assert.Equal(["2"], await AskAsync($"select * from pragma_temp_store"));
+    public async Task SQL_queries_keep_their_temporary_data_in_memory() => Assert.Equal(["2"], await AskAsync($"select * from pragma_temp_store"));
 
     [Fact]
-    public async Task Lists_sets_and_counters_can_be_queried()
+    public async Task Lists_sets_and_counters_can_be_queried_with_SQL()
     {
         var todo = await _node.ListAsync<Person>("to do");
         await todo.AddAsync(new("second", "", ""));
@@ -113,7 +113,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Objects_in_a_space_are_tables_named_after_the_space_and_the_object()
+    public async Task Objects_in_a_transaction_space_are_SQL_tables_named_after_the_space_and_the_object()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>("theatre");
         new LocalNames(_node.Journal).Assign("theatre", space.Id);
@@ -127,7 +127,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_invalid_query_is_refused_with_the_cause()
+    public async Task An_invalid_SQL_query_is_refused_with_the_cause()
     {
         Assert.Contains("there are order_, people, hhs_values", await WhyNotAsync("select * from persons"), StringComparison.Ordinal);
         Assert.Contains("no such column: nme", await WhyNotAsync("select nme from people"), StringComparison.Ordinal);
@@ -138,7 +138,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_endless_query_can_be_cancelled()
+    public async Task An_endless_SQL_query_can_be_cancelled()
     {
         using var soon = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
@@ -148,7 +148,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_query_can_be_cancelled_while_it_computes_its_second_row(bool byTheRead)
+    public async Task A_SQL_query_can_be_cancelled_while_it_computes_its_second_row(bool byTheRead)
     {
         using var soon = new CancellationTokenSource();
         await using var rows = await _node.QueryRawAsync($"{Endless} select i from n where i = 1", cancel: byTheRead ? default : soon.Token);
@@ -158,7 +158,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Closing_the_reader_does_not_wait_for_a_remaining_endless_statement()
+    public async Task Closing_a_SQL_reader_does_not_wait_for_a_remaining_endless_statement()
     {
         var rows = await _node.QueryRawAsync($"select 1; {Endless} select count(*) from n");
         await Task.Run(rows.Close);
@@ -169,7 +169,7 @@ public sealed class QueryTests : IAsyncLifetime
     [InlineData("select i, printf('%2000d', i) from n order by 2")]
     [InlineData("select distinct printf('%2000d', i) from n")]   // rows come, and all are remembered
     [InlineData("select group_concat(printf('%2000d', i)) from n, people")]
-    public async Task A_query_that_exceeds_the_memory_limit_is_refused(string sql)
+    public async Task A_SQL_query_that_exceeds_the_memory_limit_is_refused(string sql)
     {
         await using var tables = await MemoryTables.OpenAsync(_node);
         tables.BytesMax = 8 << 20;
@@ -218,7 +218,7 @@ public sealed class QueryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task QueryAsync_works_on_private_maps_maps_of_primitives_and_the_items_of_a_list()
+    public async Task QueryAsync_works_on_encrypted_maps_maps_of_primitives_and_the_items_of_a_list()
     {
         var notes = await _node.MapAsync<Person>("my notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk", ""));

@@ -36,7 +36,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task All_objects_of_a_space_are_shown_as_tables_at_the_same_version()
+    public async Task All_objects_of_a_transaction_space_are_shown_as_SQL_tables_at_the_same_version()
     {
         var (seats, stock, guests) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddCounterAsync("stock", initial: 3), await _theatre.AddSetAsync("guests"));
         var (plays, queue, notes) = (await _theatre.AddMapAsync<Play>("plays"), await _theatre.AddListAsync("queue"), await _theatre.AddLogAsync("notes"));
@@ -59,7 +59,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_marked_SQL_transaction_becomes_one_transaction_of_the_space()
+    public async Task A_SQL_transaction_marked_in_hhs_together_is_applied_as_one_synced_transaction()
     {
         var (seats, guests) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddSetAsync("guests"));
         var (plays, queue) = (await _theatre.AddMapAsync<Play>("plays"), await _theatre.AddListAsync("queue"));
@@ -207,7 +207,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Updating_the_place_column_moves_a_list_item()
+    public async Task Updating_the_place_column_by_SQL_moves_a_list_item()
     {
         var queue = await _theatre.AddListAsync("queue");
         await _theatre.TransactAsync(tx => tx.Insert(queue, -1, "a", "b", "c", "d"));
@@ -221,7 +221,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task EF_Core_writes_a_transaction_of_a_space()
+    public async Task EF_Core_saves_several_rows_as_one_synced_transaction()
     {
         var people = await _theatre.AddMapAsync<Play>("plays");
         await using var tables = await _node.TablesAsync(File, [TableChoice.Of<Play>("theatre_plays")], takeEdits: true);
@@ -253,7 +253,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_reference_to_a_missing_row_is_refused_and_a_dangling_reference_is_listed()
+    public async Task A_SQL_reference_to_a_missing_row_is_refused_and_a_dangling_reference_is_listed()
     {
         var (people, orders) = (await _theatre.AddMapAsync<Play>("people"), await _theatre.AddMapAsync<Order>("orders"));
         var notes = await _node.MapAsync<Order>("notes");
@@ -277,7 +277,7 @@ public sealed class SpaceTests : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public async Task Tables_match_the_space_after_random_transactions_SQL_edits_and_crashes(int seed)
+    public async Task SQL_tables_match_a_transaction_space_after_random_transactions_SQL_edits_and_crashes(int seed)
     {
         var random = new Random(seed);
         var (seats, guests, notes) = (await _theatre.AddRecordAsync("seats"), await _theatre.AddSetAsync("guests"), await _theatre.AddLogAsync("notes"));

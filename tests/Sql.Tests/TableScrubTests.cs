@@ -22,7 +22,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_scrub_leaves_no_byte_of_a_deleted_collection_in_the_files_of_the_tables(string kind)
+    public async Task Scrubbing_leaves_no_byte_of_a_deleted_collection_in_the_database_files_of_the_SQL_tables(string kind)
     {
         await StartWithSecretAsync(kind);
         Assert.NotEmpty(Search());
@@ -38,7 +38,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_scrub_is_incomplete_while_another_program_reads_the_old_rows(string kind)
+    public async Task Scrubbing_deleted_data_from_SQL_tables_is_incomplete_while_another_program_reads_the_old_rows(string kind)
     {
         await StartWithSecretAsync(kind);
         using (var report = _database.Open())
@@ -54,7 +54,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_scrub_is_incomplete_after_the_tables_were_stopped()
+    public async Task Scrubbing_deleted_data_is_reported_as_incomplete_after_the_SQL_tables_were_stopped()
     {
         await StartWithSecretAsync("sqlite");
         await Tables.DisposeAsync();
@@ -62,7 +62,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_follow_a_deletion_in_a_database_that_publishes_all_tables()
+    public async Task SQL_tables_follow_a_deletion_in_a_PostgreSQL_database_that_publishes_all_tables_for_replication()
     {
         await StartWithSecretAsync("postgres");
         _database.Ask("alter table hhs_conflicts replica identity default");   // as earlier releases created it

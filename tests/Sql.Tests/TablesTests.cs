@@ -26,7 +26,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Maps_lists_sets_logs_and_counters_are_tables_that_follow_their_objects()
+    public async Task Maps_lists_sets_logs_and_counters_are_SQL_tables_that_follow_their_objects()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk", "0471"));
@@ -64,7 +64,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Read_only_tables_refuse_writes_resume_after_reopening_and_do_not_replace_user_tables()
+    public async Task Read_only_SQL_tables_refuse_writes_resume_after_reopening_and_do_not_replace_user_tables()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -84,7 +84,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_table_of_a_private_map_follows_its_changes()
+    public async Task The_SQL_table_of_an_encrypted_map_follows_its_changes()
     {
         var notes = await _node.MapAsync<Person>("notes", isPrivate: true);
         await notes.PutAsync("a", new("Ann", "Genk"));
@@ -96,7 +96,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_blocked_by_a_user_constraint_lags_alone_and_catches_up_when_the_constraint_is_dropped()
+    public async Task A_SQL_table_blocked_by_a_user_constraint_lags_alone_and_catches_up_when_the_constraint_is_dropped()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -113,7 +113,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Other_tables_are_updated_at_once_while_a_failed_table_waits_for_its_retry()
+    public async Task Other_SQL_tables_are_updated_at_once_while_a_failed_table_waits_for_its_retry()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -136,7 +136,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Tables_can_be_disposed_from_several_threads_at_once()   // WebApplicationFactory and app.Run both stop a hosted service
+    public async Task SQL_tables_can_be_disposed_from_several_threads_at_once()   // WebApplicationFactory and app.Run both stop a hosted service
     {
         await _node.MapAsync<Person>("people");
         for (int round = 0; round < 10; round++)
@@ -147,7 +147,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_foreign_table_that_replaces_a_synced_table_is_reported_and_left_unchanged()
+    public async Task A_table_of_another_program_that_replaces_a_synced_SQL_table_is_reported_and_left_unchanged()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -168,7 +168,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_whose_object_was_deleted_reports_an_error_and_blocks_no_other_table()
+    public async Task A_SQL_table_whose_object_was_deleted_reports_an_error_and_blocks_no_other_table()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));
         await people.PutAsync("ann", new("Ann", "Genk"));
@@ -182,7 +182,7 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task WatchAsync_reruns_its_query_after_each_change_and_emits_only_different_results()
+    public async Task WatchAsync_reruns_its_SQL_query_after_each_change_and_emits_only_different_results()
     {
         var people = await _node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", "Genk", "0471"));
@@ -216,7 +216,7 @@ public sealed class TablesTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1), InlineData(2)]
-    public async Task Tables_match_direct_queries_after_random_changes(int seed)
+    public async Task SQL_tables_match_direct_queries_after_random_changes(int seed)
     {
         var random = new Random(seed);
         var map = await _node.MapAsync<Dictionary<string, string>>("map");

@@ -35,7 +35,7 @@ public sealed class FormerApiTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Former_create_methods_make_the_same_objects_as_Objects_CreateAsync()
+    public async Task The_older_per_type_create_methods_give_the_same_object_ids_as_Objects_CreateAsync()
     {
         var (setOptions, spaceOptions) = (new SetOptions { Seed = "seed" }, new SpaceOptions { Seed = "seed", Creators = [_ann.PublicKey] });
         Assert.Equal((await _ann.Objects.CreateAsync<CounterHandle>("seed")).Id, (await _ann.CreateCounterAsync("seed")).Id);
@@ -104,7 +104,7 @@ public sealed class FormerApiTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Former_private_methods_make_encrypted_objects()
+    public async Task The_older_CreatePrivate_and_PrivateMapAsync_style_methods_still_create_encrypted_objects()
     {
         ObjectHandle[] made =
         [
@@ -125,7 +125,7 @@ public sealed class FormerApiTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Former_object_methods_name_list_and_drop_an_object()
+    public async Task The_older_NameAsync_ObjectsAsync_and_DropAsync_methods_still_name_list_and_delete_an_object()
     {
         var set = await _ann.CreateSetAsync();
         await _ann.NameAsync(set.Id, "tags");
@@ -156,7 +156,7 @@ public sealed class FormerApiTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Former_part_methods_take_list_and_drop_a_partial_copy()
+    public async Task The_older_TakePartAsync_PartsAsync_and_DropPartAsync_methods_still_fetch_list_and_delete_a_partial_copy()
     {
         var log = await _ann.CreateLogAsync();
         await log.AppendAsync("record");
@@ -190,7 +190,7 @@ public sealed class FormerApiTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Former_member_methods_name_a_member_and_find_no_late_writes_after_its_removal()
+    public async Task The_older_member_methods_still_name_a_user_of_an_encrypted_text_and_find_nothing_to_restore_after_the_removal()
     {
         var diary = (await _ann.CreatePrivateTextAsync()).Object;
         await diary.AddMemberAsync(await _bob.CardAsync());

@@ -24,7 +24,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     [InlineData(new byte[] { 1, 255, 255, 65 }, "truncated topic")]
     [InlineData(new byte[] { 2 }, "empty control frame")]
     [InlineData(new byte[] { 2, 9, 65 }, "unknown control frame")]
-    public async Task A_malformed_frame_is_ignored_and_counted(byte[] frame, string reason)
+    public async Task A_malformed_frame_from_a_connected_peer_is_ignored_and_counted_in_the_metrics(byte[] frame, string reason)
     {
         long before = Under.Metrics[$"hhs.peers.frames_dropped {reason}"];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
@@ -44,7 +44,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_first_frame_from_a_TypeScript_peer_that_is_not_a_topic_request_closes_the_connection()
+    public async Task A_TypeScript_peer_whose_first_frame_does_not_request_an_object_is_disconnected()
     {
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.SendTextAsync("{}", Under.Set.Id.ToString());
@@ -53,7 +53,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_request_for_an_unknown_topic_is_rejected_and_a_peer_without_topics_is_closed_as_idle()
+    public async Task A_request_for_an_unknown_object_is_rejected_and_a_peer_that_syncs_no_object_is_disconnected_as_idle()
     {
         string unknown = ContentHash.Of([1]).ToString();
         await using var peer = await RawPeer.WithChannelAsync(Under.Address);
@@ -64,7 +64,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_first_request_from_a_TypeScript_peer_for_an_unknown_topic_is_rejected_and_closes_the_connection()
+    public async Task A_TypeScript_peer_whose_first_request_is_for_an_unknown_object_is_rejected_and_disconnected()
     {
         string unknown = ContentHash.Of([1]).ToString();
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
@@ -75,7 +75,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task A_flood_of_requests_for_unknown_topics_is_declined_and_only_a_limited_number_is_remembered()
+    public async Task A_flood_of_requests_for_unknown_objects_is_declined_and_only_a_limited_number_is_remembered()
     {
         const string Counter = "hhs.peers.frames_dropped interest in a topic that is not here";
         long before = Under.Metrics[Counter];
@@ -87,7 +87,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Topic_requests_with_invalid_object_ids_close_the_connection()
+    public async Task A_peer_that_requests_objects_with_invalid_ids_is_disconnected()
     {
         long before = Under.Metrics[Faults("Malformed")];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
@@ -97,7 +97,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Data_on_unknown_topics_is_ignored_and_counted()
+    public async Task Sync_messages_for_unknown_objects_are_ignored_and_counted_in_the_metrics()
     {
         const string Counter = "hhs.peers.frames_dropped topic not joined";
         long before = Under.Metrics[Counter];
@@ -108,7 +108,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
     }
 
     [Fact]
-    public async Task Unsolicited_accept_and_reject_frames_are_ignored()
+    public async Task Accept_and_reject_frames_for_objects_that_were_never_requested_are_ignored()
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 100; i++)

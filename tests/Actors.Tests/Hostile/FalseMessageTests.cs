@@ -14,7 +14,7 @@ public sealed class FalseMessageTests(HostileFixture fixture) : HostileTest(fixt
     private static ContentHash Tip(int i) => ContentHash.Of(BitConverter.GetBytes(i + 1_000_000));
 
     [Fact]
-    public async Task Headers_that_do_not_match_their_hashes_close_the_connection()
+    public async Task A_peer_that_sends_entry_headers_that_do_not_match_their_hashes_is_disconnected()
     {
         long before = Under.Metrics[Faults("HashMismatch")];
         await using var peer = await Join();
@@ -159,7 +159,7 @@ public sealed class FalseMessageTests(HostileFixture fixture) : HostileTest(fixt
     }
 
     [Fact]
-    public async Task An_endless_chain_of_unconnected_headers_closes_the_connection_at_the_limit()
+    public async Task A_peer_that_sends_endless_entry_headers_unconnected_to_the_local_history_is_disconnected_at_the_limit()
     {
         // A history that leads nowhere near ours: served as asked, a walk at a time, for ever.
         await using var peer = await Join();
@@ -182,7 +182,7 @@ public sealed class FalseMessageTests(HostileFixture fixture) : HostileTest(fixt
     }
 
     [Fact]
-    public async Task Repeatedly_announcing_heads_without_sending_them_closes_the_connection()
+    public async Task A_peer_that_repeatedly_announces_entries_without_sending_them_is_disconnected()
     {
         await using var peer = await Join();
         await peer.UntilClosedAsync(async () =>

@@ -29,7 +29,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
 
     [Theory]
     [MemberData(nameof(FirstMessages))]
-    public async Task A_bad_first_message_closes_the_connection(string what, byte[] message, string kind)
+    public async Task An_invalid_first_handshake_message_closes_the_connection(string what, byte[] message, string kind)
     {
         long before = Under.Metrics[Faults(kind)];
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
@@ -53,7 +53,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
 
     [Theory]
     [MemberData(nameof(ThirdMessages))]
-    public async Task A_bad_third_message_closes_the_connection(string what, string kind)
+    public async Task An_invalid_third_handshake_message_closes_the_connection(string what, string kind)
     {
         long before = Under.Metrics[Faults(kind)];
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
@@ -103,7 +103,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task A_peer_that_stops_after_the_first_message_is_closed_by_the_deadline()
+    public async Task A_peer_that_stops_after_the_first_handshake_message_is_disconnected_after_the_timeout()
     {
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
         await peer.SendAsync(Message("[\"x25519-hkdf\"]"));
@@ -112,7 +112,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task A_peer_that_sends_no_hello_is_closed_by_the_deadline()
+    public async Task A_peer_that_sends_no_hello_frame_after_the_handshake_is_disconnected_after_the_timeout()
     {
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
         await peer.HandshakeAsync(KeyAgreement.Native);
@@ -121,7 +121,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     }
 
     [Fact]
-    public async Task A_TypeScript_peer_that_requests_no_topic_is_closed_by_the_deadline()
+    public async Task A_TypeScript_peer_that_requests_no_object_is_disconnected_after_the_timeout()
     {
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.IsClosedAsync();

@@ -24,7 +24,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_append_is_answered_with_its_tag_when_the_entry_is_stored()
+    public async Task The_store_actor_acknowledges_an_append_with_the_callers_tag_once_the_entry_is_stored()
     {
         var actor = Start();
         var answer = await actor.Ask<JournalProtocol.Appended>(Append(1, "tag", Entry("a")), Hang.Wait, TestContext.Current.CancellationToken);
@@ -70,7 +70,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Appends_beyond_the_pending_byte_limit_are_refused_and_the_others_are_stored()
+    public void The_store_actor_refuses_appends_beyond_PendingBytesMax_and_stores_the_others()
     {
         var actor = Start(new() { PendingBytesMax = 2000 });
         _journal.Gate.Reset();
@@ -170,7 +170,7 @@ public sealed class JournalActorTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_drop_runs_after_earlier_appends_and_size_watchers_are_notified_of_growth()
+    public void The_store_actor_deletes_an_object_after_its_earlier_appends_and_notifies_size_watchers_of_growth()
     {
         var actor = Start();
         var chain = Chain(2);

@@ -11,7 +11,7 @@ public sealed class CarriedTopicsTests
 {
     /// <summary>A session that looks among the topics of everyone must not meet a forbidden one: that would take longer than meeting nothing.</summary>
     [Fact]
-    public void Restricted_and_unrestricted_topics_stay_separate_after_random_policy_changes()
+    public void Synced_objects_with_and_without_an_allow_list_are_tracked_separately_through_random_policy_changes()
     {
         var policies = new[] { null, TopicPolicy.Everyone, TopicPolicy.Nobody, new TopicPolicy([new KeyId(ContentHash.Of([1]))]) };
         var change = Gen.Choose(0, 9).SelectMany(_ => Gen.Elements(policies), (topic, policy) => (Topic: $"topic {topic}", Now: policy is null ? null : new CarriedTopic(ActorRefs.Nobody, policy)));

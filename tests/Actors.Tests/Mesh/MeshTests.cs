@@ -113,7 +113,7 @@ public sealed class MeshTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_declined_topic_that_was_forgotten_is_offered_again()
+    public async Task An_object_is_offered_again_to_a_peer_that_declined_it_and_has_forgotten_the_offer()
     {
         var listener = await Start(new() { Listen = [Loopback], Mesh = Quick with { DeclinedTopicsMax = 1 } });
         var shared = await NewSet(listener, "shared");

@@ -140,7 +140,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Round_trips_are_measured()
+    public async Task Both_connected_nodes_report_the_round_trip_time_to_their_peer()
     {
         var one = await _net.StartAsync("one");
         await MeshNet.NewSet(one, "s");
@@ -183,7 +183,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_dormant_object_is_not_served_to_peers()
+    public async Task An_object_whose_sync_is_paused_by_Dormant_mode_is_not_served_to_peers()
     {
         var one = await _net.StartAsync("one");
         var set = await MeshNet.NewSet(one, "s");

@@ -18,7 +18,7 @@ public sealed class TopicCreditTests
     }
 
     [Fact]
-    public void The_credit_for_unprocessed_frames_is_returned_once_when_a_channel_ends()
+    public void Flow_control_credit_for_unprocessed_frames_is_returned_to_the_connection_once_when_an_object_stops_syncing()
     {
         var connection = new Counting();
         var credit = new TopicCredit(connection);

@@ -23,7 +23,7 @@ public sealed class FollowingHandlesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Following_returns_a_handle_before_the_object_arrives_and_its_first_change_has_the_contents()
+    public async Task FollowAsync_returns_a_handle_before_the_object_arrives_and_its_first_change_has_the_contents()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var set = await writer.Objects.CreateAsync<SetHandle>();
@@ -47,7 +47,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_followed_object_is_fetched_although_nobody_waits_for_it()
+    public async Task FollowAsync_fetches_the_object_although_nobody_waits_for_it()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var text = await writer.Objects.CreateAsync<TextHandle>();
@@ -61,7 +61,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_first_change_of_a_followed_handle_has_the_current_contents_for_each_type()
+    public async Task A_handle_from_FollowAsync_reports_the_current_contents_as_its_first_change_for_each_object_type()
     {
         await using var node = await HhsNode.StartAsync(new());
         var counter = await node.CounterAsync("counter", initial: 5);
@@ -93,7 +93,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_properties_of_a_followed_space_are_available_once_the_space_has_arrived()
+    public async Task Properties_of_a_transaction_space_from_FollowAsync_throw_until_it_has_arrived_from_a_peer()
     {
         await using var writer = await HhsNode.StartAsync(Listening);
         var space = await writer.Objects.CreateAsync<SpaceHandle>();
@@ -122,7 +122,7 @@ public sealed class FollowingHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Following_more_missing_objects_than_AwaitedMax_is_refused()
+    public async Task FollowAsync_refuses_to_wait_for_more_missing_objects_than_AwaitedMax()
     {
         await using var node = await HhsNode.StartAsync(Impatient);
         var (one, two, three) = (ContentHash.Of([1]), ContentHash.Of([2]), ContentHash.Of([3]));

@@ -21,7 +21,7 @@ public sealed class NewerRulesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_under_the_newest_TypeScript_rules_are_stored_reopened_and_synced_through_a_relay_without_their_type()
+    public async Task Objects_in_the_newest_TypeScript_format_survive_a_restart_and_sync_through_a_relay_that_does_not_know_their_type()
     {
         var folder = Directory.CreateTempSubdirectory();
         try

@@ -56,7 +56,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_by_name_is_refused_for_another_type_or_for_an_unencrypted_object_as_private()
+    public async Task Opening_by_name_is_refused_for_another_type_or_if_encryption_is_requested_for_an_unencrypted_object()
     {
         await using var node = await HhsNode.StartAsync(new());
         await node.TextAsync("notes");
@@ -122,7 +122,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_with_the_wrong_handle_class_is_refused_and_a_seed_gives_the_same_id_as_its_create_payload()
+    public async Task Opening_with_the_wrong_handle_class_is_refused_and_creating_by_seed_or_by_payload_gives_the_same_object_id()
     {
         await using var node = await HhsNode.StartAsync(new());
         var counter = await node.Objects.CreateAsync<CounterHandle>("seed");
@@ -134,7 +134,7 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_default_as_second_argument_of_a_collection_still_compiles()
+    public async Task MapAsync_with_default_as_its_second_argument_still_compiles_and_opens_an_unencrypted_map()
     {
         await using var node = await HhsNode.StartAsync(new());
         var map = await node.MapAsync<string>("map", default, default);

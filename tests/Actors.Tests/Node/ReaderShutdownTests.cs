@@ -39,7 +39,7 @@ public sealed class ReaderShutdownTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_review_watch_with_an_unprocessed_change_ends_when_the_node_stops()
+    public async Task Watching_rolled_back_transactions_ends_when_the_node_stops_even_with_an_unprocessed_change()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.SpaceAsync<PublicCalls.Shop>("shop");

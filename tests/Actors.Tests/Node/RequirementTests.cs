@@ -81,7 +81,7 @@ public sealed class RequirementTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_and_its_objects_accept_a_permission_for_all_operations_and_refuse_an_unknown_operation()
+    public async Task Transaction_spaces_and_their_objects_accept_a_permission_for_all_operations_and_refuse_an_unknown_operation()
     {
         var all = new Dictionary<string, string> { ["all"] = "write" };
         var capabilities = new Dictionary<string, IReadOnlyList<string>> { ["write"] = [] };

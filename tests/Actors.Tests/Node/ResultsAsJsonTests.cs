@@ -189,7 +189,7 @@ public sealed class ResultsAsJsonTests
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Options))]
-    public async Task A_space_snapshot_is_serialized_with_the_values_of_its_objects(string named)
+    public async Task A_snapshot_of_a_transaction_space_serializes_to_JSON_with_the_values_of_its_objects(string named)
     {
         var options = OptionsOf(named);
         await using var node = await HhsNode.StartAsync(new());

@@ -77,7 +77,7 @@ public sealed class WriterTests : IAsyncLifetime
 
     // Reported in Yjs issue 390, where neither of two who have moved one shape in turn can undo.
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_writers_undo_alternating_writes_in_turn_and_an_overwritten_step_is_skipped()
+    public async Task Two_writers_undo_their_alternating_writes_in_turn_and_an_undo_step_whose_value_was_overwritten_is_skipped()
     {
         var left = await _node.Objects.CreateAsync<RegisterHandle>();
         foreach (var (writer, value) in ((Writer, int)[])[(_ann, 0), (_bob, 100), (_ann, 200), (_bob, 300)]) await writer.DoAsync(() => left.SetAsync(value));
@@ -108,7 +108,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Unawaited_steps_undos_and_redos_keep_their_order_and_stay_separate_per_writer()
+    public async Task Unawaited_edits_undos_and_redos_keep_their_order_and_each_writer_has_its_own_undo_history()
     {
         var (text, counter) = (await _node.Objects.CreateAsync<TextHandle>(), await _node.Objects.CreateAsync<CounterHandle>());
         var others = Enumerable.Range(0, 20).Select(_ => Task.Run(() => _bob.DoAsync(() => counter.IncrementAsync(1)))).ToList();
@@ -122,7 +122,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_step_includes_unawaited_writes_begun_inside_it_but_not_writes_begun_later()
+    public async Task An_undo_step_includes_unawaited_writes_begun_inside_DoAsync_but_not_writes_begun_after_it()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         using var impatient = new CancellationTokenSource();
@@ -175,7 +175,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_latest_100_steps_are_kept_and_a_step_of_many_entries_is_undone_whole()
+    public async Task The_latest_100_undo_steps_are_kept_and_a_step_of_1001_writes_is_undone_completely()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 102; i++) await _ann.DoAsync(() => counter.IncrementAsync(1));
@@ -187,7 +187,7 @@ public sealed class WriterTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_writer_stays_usable_after_invalid_calls_exceptions_and_cancellation()
+    public async Task An_undo_Writer_stays_usable_after_invalid_calls_exceptions_and_cancellation()
     {
         await Assert.ThrowsAsync<ArgumentNullException>(() => _ann.DoAsync(null!));
         await Assert.ThrowsAsync<InvalidOperationException>(() => _ann.DoAsync(() => _ann.UndoAsync()));

@@ -145,7 +145,7 @@ public sealed class AtVersionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_accepts_plain_operations_at_an_earlier_version_but_no_transactions_or_seals()
+    public async Task A_transaction_space_accepts_plain_writes_at_an_earlier_version_but_no_transactions_or_finalization()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>("plan");
         var votes = await space.AddCounterAsync("votes");

@@ -17,7 +17,7 @@ public sealed class EntryIntakeTests
     private readonly List<TaskCompletionSource<IReadOnlyList<SignatureClaim>>> _verifying = [];
 
     [Fact]
-    public void Entries_queued_while_paused_are_processed_in_order_after_resuming()
+    public void Incoming_entries_queued_while_their_processing_is_paused_are_processed_in_order_after_resuming()
     {
         var intake = Intake(null);
         intake.Pause();
@@ -54,7 +54,7 @@ public sealed class EntryIntakeTests
     }
 
     [Fact]
-    public void The_failure_callback_runs_once_when_processing_throws_or_the_intake_ends()
+    public void The_failure_callback_of_incoming_entries_runs_once_when_processing_throws_or_their_queue_is_closed()
     {
         var intake = Intake(null);
         int told = 0;
@@ -71,7 +71,7 @@ public sealed class EntryIntakeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Entries_queued_after_a_failed_batch_are_processed_or_notified_that_the_intake_ended(bool objectEnds)
+    public void Incoming_entries_queued_after_a_failed_batch_are_processed_or_get_their_failure_callback_if_the_queue_closes(bool objectEnds)
     {
         var intake = Intake(null);
         intake.Add([], () => throw new InvalidOperationException("the object fails"));

@@ -81,7 +81,7 @@ public sealed class EqualOperationsTests
     }
 
     [Fact]
-    public void Equal_concurrent_operations_in_a_space_are_two_distinct_entries()
+    public void Two_equal_concurrent_writes_in_a_transaction_space_are_stored_as_distinct_entries()
     {
         var log = new Log(SpacePayloads.Create(new() { Seed = "s", Creators = [Ann.PublicKey] }));
         var member = log.Write(Ann, new SpaceMessages.Write(SpacePayloads.Member("m", Register)), log.Frontier);

@@ -16,7 +16,7 @@ public sealed class LateImportTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_import_is_stored_although_the_fetch_of_its_object_gives_up_at_the_same_time()
+    public async Task Imported_entries_are_stored_even_if_fetching_the_same_object_from_peers_gives_up_at_that_moment()
     {
         var journal = new MemoryJournal();
         var services = new ObjectServices(journal, _system.ActorOf(JournalActor.Props(journal, new())), _system.DeadLetters,

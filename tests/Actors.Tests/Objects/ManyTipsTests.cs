@@ -125,7 +125,7 @@ public sealed class ManyTipsTests
     [InlineData("original capabilities")]
     [InlineData("space")]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public void A_write_based_on_only_some_heads_gives_the_same_state_as_one_based_on_all_heads(string type)
+    public void A_write_based_on_only_some_concurrent_branches_gives_the_same_state_as_one_based_on_all_of_them(string type)
     {
         int wide = 0;
         for (int seed = 0; seed < 25; seed++)

@@ -21,7 +21,7 @@ public sealed class ObjectMachineTests
     private readonly Entry _create = TypeRegistry.BuiltIn.CreateEntry(CounterPayloads.Create("counter", 0), null);
 
     [Fact]
-    public void After_a_commit_entries_go_to_peers_before_dependents_writers_and_subscribers_are_notified()
+    public void Stored_entries_are_sent_to_peers_before_dependent_objects_writers_and_subscribers_are_notified()
     {
         var machine = Here();
         machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
@@ -41,7 +41,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void A_writer_is_answered_before_any_subscriber_has_its_delta_computed()
+    public void A_write_is_acknowledged_before_the_change_notification_for_any_subscriber_is_computed()
     {
         var machine = Here();
         var delta = new Watched(_effects);
@@ -52,7 +52,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void Only_a_caller_that_delays_its_own_response_is_answered_before_the_entry_is_stored()
+    public void A_write_is_acknowledged_before_it_is_stored_only_to_a_caller_that_delays_its_own_response()
     {
         var machine = Here(Setup with { DelaysResponse = asker => asker is "call" });
         machine.Submit(Increment, "call");
@@ -63,7 +63,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void An_empty_list_of_commands_is_answered_at_once()
+    public void An_object_acknowledges_an_empty_batch_of_writes_at_once()
     {
         Here().Submit(new ObjectProtocol.ApplyAll([]), "ann");
         Assert.Equal(["Applied to ann"], _effects.Take());
@@ -99,7 +99,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void An_invalid_create_entry_fails_the_waiting_callers_with_its_reason()
+    public void An_invalid_first_entry_of_an_object_fails_the_callers_that_wait_to_open_it_with_the_reason()
     {
         var invalid = Entry.Make(CounterPayloads.Create("counter", 0).With("nonsense", true), Position.Empty);
         var machine = Machine(invalid.Hash, Setup);
@@ -110,7 +110,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void A_failed_import_abandons_the_object_only_if_no_other_caller_waits_for_it()
+    public void A_failed_import_stops_the_loading_of_a_missing_object_only_if_no_other_caller_waits_for_it()
     {
         var machine = Machine(_create.Hash, Setup);
         var early = new ObjectProtocol.Take([Entry.Make(CounterPayloads.Add(1), [_create.Hash])]);
@@ -143,7 +143,7 @@ public sealed class ObjectMachineTests
     [Theory]
     [InlineData(true, "not stored: full")]
     [InlineData(false, "not known to be stored: full")]
-    public void An_ending_object_refuses_pending_writes_queries_and_subscriptions_and_ignores_offered_entries(bool isBatchRefused, string toWriter)
+    public void An_object_that_shuts_down_refuses_pending_writes_queries_and_subscriptions_and_ignores_entries_from_peers(bool isBatchRefused, string toWriter)
     {
         var machine = Here();
         machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
@@ -190,7 +190,7 @@ public sealed class ObjectMachineTests
     }
 
     [Fact]
-    public void The_upkeep_timer_of_a_private_object_is_set_last_and_only_once_until_it_fires()
+    public void An_encrypted_object_starts_its_key_maintenance_timer_after_acknowledging_a_write_and_only_once_until_it_fires()
     {
         var create = TypeRegistry.BuiltIn.CreateEntry(new DeviceUser(_journal, _identity).Seal(CounterPayloads.Create("private", 0)), null);
         var machine = Machine(create.Hash, Setup);

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Objects;
 public sealed class ObservedObjectsTests
 {
     [Fact]
-    public void An_object_observes_at_most_ObservedMax_other_objects()
+    public void An_object_tracks_changes_of_at_most_ObservedMax_other_objects()
     {
         using var journal = new MemoryJournal();
         var observed = new ObservedObjects(new(journal, ActorRefs.Nobody, ActorRefs.Nobody, SecretKey.Generate(SystemRandom.Instance),

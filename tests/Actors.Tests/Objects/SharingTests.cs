@@ -68,7 +68,7 @@ public sealed class SharingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_can_be_released_while_it_is_passivated_or_passivating()
+    public async Task An_object_can_be_released_while_it_is_unloaded_or_being_unloaded()
     {
         var hasty = Start(new() { PassivateAfter = TimeSpan.FromMilliseconds(1) });
         await Acquire(hasty);

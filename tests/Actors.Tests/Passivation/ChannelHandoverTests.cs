@@ -13,7 +13,7 @@ public sealed class ChannelHandoverTests
     private int _released;
 
     [Fact]
-    public void Messages_handed_over_by_the_old_channel_come_before_newer_ones_in_any_arrival_order()
+    public void When_an_object_is_unloaded_or_reloaded_messages_from_its_old_sync_actor_come_before_newer_ones_in_any_arrival_order()
     {
         Assert.Empty(_handOver.Joined("t", A, TimeSpan.Zero));
         Assert.True(_handOver.TryHold(Message("t", A, "3")));
@@ -32,7 +32,7 @@ public sealed class ChannelHandoverTests
     }
 
     [Fact]
-    public void Held_messages_are_released_when_the_handover_times_out()
+    public void Peer_messages_held_while_an_object_changes_its_sync_actor_are_released_when_the_handover_times_out()
     {
         _handOver.Joined("t", A, TimeSpan.Zero);
         _handOver.TryHold(Message("t", A, "1"));
@@ -44,7 +44,7 @@ public sealed class ChannelHandoverTests
     }
 
     [Fact]
-    public void The_held_messages_of_a_leaving_peer_are_removed()
+    public void Messages_held_while_an_object_changes_its_sync_actor_are_removed_when_their_peer_leaves()
     {
         _handOver.Joined("t", A, TimeSpan.Zero);
         _handOver.TryHold(Message("t", A, "1"));
@@ -54,7 +54,7 @@ public sealed class ChannelHandoverTests
     }
 
     [Fact]
-    public void Held_messages_keep_their_order_and_only_the_latest_heads_within_the_size_limit()
+    public void Messages_held_for_an_unloaded_object_keep_their_order_and_size_limit_and_only_the_latest_version_announcement()
     {
         var held = new HeldMessages(4 * 400);
         Assert.True(held.TryAdd(ObjectId(1), A, Bytes("f1"), isFrontier: true));

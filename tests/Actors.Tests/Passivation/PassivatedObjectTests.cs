@@ -18,7 +18,7 @@ public sealed class PassivatedObjectTests
     private static readonly ContentHash Unknown = CanonicalHash("nobody has it");
 
     [Fact]
-    public async Task At_startup_all_objects_announce_their_heads_without_being_loaded()
+    public async Task At_startup_all_objects_announce_their_latest_entries_without_being_loaded()
     {
         await using var host = await new SleepingHost(200, Patient).StartedAsync();
         var session = new FakeSession(host.System, "session-1");
@@ -36,7 +36,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_local_request_wakes_a_passivated_object_with_its_stored_contents()
+    public async Task A_local_request_wakes_an_unloaded_idle_object_with_its_stored_contents()
     {
         await using var host = await new SleepingHost(3, Patient).StartedAsync();
         Assert.True(await host.Has(host.Ids[1], "element 1"));
@@ -67,7 +67,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task Entries_pushed_to_a_passivated_object_wake_it_and_are_not_requested_again()
+    public async Task Entries_pushed_to_an_unloaded_idle_object_wake_it_and_are_not_requested_again()
     {
         await using var host = await new SleepingHost(2, Patient).StartedAsync();
         var id = host.Ids[0];
@@ -87,7 +87,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_peer_that_is_behind_gets_the_heads_again_and_wakes_the_object_only_with_a_request()
+    public async Task A_peer_that_is_behind_is_told_the_latest_entries_again_and_reloads_an_idle_object_only_with_a_request()
     {
         await using var host = await new SleepingHost(2, Patient).StartedAsync();
         var id = host.Ids[0];
@@ -109,7 +109,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_TypeScript_peer_wakes_a_passivated_object_by_joining_its_topic()
+    public async Task A_TypeScript_peer_reloads_an_idle_unloaded_object_by_starting_to_sync_it()
     {
         await using var host = await new SleepingHost(2, Patient).StartedAsync();
         var session = new FakeSession(host.System, "session-1", PeerKind.Original);
@@ -121,7 +121,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task Requests_that_arrive_during_passivation_are_answered_after_the_object_wakes_again()
+    public async Task Requests_that_arrive_while_an_idle_object_is_being_unloaded_are_answered_after_the_object_wakes_again()
     {
         await using var host = await new SleepingHost(1, Hasty).StartedAsync();
         var id = host.Ids[0];
@@ -148,7 +148,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_request_sent_to_the_stopped_channel_of_a_passivated_object_is_still_answered()
+    public async Task A_peer_request_sent_to_the_stopped_sync_actor_of_an_unloaded_object_is_still_answered()
     {
         await using var host = await new SleepingHost(1, Hasty).StartedAsync();
         var id = host.Ids[0];
@@ -170,7 +170,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task An_object_with_a_subscriber_or_a_dependent_object_is_not_passivated()
+    public async Task An_object_with_a_subscriber_or_a_dependent_object_is_not_unloaded_when_idle()
     {
         await using var host = await new SleepingHost(3, Hasty).StartedAsync();
         var subscriber = new Probe(host.System, "subscriber");
@@ -190,7 +190,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task Beyond_ActiveMax_the_least_recently_used_object_is_passivated_first()
+    public async Task Beyond_ActiveMax_the_least_recently_used_object_is_unloaded_first()
     {
         await using var host = await new SleepingHost(6, Patient with { ActiveMax = 3 }).StartedAsync();
         foreach (int i in new[] { 0, 1, 2, 0 }) Assert.True(await host.Has(host.Ids[i], "element 0"));
@@ -201,7 +201,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task One_peer_wakes_at_most_WakesPerPeerMax_objects_by_announcements()
+    public async Task One_peer_can_reload_at_most_WakesPerPeerMax_idle_objects_by_announcing_new_entries()
     {
         await using var host = await new SleepingHost(300, Patient with { WakesPerPeerMax = 10 }).StartedAsync();
         var session = new FakeSession(host.System, "session-1");
@@ -240,7 +240,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task Peers_cannot_wake_more_than_ActiveMax_objects_at_once()
+    public async Task Peers_cannot_make_a_node_have_more_than_ActiveMax_idle_objects_reloaded_at_once()
     {
         await using var host = await new SleepingHost(100, Patient with { ActiveMax = 8 }).StartedAsync();
         for (int p = 0; p < 6; p++)
@@ -269,7 +269,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_closed_connection_frees_its_wake_slots_and_held_messages()
+    public async Task Closing_a_connection_cancels_its_queued_reloads_of_idle_objects_so_that_another_peer_is_served()
     {
         await using var host = await new SleepingHost(30, Patient with { WakesPerPeerMax = 2 }).StartedAsync();
         var session = new FakeSession(host.System, "session-1");
@@ -288,7 +288,7 @@ public sealed class PassivatedObjectTests
     }
 
     [Fact]
-    public async Task A_passivated_object_is_dropped_without_waking_and_can_be_created_again()
+    public async Task An_unloaded_idle_object_is_deleted_without_being_loaded_and_can_be_created_again()
     {
         await using var host = await new SleepingHost(2, Patient).StartedAsync();
         var (id, other) = (host.Ids[0], host.Ids[1]);

@@ -15,7 +15,7 @@ public sealed class PassivatedSyncStateTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_passivated_object_that_has_the_same_heads_as_its_peer_reports_synced_each_time_it_wakes()
+    public async Task An_unloaded_idle_object_that_has_the_same_latest_entries_as_its_peer_reports_synced_each_time_it_wakes()
     {
         var store = new MemoryJournal();
         await using var bob = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
@@ -38,7 +38,7 @@ public sealed class PassivatedSyncStateTests
     }
 
     [Fact]
-    public void A_peer_counts_as_in_sync_only_if_its_last_announced_heads_matched()
+    public void A_peer_counts_as_in_sync_only_if_the_version_that_it_last_announced_matched()
     {
         var (id, peers) = (ContentHash.Of("object"u8), new AgreeingPeers());
         PeerId silent = new("silent"), same = new("same"), ahead = new("ahead");

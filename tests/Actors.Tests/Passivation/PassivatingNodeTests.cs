@@ -48,7 +48,7 @@ public sealed class PassivatingNodeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Writes_that_race_with_passivation_are_all_answered_and_stored()
+    public async Task Writes_that_race_with_the_unloading_of_idle_objects_are_all_answered_and_stored()
     {
         await using var node = await HhsNode.StartAsync(new() { Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(1), ActiveMax = 2 } });
         var sets = new List<SetHandle>();

@@ -11,7 +11,7 @@ public sealed class WakeBudgetTests
     private readonly WakeBudget _budget = new(slotsMax: 3, waitingMax: 10);
 
     [Fact]
-    public void A_peer_has_a_limited_number_of_wake_slots_and_gets_one_back_when_its_object_grows()
+    public void A_peer_may_reload_a_limited_number_of_idle_objects_and_one_more_when_one_of_them_gets_new_entries()
     {
         Assert.Equal([true, true, true, false, false], Ask(A, WakeCause.Announced, 0, 5));
         Assert.Equal([true, true, true], Ask(B, WakeCause.Announced, 5, 3));   // another's places are its own
@@ -23,7 +23,7 @@ public sealed class WakeBudgetTests
     }
 
     [Fact]
-    public void Release_returns_the_peer_that_announced_entries_and_never_sent_them()
+    public void WakeBudget_Release_names_the_peer_that_caused_a_reload_by_announcing_entries_and_never_sent_them()
     {
         Ask(A, WakeCause.Announced, 0, 2);
         Ask(A, WakeCause.Joined, 2, 1);
@@ -43,7 +43,7 @@ public sealed class WakeBudgetTests
     }
 
     [Fact]
-    public void Requests_have_separate_wake_slots_that_are_freed_after_a_short_time()
+    public void Idle_objects_reloaded_by_peer_requests_have_their_own_limit_which_frees_up_after_a_short_time()
     {
         Assert.Equal([true, true, true, false], Ask(A, WakeCause.Announced, 0, 4));
         Assert.Equal([true, true, true, false, false], Ask(A, WakeCause.Asked, 10, 5));
@@ -52,7 +52,7 @@ public sealed class WakeBudgetTests
     }
 
     [Fact]
-    public void Queued_wake_requests_that_are_no_longer_needed_are_skipped()
+    public void Queued_reloads_of_idle_objects_are_skipped_if_they_are_no_longer_needed()
     {
         Ask(A, WakeCause.Announced, 0, 6);
         _budget.Grew(ObjectId(0));
@@ -61,7 +61,7 @@ public sealed class WakeBudgetTests
     }
 
     [Fact]
-    public void Queued_wake_requests_are_bounded_deduplicated_and_removed_with_their_peer()
+    public void Queued_reloads_of_idle_objects_are_bounded_deduplicated_and_removed_with_their_peer()
     {
         Ask(A, WakeCause.Announced, 0, 3);
         for (int again = 0; again < 5; again++) Ask(A, WakeCause.Announced, 10, 10);

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class PrivateSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_text_is_read_by_members_added_by_card_or_by_invitation()
+    public async Task An_encrypted_text_is_read_by_members_added_by_card_or_by_invitation()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [ann.Address()] });

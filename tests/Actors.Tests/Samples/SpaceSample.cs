@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class SpaceSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_sells_a_seat_and_becomes_final_after_a_seal()
+    public async Task A_transaction_sells_a_seat_and_becomes_final_when_the_creator_calls_SealAsync()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var theatre = await node.SpaceAsync("theatre");

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class UndoSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_is_reverted_and_a_version_restored()
+    public async Task RevertAsync_takes_back_one_text_change_and_RestoreAsync_returns_to_an_earlier_version()
     {
         await using var node = await HhsNode.StartAsync(new());
         var notes = await node.TextAsync("notes");

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Samples;
 public sealed class WriterSample
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_is_undone_and_redone()
+    public async Task A_Writer_undoes_and_redoes_the_removal_of_a_map_item()
     {
         await using var node = await HhsNode.StartAsync(new());
         var todos = node.Map<string>("todos");

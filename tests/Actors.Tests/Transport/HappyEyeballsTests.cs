@@ -41,7 +41,7 @@ public sealed class HappyEyeballsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_connection_that_is_made_too_late_is_closed()
+    public async Task When_IPv4_and_IPv6_dials_race_the_connection_that_succeeds_second_is_closed()
     {
         using MemoryStream late = new(), won = new();
         var made = await HappyEyeballs.RaceAsync([Six, Four], (address, cancel) =>

@@ -61,7 +61,7 @@ public sealed class TrustedProxyTests : IDisposable
     [InlineData(null, "172.17.0.1", "192.0.2.7", "172.17.0.1")]
     [InlineData(null, "127.0.0.1", "192.0.2.8, 192.0.2.7", "192.0.2.7")]
     [InlineData(null, "127.0.0.1", "192.0.2.8, 127.0.0.2", "127.0.0.2")]
-    public void The_client_is_the_last_address_that_is_no_trusted_proxy(string? listed, string sender, string header, string client)
+    public void The_client_address_is_the_last_one_in_X_Forwarded_For_that_is_not_a_trusted_proxy(string? listed, string sender, string header, string client)
     {
         var proxies = new TrustedProxies(Limits(listed is null ? "" : $"\"{listed}\"").TrustedProxies);
         var request = new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse(sender) } };

@@ -7,7 +7,7 @@ public sealed class ChangesTests(ChromiumFixture chromium) : IClassFixture<Chrom
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Change_loops_skip_redundant_iterations_and_keep_running_after_site_data_is_cleared()
+    public async Task JavaScript_loops_over_changes_skip_redundant_iterations_and_keep_running_after_site_data_is_cleared()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());
         await page.EvaluateFunctionAsync("""

@@ -13,7 +13,7 @@ public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixtu
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public Task Two_editors_converge_on_the_same_text_and_the_relay_learns_nothing_of_a_private_text() => RunAsync(seed: 1, actions: 15, killsAll: false);
+    public Task Two_editors_converge_on_the_same_text_and_the_relay_learns_nothing_of_an_encrypted_text() => RunAsync(seed: 1, actions: 15, killsAll: false);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]

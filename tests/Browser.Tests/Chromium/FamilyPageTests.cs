@@ -15,7 +15,7 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task All_maps_of_a_family_can_be_watched_and_searched_together_also_offline_and_after_a_tab_takes_over()
+    public async Task A_page_watches_and_searches_all_maps_under_one_prefix_together_also_offline_and_after_a_tab_takes_over()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         _site.Kept = ["a", "b"];

@@ -7,7 +7,7 @@ public sealed class ItemTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Two_tabs_edit_and_watch_a_private_map_and_one_continues_after_the_other_is_closed()
+    public async Task Two_tabs_edit_and_watch_an_encrypted_map_and_one_continues_after_the_other_is_closed()
     {
         var browser = await chromium.StartAsync();
         var (first, second) = (await OpenAsync(browser), await OpenAsync(browser));

@@ -286,7 +286,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_page_with_a_login_also_syncs_a_private_map_through_a_relay_that_gets_no_server_collection()
+    public async Task A_page_with_a_login_also_syncs_an_encrypted_map_through_a_relay_that_gets_no_server_collection()
     {
         var (ann, bob) = (await VisitAsync(await StartAsync()), await VisitAsync(await StartAsync()));
         await using var relay = await HhsNode.StartAsync(new()

@@ -116,7 +116,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public async Task The_creator_of_an_object_controls_who_may_write_it_and_who_may_read_a_private_note()
+    public async Task The_creator_of_an_object_controls_who_may_write_it_and_who_may_read_an_encrypted_note()
     {
         await using var page = await OpenAsync();
         await page.MakeAsync("guarded");

@@ -59,7 +59,7 @@ public sealed class QueryPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_compareAs_option_orders_queries_on_a_map_a_family_and_a_React_hook()
+    public async Task The_compareAs_option_orders_queries_on_a_map_on_all_maps_under_one_prefix_and_in_a_React_hook()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         await RunAsync(await StartAsync(), """

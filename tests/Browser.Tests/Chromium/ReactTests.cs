@@ -7,7 +7,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public Task For_each_object_type_the_live_value_equals_the_result_of_all_before_and_after_a_write() => AssertAsync("""
+    public Task For_each_object_type_a_JavaScript_live_value_equals_the_full_contents_before_and_after_a_write() => AssertAsync("""
         const writes = {
           map: it => it.put('a', { n: 1 }), set: it => it.add(1), growset: it => it.add(1), record: it => it.set({ a: 1 }), register: it => it.set(0),
           counter: it => it.add(2), list: it => it.insert(0, 'a'), text: it => it.insert(0, 'a'), log: it => it.append('a'),
@@ -174,7 +174,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_samples_of_the_manual_work()
+    public async Task The_React_samples_of_the_manual_run_in_a_browser()
     {
         var page = await PageAsync();
         // The page has a peer already, and a second one would take a second to start.

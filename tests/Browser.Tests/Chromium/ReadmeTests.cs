@@ -17,7 +17,7 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
     record Job(string Title, bool IsClosed = false);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_page_saves_a_job_shows_the_servers_changes_and_reports_a_rejected_write()
+    public async Task The_Readme_sample_page_saves_a_job_shows_the_servers_changes_and_reports_a_rejected_write()
     {
         await using var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var app = BuildApp();

@@ -7,7 +7,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public Task Each_kind_of_write_can_be_undone_and_redone_in_unencrypted_and_private_objects() => AssertAsync("""
+    public Task Each_kind_of_write_can_be_undone_and_redone_in_unencrypted_and_encrypted_objects() => AssertAsync("""
         const writes = {
           map: [it => it.put('a', { n: 1 }), it => it.add({ n: 2 }), it => it.update('a', { n: 3 }), it => it.remove('a')],
           set: [it => it.add('a'), it => it.remove('a')],

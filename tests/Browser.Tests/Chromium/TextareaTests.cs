@@ -97,7 +97,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Keystrokes_are_batched_into_one_write_if_nobody_else_is_present_or_the_text_is_private(bool isPrivate)
+    public async Task Keystrokes_are_batched_into_one_write_if_nobody_else_is_present_or_the_text_is_encrypted(bool isPrivate)
     {
         Assert.Equal("abc", await RunAsync("", $$"""
             const isPrivate = {{(isPrivate ? "true" : "false")}}, text = await peers[0].create('text', { private: isPrivate });
@@ -329,7 +329,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_textarea_on_a_private_text_is_editable_only_while_the_user_has_write_access()
+    public async Task A_textarea_on_an_encrypted_text_is_editable_only_while_the_user_has_write_access()
     {
         Assert.Equal("my diary, | ", await RunAsync("", """
             const diary = await peers[0].create('text', { private: true });

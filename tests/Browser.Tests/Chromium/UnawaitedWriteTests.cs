@@ -8,7 +8,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class UnawaitedWriteTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Batched_adds_keep_their_order_their_individual_results_and_their_undo_steps()
+    public async Task Unawaited_map_adds_in_a_page_keep_their_order_their_individual_results_and_their_undo_steps()
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await RunAsync(page, """
@@ -56,7 +56,7 @@ public sealed class UnawaitedWriteTests(ChromiumFixture chromium) : IClassFixtur
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_batch_is_acknowledged_only_once_it_is_stored()
+    public async Task Unawaited_map_adds_in_a_page_all_fail_if_their_shared_flush_fails_and_later_adds_are_stored()
     {
         const string FailFlush = """
             const { write, flush } = FileSystemSyncAccessHandle.prototype;

@@ -11,7 +11,7 @@ public sealed class ClusterForkTests
     private static readonly Header Create = Make("create");
 
     [Fact]
-    public void Cluster_entries_that_are_linked_through_entries_of_peers_count_as_no_fork()
+    public void Cluster_writes_that_are_ordered_through_the_writes_of_peers_do_not_count_as_a_forked_history()
     {
         Header first = Make("a", Create), ofPeer = Make("p", Create), merged = Make("b", first, ofPeer), onward = Make("q", merged), last = Make("c", onward);
 
@@ -19,7 +19,7 @@ public sealed class ClusterForkTests
     }
 
     [Fact]
-    public void Two_concurrent_cluster_entries_count_as_a_fork()
+    public void Two_concurrent_writes_by_the_cluster_count_as_a_forked_history()
     {
         Header first = Make("a", Create), second = Make("b", Create);
 
@@ -27,7 +27,7 @@ public sealed class ClusterForkTests
     }
 
     [Fact]
-    public void A_fork_is_still_counted_after_a_later_entry_merges_both_branches()
+    public void A_forked_history_is_still_counted_after_a_later_write_merges_both_branches()
     {
         Header first = Make("a", Create), second = Make("b", Create), both = Make("c", first, second);
 
@@ -35,7 +35,7 @@ public sealed class ClusterForkTests
     }
 
     [Fact]
-    public void Concurrent_entries_of_peers_count_as_no_fork()
+    public void Concurrent_writes_by_peers_do_not_count_as_a_forked_cluster_history()
     {
         Header one = Make("p", Create), other = Make("q", Create);
 

@@ -56,7 +56,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_event_is_detected_and_reported_in_the_quarantine()
+    public void An_event_missing_from_Akka_Persistence_is_detected_and_reported_in_the_quarantine_of_damaged_records()
     {
         _database.Sql($"DELETE FROM {_database.Table} WHERE {Event("o", 4)}");
         using var journal = _database.Open();
@@ -100,7 +100,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_writer_that_has_cached_entries_which_another_node_quarantines_is_fenced()
+    public void A_node_can_no_longer_append_after_another_node_quarantines_damaged_entries_that_it_has_cached()
     {
         using var writer = _database.Open();
         var epoch = writer.Acquire(ObjectId(1));

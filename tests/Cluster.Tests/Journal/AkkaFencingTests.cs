@@ -27,7 +27,7 @@ public abstract class AkkaFencingTests : FencingContract, IDisposable
     protected override IJournal New => _new;
 
     [Fact]
-    public void A_fenced_append_leaves_no_payload_in_the_database()
+    public void An_append_refused_because_another_node_took_over_the_object_leaves_no_payload_in_the_database()
     {
         var (first, second) = (_old.Acquire(ObjectId(1)), _old.Acquire(ObjectId(2)));
         _new.Acquire(ObjectId(2));

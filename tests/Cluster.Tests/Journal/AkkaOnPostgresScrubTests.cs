@@ -11,7 +11,7 @@ namespace Hhs.Cluster.Tests.Journal;
 public sealed class AkkaOnPostgresScrubTests(SharedPostgres shared)
 {
     [Fact]
-    public void A_scrub_leaves_no_row_with_erased_data_and_recommends_VACUUM_FULL()
+    public void Scrubbing_Akka_Persistence_on_PostgreSQL_leaves_no_row_with_erased_data_and_recommends_VACUUM_FULL()
     {
         using var database = new AkkaPostgres(shared);
         using var journal = database.Open();

@@ -27,7 +27,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_database_fences_a_node_that_is_cut_off_from_the_cluster_but_still_writes()
+    public async Task The_database_refuses_writes_of_a_node_that_is_cut_off_from_the_cluster_once_the_majority_has_taken_over()
     {
         await cluster.WholeAsync(slow: 2);
         await using var load = await PartitionLoad.StartAsync(cluster);

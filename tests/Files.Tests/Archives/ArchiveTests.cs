@@ -72,7 +72,7 @@ public sealed class ArchiveTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Import_refuses_an_invalid_entry_and_a_create_entry_that_does_not_match_the_object_id()
+    public async Task Archive_import_refuses_an_invalid_entry_and_a_first_entry_that_does_not_match_the_object_id()
     {
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "x" }, forOriginals: false), Position.Empty);
         var wrong = Entry.Make(Literal.Map.Of(("action", "explode")), [create.Hash]);
@@ -103,7 +103,7 @@ public sealed class ArchiveTests : Scratch
     [Theory(Timeout = Hang.Test)]
     [InlineData(11_000, 1)]
     [InlineData(40, 1_000_000)]
-    public async Task Import_stops_when_too_many_entries_wait_for_a_missing_predecessor(int count, int size)
+    public async Task Archive_import_stops_when_too_many_entries_wait_for_a_missing_predecessor(int count, int size)
     {
         var create = Entry.Make(SetPayloads.Create(new SetOptions { Seed = "x" }, forOriginals: false), Position.Empty);
         var waiting = Enumerable.Range(0, count).Select(i => Entry.Make(SetPayloads.Add($"{i}{new string('x', size)}"), [ContentHash.Of("nowhere"u8)]));

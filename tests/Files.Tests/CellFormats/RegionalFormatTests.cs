@@ -168,7 +168,7 @@ public sealed class RegionalFormatTests : Scratch
 
     [Theory]
     [MemberData(nameof(Rows))]
-    public void Regional_numbers_and_dates_are_parsed_or_kept_as_text_or_refused_as_ambiguous(string where)
+    public void Imported_regional_numbers_and_dates_are_parsed_or_kept_as_text_or_refused_as_ambiguous(string where)
     {
         var row = Table.Single(row => row.Where == where);
         var file = Reading.Reads.File(row.File);

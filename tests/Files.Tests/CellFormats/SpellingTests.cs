@@ -35,7 +35,7 @@ public sealed class SpellingTests
     [InlineData("-", null, null)]
     [InlineData("--5", null, null)]
     [InlineData("", null, null)]
-    public void A_number_is_parsed_according_to_the_given_decimal_mark(string text, double? withPoint, double? withComma)
+    public void An_imported_number_is_parsed_according_to_the_given_decimal_mark(string text, double? withPoint, double? withComma)
     {
         Assert.Equal(withPoint, NumberSpelling.TryRead(text, '.', out double point) ? point : null);
         Assert.Equal(withComma, NumberSpelling.TryRead(text, ',', out double comma) ? comma : null);
@@ -84,7 +84,7 @@ public sealed class SpellingTests
     [InlineData("1.2.3.4", null, null)]
     [InlineData("12 Main Street", null, null)]
     [InlineData("２０24-12-31", "2024-12-31", "2024-12-31")]
-    public void A_date_is_parsed_according_to_the_given_order_of_day_and_month(string text, string? dayFirst, string? monthFirst)
+    public void An_imported_date_is_parsed_according_to_the_given_order_of_day_and_month(string text, string? dayFirst, string? monthFirst)
     {
         Assert.Equal(dayFirst, DateSpelling.Read(text, dayFirst: true));
         Assert.Equal(monthFirst, DateSpelling.Read(text, dayFirst: false));
@@ -141,5 +141,6 @@ public sealed class SpellingTests
     [InlineData("10-20 kg", "10-20 kg")]
     [InlineData("1.2.3.4 €", "1.2.3.4 €")]
     [InlineData("1,,2 \0\ud800", "1,,2 \0\ud800")]
-    public void A_currency_or_unit_is_stripped_only_from_a_valid_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
+    public void On_import_a_currency_or_unit_is_stripped_only_from_a_valid_number(string text, string number) =>
+        Assert.Equal(number, NumberSpelling.WithoutUnit(text));
 }

@@ -23,12 +23,13 @@ public sealed class QuoteTests
     }
 
     [Fact]
-    public void A_missing_quote_that_joins_two_lines_produces_a_warning()
+    public void A_missing_CSV_quote_that_joins_two_lines_produces_a_warning()
     {
         var source = File("id,title\n1,Nail\n2,\"Vinyl\n3,\"Glue\"\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.StartsWith("line 3 has text behind a closing quote", Assert.Single(source.Notes), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_quote_that_is_never_closed_is_refused() => Assert.Equal("line 2 has a quote that is never closed", Refused(File("id,a\n1,\"x\n2,y\n")).Cause);
+    public void A_CSV_quote_that_is_never_closed_is_refused() =>
+        Assert.Equal("line 2 has a quote that is never closed", Refused(File("id,a\n1,\"x\n2,y\n")).Cause);
 }

@@ -6,7 +6,7 @@ namespace Hhs.Files.Tests.Reading;
 public sealed class SeparatorTests
 {
     [Fact]
-    public void A_sep_line_can_declare_any_valid_character_as_the_separator()
+    public void The_sep_line_of_a_CSV_file_can_declare_any_valid_character_as_the_separator()
     {
         for (char mark = '\0'; mark < 0x100; mark++)
         {
@@ -18,7 +18,7 @@ public sealed class SeparatorTests
     }
 
     [Fact]
-    public void An_invalid_Separator_option_is_refused()
+    public void CSV_import_refuses_an_invalid_Separator_option()
     {
         for (char mark = '\0'; mark < 0x100; mark++)
         {
@@ -32,7 +32,7 @@ public sealed class SeparatorTests
     [InlineData(';', "milk; eggs", "paint; brushes", "nails; glue")]
     [InlineData(',', "call the bank", "milk, eggs, salt", "paint, brushes, tape", "nails, glue, wood")]
     [InlineData('|', "a|b", "call the bank", "c|d", "e|f")]
-    public void A_single_column_containing_separators_needs_the_Header_option_and_then_loses_no_line(char mark, params string[] lines)
+    public void A_single_CSV_column_containing_separators_needs_the_Header_option_and_then_loses_no_line(char mark, params string[] lines)
     {
         string text = $"todo\n{string.Join('\n', lines)}\n";
         var (cause, option) = Refused(File(text));
@@ -47,7 +47,7 @@ public sealed class SeparatorTests
     [InlineData("People\n\nid; name\n1; Ann\n", null, null)]
     [InlineData("People\nid; name\n1; Ann\n", 2, null)]
     [InlineData("People\nid; name\n1; Ann\n", null, ';')]
-    public void A_title_line_above_the_table_is_skipped(string text, int? header, char? separator) =>
+    public void CSV_import_skips_a_title_line_above_the_table(string text, int? header, char? separator) =>
         Assert.Equal([Json(("id", 1), ("name", "Ann"))], Rows(text, new() { Header = header, Separator = separator }));
 
     private static bool CanBe(char mark) => mark is > '\0' and < '\x80' and not ('"' or '\r' or '\n');

@@ -83,7 +83,7 @@ public sealed class TableTests
     [InlineData("1.9", "1.10", "versions")]
     [InlineData("1.5", "1,5", "two decimal marks")]
     [InlineData("yes", "no", "words")]
-    public void A_column_is_read_as_text_if_one_of_its_values_is_not_a_plain_number(string one, string other, string why)
+    public void An_imported_column_is_read_as_text_if_one_of_its_values_is_not_a_plain_number(string one, string other, string why)
     {
         Assert.NotEmpty(why);
         Assert.Equal([Json(("id", 1), ("x", one)), Json(("id", 2), ("x", other))], Rows($"id;x\n1;{one}\n2;{other}\n"));
@@ -102,7 +102,7 @@ public sealed class TableTests
     [InlineData("4711-1-2", "4711-1-3", "articles")]
     [InlineData("Vero", "Vero", "a name that is a word for true")]
     [InlineData("NaN", "null", "words for nothing")]
-    public void A_column_of_codes_stays_text_although_each_code_could_be_parsed_as_a_value(string one, string other, string why)
+    public void An_imported_column_of_codes_stays_text_although_each_code_could_be_parsed_as_a_value(string one, string other, string why)
     {
         Assert.NotEmpty(why);
         Assert.Equal([Json(("id", 1), ("x", one)), Json(("id", 2), ("x", other))], Rows($"id;x\n1;{one}\n2;{other}\n"));
@@ -115,11 +115,12 @@ public sealed class TableTests
     [InlineData("15", "(12)", 15, -12)]
     [InlineData("(1.50)", "(2.50)", -1.5, -2.5)]
     [InlineData("1.234.567.890", "2", 1234567890, 2)]
-    public void A_value_that_could_be_a_code_is_read_as_a_number_if_its_column_is_clearly_numeric(string one, string other, double first, double second) =>
+    public void An_imported_value_that_could_be_a_code_is_read_as_a_number_if_its_column_is_clearly_numeric(
+        string one, string other, double first, double second) =>
         Assert.Equal([Json(("id", 1), ("x", first)), Json(("id", 2), ("x", second))], Rows($"id;x\n1;{one}\n2;{other}\n"));
 
     [Fact]
-    public void A_value_like_a_version_number_is_a_date_if_the_Dates_option_or_another_row_says_so()
+    public void An_imported_value_that_looks_like_a_version_number_is_a_date_if_the_Dates_option_or_another_row_says_so()
     {
         Assert.Equal(["""{"due":"2010-02-01","id":1}"""], Rows("id,due\n1,1.2.10\n", new() { Dates = DateOrder.DayFirst }));
         Assert.Equal("""{"due":"2010-02-01","id":1}""", Rows("id,due\n1,1.2.10\n2,05.02.10\n")[0]);
@@ -133,14 +134,14 @@ public sealed class TableTests
         Assert.Equal(["""{"id":1,"x":true}""", """{"id":2,"x":false}"""], Rows($"id,x\n1,{yes}\n2,{no}\n"));
 
     [Fact]
-    public void Placeholders_for_missing_values_are_empty_in_a_number_column_and_kept_in_a_text_column()
+    public void Imported_placeholders_for_missing_values_are_empty_in_a_number_column_and_kept_in_a_text_column()
     {
         Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}""", """{"id":3}"""], Rows("id,x\n1,5\n2,n/a\n3,#DIV/0!\n"));
         Assert.Equal(["""{"id":1,"x":"Smith"}""", """{"id":2,"x":"Null"}"""], Rows("id,x\n1,Smith\n2,Null\n"));
     }
 
     [Fact]
-    public void A_line_with_too_many_values_is_skipped_with_the_reason()
+    public void A_CSV_line_with_too_many_values_is_skipped_with_the_reason()
     {
         string[] rows = Rows("id,name\n1,Ann\n2,Bob, the builder\n3,\"Cid, the other\"\n");
         Assert.StartsWith("line 3: it has 3 values, and there are 2 columns", rows[1], StringComparison.Ordinal);
@@ -148,14 +149,14 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Quotes_inside_values_and_line_breaks_inside_quotes_are_preserved()
+    public void Quotes_inside_CSV_values_and_line_breaks_inside_quotes_are_preserved()
     {
         string[] rows = Rows("id,size,note\n1,12\" pipe,\"two\nlines\"\n2,5\"\" tube,\"say \"\"hi\"\"\"\n");
         Assert.Equal([Json(("id", 1), ("note", "two\nlines"), ("size", "12\" pipe")), Json(("id", 2), ("note", "say \"hi\""), ("size", "5\"\" tube"))], rows);
     }
 
     [Fact]
-    public void A_row_of_units_and_a_row_of_totals_are_skipped_with_a_note()
+    public void Import_skips_a_row_of_units_and_a_row_of_totals_with_a_note()
     {
         var source = File("id,name,price,kg\n-,-,$,kg\n1,Ann,1.5,2\n2,Bob,2.5,3\nTotal,,4,5\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(2, source.Rows().Count());
@@ -169,11 +170,11 @@ public sealed class TableTests
     [InlineData("Итого:")]
     [InlineData("合計")]
     [InlineData("Toplam")]
-    public void A_row_of_totals_is_recognized_in_Russian_Japanese_and_Turkish(string word) =>
+    public void Import_recognizes_a_row_of_totals_in_Russian_Japanese_and_Turkish(string word) =>
         Assert.Equal(2, Rows($"id,name,price\n1,Ann,1.5\n2,Bob,2.5\n{word},,4\n").Length);
 
     [Fact]
-    public void A_decimal_mark_guessed_from_times_gives_a_note_and_one_guessed_from_versions_is_refused()
+    public void Import_notes_a_decimal_mark_guessed_from_clock_times_and_refuses_one_guessed_from_version_numbers()
     {
         var source = File("id;start;sum\n1;8.30;1.234\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["'sum' is read with a decimal point: 1.234 in line 2 is taken for 1.234"], source.Notes);
@@ -201,7 +202,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void A_column_of_only_short_dates_gives_a_note_and_is_parsed_with_the_Dates_option()
+    public void An_imported_column_of_only_short_dates_gives_a_note_and_is_parsed_with_the_Dates_option()
     {
         const string Payments = "id;date\n1;30.11.26\n2;28.11.26\n";
         Assert.EndsWith("can be a code, unless you specify the order of day and month", File(Payments).Scan(new(), valueName: null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
@@ -209,7 +210,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void The_Number_option_parses_amounts_with_currency_symbols()
+    public void The_Number_import_option_parses_amounts_with_currency_symbols()
     {
         const string Prices = "id,price\n1,$4.50\n2,\"$1,299.00\"\n3,-$3\n4,($2)\n5,free\n6,\n7,8\n";
         Assert.Contains("\"price\":\"$4.50\"", Rows(Prices)[0], StringComparison.Ordinal);
@@ -233,14 +234,14 @@ public sealed class TableTests
     [InlineData("3-4 €", "3-4 €")]
     [InlineData("5 m2", "5 m2")]
     [InlineData("none", "none")]
-    public void A_currency_or_unit_before_or_after_a_number_is_stripped(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
+    public void Import_strips_a_currency_or_unit_before_or_after_a_number(string text, string number) => Assert.Equal(number, NumberSpelling.WithoutUnit(text));
 
     [Fact]
-    public void A_file_with_only_a_header_gives_a_note() =>
+    public void Importing_a_CSV_file_with_only_a_header_row_gives_a_note() =>
         Assert.Equal(["no row is below the columns' names in line 1"], File("id,name\n").Scan(new(), valueName: null, CancellationToken.None).Notes);
 
     [Fact]
-    public void Unnamed_and_duplicate_columns_get_unique_names()
+    public void Unnamed_and_duplicate_CSV_columns_get_unique_names()
     {
         var source = File(",name,name\n0,Ann,Lee\n").Scan(new(), valueName: null, CancellationToken.None);
         Assert.Equal(["A", "name", "name 2"], source.Columns.Select(c => c.Name));
@@ -248,7 +249,7 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void A_single_column_gives_plain_values_and_needs_a_known_header_or_the_Header_option()
+    public void A_single_CSV_column_gives_plain_values_and_needs_a_known_header_or_the_Header_option()
     {
         Assert.Equal(["\"milk\"", "\"bread, sliced\""], Rows("element\nmilk\nbread, sliced\n", valueName: "element"));
         Assert.Equal(nameof(ImportOptions.Header), Refused(File("milk\nbread\n"), valueName: "element").Option);

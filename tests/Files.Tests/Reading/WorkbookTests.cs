@@ -104,7 +104,7 @@ public sealed class WorkbookTests
         Assert.Equal([Json(("id", 1), ("x", text))], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, new Workbook.Shown(text, "d/m/yyyy")]])).ToBytes(), "a.xlsx")));
 
     [Fact]
-    public void A_formula_that_was_never_calculated_is_refused_with_its_position()
+    public void An_Excel_formula_that_was_never_calculated_is_refused_with_its_position()
     {
         object?[][] Bill(string? result) => [["id", "price", "sum"], [1, 3, new Workbook.Formula("6")], [2, 4, new Workbook.Formula(result)]];
         Assert.StartsWith("line 3, column C has a formula", Refused(File(new Workbook(("A", IsHidden: false, Bill(null))).ToBytes(), "a.xlsx")).Cause, StringComparison.Ordinal);
@@ -114,7 +114,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void Merged_cells_repeat_their_value_in_each_row()
+    public void Merged_Excel_cells_repeat_their_value_in_each_row()
     {
         object?[][] rows = [["team", "name", "address", null], [null, null, "street", "city"], ["red", "Ann", "Main St", "Rome"], [null, "Bob", "High St", "Oslo"], ["blue", "Cid", "Low St", "Bonn"]];
         Assert.Equal(["""{"city":"Rome","name":"Ann","street":"Main St","team":"red"}""", """{"city":"Oslo","name":"Bob","street":"High St","team":"red"}""", """{"city":"Bonn","name":"Cid","street":"Low St","team":"blue"}"""],
@@ -133,7 +133,7 @@ public sealed class WorkbookTests
     }
 
     [Fact]
-    public void A_cell_with_a_formula_error_is_imported_as_empty() =>
+    public void An_Excel_cell_with_a_formula_error_is_imported_as_empty() =>
         Assert.Equal(["""{"id":1,"x":5}""", """{"id":2}"""], Rows(File(new Workbook(("A", IsHidden: false, [["id", "x"], [1, 5], [2, new Workbook.Error()]])).ToBytes(), "a.xlsx")));
 
     [Theory]

@@ -26,7 +26,7 @@ public sealed class ColumnNameTests : Scratch
 
     [Theory(Timeout = Hang.Test)]
     [MemberData(nameof(Similar))]
-    public async Task A_new_column_does_not_overwrite_a_property_with_a_similar_name(string one, string other)
+    public async Task A_newly_imported_column_does_not_overwrite_a_property_with_a_similar_name(string one, string other)
     {
         var map = await Node.MapAsync<Dictionary<string, int>>("members");
         await map.ImportAsync(Write("a.csv", $"key,{one}\nann,1\n"));
@@ -39,7 +39,7 @@ public sealed class ColumnNameTests : Scratch
     [InlineData("Paid?", "paid")]
     [InlineData("First name", "FirstName")]
     [InlineData("ЦЕНА", "Цена")]
-    public async Task A_column_matches_a_property_despite_differences_in_case_spaces_and_punctuation(string column, string property)
+    public async Task An_imported_column_matches_a_property_despite_differences_in_case_spaces_and_punctuation(string column, string property)
     {
         var map = await Node.MapAsync<Dictionary<string, int>>("members");
         await map.PutAsync("ann", new() { [property] = 1 });
@@ -48,7 +48,7 @@ public sealed class ColumnNameTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_column_is_merged_into_a_similarly_named_property_only_if_their_values_match()
+    public async Task An_imported_column_is_merged_into_a_similarly_named_property_only_if_their_values_match()
     {
         var map = await Node.MapAsync<Dictionary<string, int>>("stock");
         await map.PutAsync("jam", new() { ["Price"] = 3 });
@@ -61,7 +61,7 @@ public sealed class ColumnNameTests : Scratch
     internal sealed record Share(int Change, int Price);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_column_name_with_a_symbol_maps_to_a_class_property_if_no_column_matches_exactly()
+    public async Task An_imported_column_name_with_a_symbol_maps_to_a_class_property_if_no_column_matches_exactly()
     {
         string file = Write("a.csv", "key,Change,Change %,Price €\nacme,1,2,3\n");
         var (map, log) = (await Node.MapAsync<Share>("shares"), await Node.LogAsync<Share>("days"));
@@ -71,7 +71,7 @@ public sealed class ColumnNameTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_columns_that_map_to_the_same_property_are_refused()
+    public async Task Two_imported_columns_that_map_to_the_same_property_are_refused()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         var refused = await Assert.ThrowsAsync<ImportException>(() => map.Object.ImportAsync(Write("a.csv", "key,in/out,in-out\na,1,2\n")));

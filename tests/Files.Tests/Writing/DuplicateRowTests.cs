@@ -41,7 +41,7 @@ public sealed class DuplicateRowTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_log_gets_only_the_additional_copies_of_a_repeated_row()
+    public async Task Importing_overlapping_files_into_a_log_adds_only_the_additional_copies_of_a_repeated_row()
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         await ImportAsync(log.Object, January);
@@ -85,7 +85,7 @@ public sealed class DuplicateRowTests : Scratch
     [InlineData("-1.5k", "-1.5", true)]
     [InlineData("\"=\"\"007\"\"\"", "\"=\\\"007\\\"\"", false)]
     [InlineData("\"The \\\"blue\\\" house\"", "\"The \\\\blue\\\\\\\" house\\\"\"", false)]
-    public async Task A_row_that_an_earlier_release_misread_is_not_added_again(string cell, string stored, bool isAmount)
+    public async Task An_imported_row_that_an_earlier_release_misread_is_not_added_again(string cell, string stored, bool isAmount)
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         await log.Object.ImportAsync(Write("old.json", $$"""[{"a":"x","b":{{stored}}}]"""), new() { Name = "bank" });
@@ -97,7 +97,7 @@ public sealed class DuplicateRowTests : Scratch
     [InlineData("–£5", 0)]
     [InlineData("5 €-", 0)]
     [InlineData("-£5", 1)]
-    public async Task A_row_whose_minus_sign_an_earlier_release_missed_is_reported_and_not_added_again(string cell, int added)
+    public async Task An_imported_row_whose_minus_sign_an_earlier_release_missed_is_reported_and_not_added_again(string cell, int added)
     {
         foreach (var target in (ObjectHandle[])[(await Node.Objects.CreateAsync<LogHandle>()).Object, (await Node.Objects.CreateAsync<SetHandle>()).Object])
         {

@@ -9,7 +9,7 @@ public sealed class ImportTests : Scratch
     internal sealed record Person(string Name, int Age, DateOnly Born, decimal? Fee);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_typed_map_items_and_a_second_import_changes_nothing()
+    public async Task Imported_rows_become_typed_map_items_and_a_second_import_changes_nothing()
     {
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
@@ -26,7 +26,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_with_the_key_of_a_removed_item_does_not_inherit_its_old_properties()
+    public async Task An_imported_row_with_the_key_of_a_removed_item_does_not_inherit_its_old_properties()
     {
         var people = await Node.MapAsync<Person>("people");
         await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
@@ -36,7 +36,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_that_does_not_match_the_item_type_is_skipped_and_reported()
+    public async Task An_imported_row_that_does_not_match_the_item_type_is_skipped_and_reported()
     {
         var people = await Node.MapAsync<Person>("people");
         var report = await people.ImportAsync(Write("a.csv", "id,name,age\nann,Ann,36\nbob,Bob,old\ncid,Cid,\n"));
@@ -48,7 +48,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_become_typed_log_records()
+    public async Task Imported_rows_become_typed_log_records()
     {
         var people = await Node.LogAsync<Person>("guests");
         string file = Write("a.csv", "Name;AGE;born;fee\nAnn;36;1.2.1989;2,5\nBob;old;;\n");
@@ -60,7 +60,7 @@ public sealed class ImportTests : Scratch
     internal sealed record Customer(string Phone, decimal? Balance, bool IsMember, DateOnly? Since);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Cells_are_converted_to_the_types_of_their_properties()
+    public async Task Imported_cells_are_converted_to_the_types_of_their_properties()
     {
         var customers = await Node.MapAsync<Customer>("customers");
         var report = await customers.ImportAsync(Write("a.csv", "id;phone;balance;is member;since\nann;123456;1.234,5;1;31.12.2020\nbob;030 12;0,10;0;\ncid;;much;0;\ndan;1;;WAHR;soon\neve;;-3;;\n"));
@@ -76,7 +76,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_empty_cell_removes_a_property_and_a_missing_column_keeps_it()
+    public async Task On_import_an_empty_cell_removes_a_property_and_a_missing_column_keeps_it()
     {
         var notes = await Node.MapAsync<Dictionary<string, object?>>("notes");
         await notes.ImportAsync(Write("a.csv", "key,x,y\n1,one,two\n"));
@@ -98,7 +98,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_row_with_200_columns_becomes_an_item_with_200_properties()
+    public async Task An_imported_row_with_200_columns_becomes_an_item_with_200_properties()
     {
         var map = await Node.Objects.CreateAsync<RecordHandle>();
         string file = Write("wide.csv", $"key,{string.Join(',', Enumerable.Range(0, 200).Select(i => $"q{i}"))}\na,{string.Join(',', Enumerable.Range(0, 200))}\nb,{string.Join(',', Enumerable.Range(0, 200))}\n");
@@ -211,7 +211,7 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_dry_run_reports_the_result_and_writes_nothing()
+    public async Task A_dry_run_of_an_import_reports_the_result_and_writes_nothing()
     {
         var log = await Node.Objects.CreateAsync<LogHandle>();
         var report = await log.Object.ImportAsync(Write("a.csv", "a,b\n1,x\n2,y\n"), new() { DryRun = true });

@@ -195,7 +195,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_space_is_deleted_a_rejected_transaction_is_listed_without_its_preconditions()
+    public async Task After_the_server_deletes_a_transaction_space_a_rejected_transaction_is_listed_without_its_preconditions()
     {
         await using var server = await Shops.StartAsync();
         await server.Shop().RestockAsync(10);

@@ -121,7 +121,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_refuses_to_forget_its_history_and_is_empty_after_a_deletion()
+    public async Task A_transaction_space_refuses_ForgetHistoryAsync_and_is_empty_after_a_deletion()
     {
         await using var server = await Shops.StartAsync();
         var shops = server.Services.GetRequiredService<IReplicatedSpaces<Shop>>();
@@ -155,7 +155,7 @@ public sealed class ServerErasureTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_up_to_date_feed_continues_after_history_is_forgotten_and_gets_a_reset_after_a_deletion()
+    public async Task An_up_to_date_change_feed_continues_after_ForgetHistoryAsync_and_gets_a_reset_when_the_collection_is_deleted()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync("x", new("first"));
@@ -173,7 +173,7 @@ public sealed class ServerErasureTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false, false), InlineData(false, true), InlineData(true, true)]
-    public async Task A_feed_that_was_behind_at_an_erasure_gets_a_reset_that_reports_missed_changes(bool deletes, bool hasCursor)
+    public async Task A_change_feed_that_was_behind_when_data_was_erased_gets_a_reset_that_reports_missed_changes(bool deletes, bool hasCursor)
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync("x", new("first"));

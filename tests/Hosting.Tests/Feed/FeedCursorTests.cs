@@ -20,7 +20,7 @@ public sealed class FeedCursorTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1_200, 1), InlineData(60, 40_000)]
-    public async Task The_feed_delivers_many_or_large_items_once_each_in_batches_of_bounded_size(int count, int length)
+    public async Task The_change_feed_delivers_many_or_large_items_once_each_in_batches_of_bounded_size(int count, int length)
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync(Enumerable.Range(0, count).ToDictionary(i => $"{i}", _ => new Card(new('x', length))));
@@ -31,7 +31,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_long_history_of_one_collection_does_not_delay_the_feed_of_another()
+    public async Task A_long_history_of_one_collection_does_not_delay_the_change_feed_of_another()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].PutAsync(Enumerable.Range(0, 600).ToDictionary(i => $"{i}", _ => new Card("x")));
@@ -42,14 +42,14 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public Task A_restarted_feed_reads_only_the_collections_that_have_changed() => RestartAsync(collections: 10);
+    public Task A_restarted_change_feed_reads_only_the_collections_that_have_changed() => RestartAsync(collections: 10);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task A_feed_covers_thousands_of_new_collections() => RestartAsync(collections: 3_000);
+    public Task A_change_feed_covers_thousands_of_new_collections() => RestartAsync(collections: 3_000);
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(0), InlineData(1), InlineData(2)]
-    public async Task After_a_backup_is_restored_the_feed_resets_the_collection_however_many_new_writes_it_has(int writesAfterRestore)
+    public async Task After_a_server_backup_is_restored_the_change_feed_resets_a_collection_however_many_new_writes_it_has(int writesAfterRestore)
     {
         await using (var first = await StartAsync(_folder)) await first.Boards["a"].PutAsync("kept", new("kept"));
         BackUp();
@@ -71,7 +71,7 @@ public sealed class FeedCursorTests : IDisposable
     // The restored server has forgotten that Eve was removed, and stores her write. Then Ann brings the revocation back.
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    public async Task The_feed_reports_a_reverting_change_when_a_revocation_cancels_a_write_that_it_has_reported(bool isLog)
+    public async Task The_change_feed_reports_a_reverting_change_when_a_revocation_cancels_a_write_that_it_has_reported(bool isLog)
     {
         using MemoryJournal ofAnn = new(), ofEve = new();
         await using (var first = await StartAsync(_folder, isLog)) await WriteAsync(first, "eve", ofEve, "early");
@@ -100,7 +100,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_damaged_cursor_is_refused_and_the_cursor_of_another_collection_causes_a_reset()
+    public async Task The_change_feed_refuses_a_damaged_cursor_and_resets_a_collection_given_the_cursor_of_another()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Boards["a"].AddAsync(new("x"));
@@ -120,7 +120,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_unreadable_collection_is_logged_and_the_feed_continues_with_the_others()
+    public async Task An_unreadable_collection_is_logged_and_the_change_feed_continues_with_the_others()
     {
         await using var server = await new TeamServer().StartAsync();
         await server.Node.TextAsync("boards/a");
@@ -131,7 +131,7 @@ public sealed class FeedCursorTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_waiting_feed_throws_when_it_is_cancelled_and_ends_when_the_host_stops()
+    public async Task A_waiting_change_feed_throws_when_it_is_cancelled_and_ends_when_the_host_stops()
     {
         using var cancel = new CancellationTokenSource();
         var server = await new TeamServer().StartAsync();

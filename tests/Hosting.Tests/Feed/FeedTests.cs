@@ -17,7 +17,7 @@ public sealed class FeedTests
     private IEnumerable<string> Lines => _copy.Changes.Select(change => $"{change.UserId}: {change.Before?.Title} > {change.After?.Title}");
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_feed_reports_each_offline_write_in_order_with_its_user_and_time()
+    public async Task The_change_feed_reports_each_offline_write_in_order_with_its_user_and_time()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -38,7 +38,7 @@ public sealed class FeedTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_feed_omits_a_write_that_was_made_after_the_user_lost_write_access()
+    public async Task The_change_feed_omits_a_write_that_was_made_after_the_user_lost_write_access()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var eve = await UserDevice.LogInAsync(server, "eve");
@@ -56,7 +56,7 @@ public sealed class FeedTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_feed_omits_a_refused_write_and_reports_each_replayed_write_once()
+    public async Task The_change_feed_omits_a_refused_write_and_reports_each_replayed_write_once()
     {
         await using var server = await new TeamServer
         {
@@ -73,7 +73,7 @@ public sealed class FeedTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_that_does_not_fit_the_class_counts_as_removed_until_it_is_repaired()
+    public async Task The_change_feed_reports_an_item_that_does_not_fit_its_class_as_removed_until_it_is_repaired()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -89,7 +89,7 @@ public sealed class FeedTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_feed_of_a_list_reports_one_change_for_each_insert_move_and_removal()
+    public async Task The_change_feed_of_a_list_reports_one_change_for_each_insert_move_and_removal()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLists<Card>("boards") }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -105,7 +105,7 @@ public sealed class FeedTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_feed_of_a_log_reports_each_item_with_its_id_and_user()
+    public async Task The_change_feed_of_a_log_reports_each_item_with_its_id_and_user()
     {
         await using var server = await new TeamServer { Collections = hhs => hhs.AddLogs<int>("boards") }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
@@ -119,7 +119,7 @@ public sealed class FeedTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public async Task The_feed_of_concurrent_writes_adds_up_to_the_servers_items_and_is_the_same_after_a_restart(int seed)
+    public async Task The_change_feed_of_concurrent_writes_adds_up_to_the_servers_items_and_is_the_same_after_a_restart(int seed)
     {
         using var folder = new DataFolder();
         var (random, live, later, last) = (new Random(seed), new FeedCopy<Part>(), new FeedCopy<Part>(), new Part("last", "", 0));

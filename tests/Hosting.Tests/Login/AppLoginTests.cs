@@ -45,7 +45,7 @@ public sealed partial class AppLoginTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wrong_token_team_collection_type_or_user_each_gives_an_error_with_its_reason()
+    public async Task An_app_gets_an_explanatory_error_for_a_wrong_token_another_teams_collection_a_wrong_type_or_a_changed_user()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var app = Start(server);

@@ -8,7 +8,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class AppVersionTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_old_app_adds_and_replaces_items_after_a_compatible_change()
+    public async Task An_old_app_version_still_adds_and_replaces_items_after_a_compatible_change_to_the_servers_item_class()
     {
         await using var server = await StartAsync<Job>();
         var saved = JobsOf<Job>(server)["a"];
@@ -54,7 +54,7 @@ public sealed class AppVersionTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_backfill_merges_with_an_offline_edit_and_brings_back_an_item_that_was_removed_offline()
+    public async Task A_server_backfill_of_a_new_property_merges_with_an_offline_edit_and_brings_back_an_item_removed_offline()
     {
         await using var server = await StartAsync<Job>();
         var saved = JobsOf<Job>(server)["a"];

@@ -16,7 +16,7 @@ public sealed class CopyPhaseTests
     [InlineData("Erased", "Adopt: Active, BeginMove: Refilling, Remove: Removed")]
     [InlineData("Refilling", "BeginMove: Refilling, CancelMove: Erased, FinishMove: Active")]
     [InlineData("Removed", "")]
-    public void Each_phase_allows_only_its_own_transitions(string name, string transitions)
+    public void Each_lifecycle_phase_of_a_devices_copy_of_a_server_collection_allows_only_its_own_transitions(string name, string transitions)
     {
         var phase = Enum.Parse<CopyPhase>(name);
         var allowed = Enum.GetValues<CopyEvent>().Where(change => Record.Exception(() => phase.After(change)) is not UnreachableException);
@@ -25,7 +25,7 @@ public sealed class CopyPhaseTests
 
     [Theory]
     [InlineData(false, false, "Active"), InlineData(false, true, "Moving"), InlineData(true, false, "Erased"), InlineData(true, true, "Refilling")]
-    public void A_stored_copy_resumes_in_its_phase(bool isGone, bool hasIncoming, string phase)
+    public void A_devices_stored_copy_of_a_server_collection_resumes_in_the_lifecycle_phase_in_which_it_was_stored(bool isGone, bool hasIncoming, string phase)
     {
         var stored = new StoredCollection(default, "map", Access.Write, KeyCount: 1, DismissedUpTo: 0, Position.Empty)
         {
@@ -36,7 +36,7 @@ public sealed class CopyPhaseTests
 
     [Theory]
     [InlineData(0, 1), InlineData(3, 3)]
-    public void After_a_replay_apps_see_at_least_one_unsaved_write(int counted, int reported)
+    public void The_sync_state_shows_at_least_one_unsaved_write_after_writes_are_reapplied_for_the_server(int counted, int reported)
     {
         var published = new PublishedState();
         published.TryFinishRefresh(published.BeginRefresh(), new(Access.Write, counted), isCurrent: true);
@@ -46,7 +46,7 @@ public sealed class CopyPhaseTests
     }
 
     [Fact]
-    public void A_refresh_from_an_earlier_connection_is_not_published()
+    public void A_sync_state_computed_for_an_earlier_connection_is_not_published_to_the_app()
     {
         var published = new PublishedState();
         int refresh = published.BeginRefresh();

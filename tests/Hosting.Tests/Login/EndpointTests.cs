@@ -15,7 +15,7 @@ public sealed class EndpointTests
     private const string OtherSite = "http://localhost:1";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_WebSocket_needs_a_login_and_a_cross_origin_one_also_needs_a_token_and_a_pass_issued_for_that_token()
+    public async Task The_sync_WebSocket_needs_a_login_and_from_another_origin_also_a_bearer_token_and_a_pass_issued_for_that_token()
     {
         await using var server = await new TeamServer().StartAsync();
         string token = TeamServer.TokenOf("ann"), cookie = await server.LogInAsync("ann"), own = server.Address.GetLeftPart(UriPartial.Authority);

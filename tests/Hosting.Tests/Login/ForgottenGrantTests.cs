@@ -71,7 +71,7 @@ public sealed class ForgottenGrantTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_family_that_the_app_no_longer_registers_does_not_prevent_signing_out()
+    public async Task Collections_that_the_server_no_longer_registers_do_not_prevent_a_device_from_signing_out()
     {
         await SaveAfterBackupAsync();
         await using var server = await new TeamServer { Collections = hhs => hhs.AddMaps<Card>("others") }.StartAsync(_folder);
@@ -81,7 +81,7 @@ public sealed class ForgottenGrantTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Claiming_a_grant_does_not_reveal_whether_a_collection_exists()
+    public async Task A_device_that_claims_to_have_had_access_cannot_learn_whether_a_collection_exists()
     {
         await using var server = await new TeamServer().StartAsync();
         await using var bob = await ScriptedDevice.ConnectAsync(server, "bob");

@@ -89,7 +89,7 @@ public sealed class HandoverTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_kept_collection_closes_after_its_last_photo_has_arrived()
+    public async Task A_collection_no_longer_assigned_to_a_user_is_closed_on_the_device_after_its_last_photo_reaches_the_server()
     {
         bool isAnns = true;
         await using var server = await new TeamServer

@@ -31,7 +31,7 @@ public sealed class KeepCallbackTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_list_of_kept_collections_is_sent_only_when_it_changes_and_grants_no_access()
+    public async Task The_list_of_collections_that_a_device_should_keep_offline_is_sent_only_when_it_changes_and_grants_no_access()
     {
         string[] keys = ["a", "b"];
         await using var server = await Keeping(() => keys).StartAsync(options => options.CreatedMax = 0);

@@ -52,7 +52,7 @@ public sealed class LostRightTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task RejectedWrites_lists_both_a_write_refused_by_the_check_and_a_write_made_after_access_was_lost()
+    public async Task RejectedWrites_lists_both_a_write_refused_by_the_server_check_and_a_write_made_after_access_was_lost()
     {
         await using var server = await PartsServer.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

@@ -8,7 +8,7 @@ public sealed class OpenRaceTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(BeforeLookup), InlineData(AfterLookup)]
-    public async Task A_deletion_during_an_open_erases_the_devices_copy_and_leaves_no_stored_right(int call)
+    public async Task Deleting_a_collection_while_a_device_opens_it_tells_the_device_to_erase_its_copy_and_stores_no_access_right(int call)
     {
         await using var server = await new TeamServer().StartAsync();
         await using var tablet = await ConnectSecondDeviceAsync(server, call, () => server.Boards.DeleteAsync("a"));
@@ -21,7 +21,7 @@ public sealed class OpenRaceTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(BeforeLookup), InlineData(AfterLookup)]
-    public async Task If_history_is_forgotten_during_an_open_the_device_gets_the_new_generation_of_the_collection(int call)
+    public async Task If_the_server_forgets_a_collections_history_while_a_device_opens_it_the_device_gets_the_replacement_collection(int call)
     {
         await using var server = await new TeamServer().StartAsync();
         await using var tablet = await ConnectSecondDeviceAsync(server, call, () => server.Boards.ForgetHistoryAsync("a"));

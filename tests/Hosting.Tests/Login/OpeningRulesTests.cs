@@ -15,7 +15,8 @@ public sealed class OpeningRulesTests
     [InlineData(2, true, 0, Deleted, nameof(SyncObstacle.None))]
     [InlineData(2, false, 5, Original, nameof(SyncObstacle.CopyAhead))]
     [InlineData(2, false, 5, Deleted, nameof(SyncObstacle.CopyAhead))]
-    public void An_outdated_device_and_a_copy_ahead_of_the_server_cannot_sync(int deviceVersion, bool isChecked, int? copy, string state, string obstacle) =>
+    public void An_outdated_app_and_a_device_whose_collection_is_newer_than_the_servers_cannot_sync_it(
+        int deviceVersion, bool isChecked, int? copy, string state, string obstacle) =>
         Assert.Equal(obstacle, $"{OpeningRules.FindObstacle(deviceVersion, isChecked, copy, StateOf(state))}");
 
     [Theory]
@@ -29,7 +30,8 @@ public sealed class OpeningRulesTests
     [InlineData(Access.Write, false, 0, Forgotten, nameof(EraseReason.None))]
     [InlineData(Access.Write, false, 0, Reused, nameof(EraseReason.Deleted))]
     [InlineData(Access.Write, false, 5, Reused, nameof(EraseReason.None))]
-    public void A_copy_is_erased_after_a_deletion_or_when_the_app_wipes_on_lost_access(Access allowed, bool wipes, int? copy, string state, string reason) =>
+    public void A_device_must_erase_a_collection_that_the_server_deleted_or_that_it_lost_access_to_with_WipeOnLostAccess(
+        Access allowed, bool wipes, int? copy, string state, string reason) =>
         Assert.Equal(reason, $"{OpeningRules.FindEraseReason(allowed, wipes, copy, StateOf(state))}");
 
     [Theory]
@@ -41,7 +43,8 @@ public sealed class OpeningRulesTests
     [InlineData(Access.None, Original, Forgetting, false)]
     [InlineData(Access.None, Original, Forgotten, false)]
     [InlineData(Access.None, Original, Deleted, true)]
-    public void A_user_without_access_hears_of_a_deletion_but_not_of_a_move(Access allowed, string answered, string current, bool isOutdated) =>
+    public void A_user_without_access_is_told_when_a_collection_is_deleted_but_not_when_its_history_is_forgotten(
+        Access allowed, string answered, string current, bool isOutdated) =>
         Assert.Equal(isOutdated, OpeningRules.IsOutdated(allowed, copyGeneration: 0, StateOf(answered), StateOf(current)));
 
     private static NameGeneration StateOf(string state) => state switch

@@ -52,7 +52,7 @@ public sealed class PageQueryTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("query"), InlineData("familyQuery")]
-    public async Task A_live_query_is_corrected_when_the_schema_arrives(string listener)
+    public async Task A_live_query_in_a_page_is_reordered_when_the_item_schema_arrives_from_the_server(string listener)
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Order>("orders").Keep(() => (string[])["a"]));
         await using var page = await VisitAsync(server, new MemoryJournal(), message => message is LoginMessage.Schema ? null : message);
@@ -109,7 +109,7 @@ public sealed class PageQueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_schema_is_sent_once_for_a_family_and_only_with_access()
+    public async Task The_item_schema_is_sent_to_a_page_once_for_all_collections_under_one_prefix_and_only_with_access()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Order>("orders").AddMaps<Part>("parts"));
         server.Rights[("ann", "orders/b")] = Access.Read;
@@ -121,7 +121,7 @@ public sealed class PageQueryTests
     }
 
     [Fact]
-    public void A_property_that_exceeds_the_size_limit_is_left_out_of_the_schema() =>
+    public void A_property_that_exceeds_the_size_limit_is_left_out_of_the_item_schema_for_page_queries() =>
         Assert.Equal("""[{"Price":{"default":0,"kind":"number"}}]""", ItemSchemaWriter.Write<Leaflet>(() => null));
 
     [Fact(Timeout = Hang.Test)]

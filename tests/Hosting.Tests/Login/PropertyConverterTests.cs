@@ -10,13 +10,13 @@ public sealed partial class PropertyConverterTests
 {
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void The_schema_describes_a_class_whose_converters_call_the_serializer(bool isGenerated) => Assert.Equal(
+    public void The_item_schema_describes_a_class_whose_JSON_converters_call_the_serializer(bool isGenerated) => Assert.Equal(
         """[{"Count":{"default":1},"Limit":{},"Size":{"default":"Small","kind":{"Large":"1","Small":"0"}}}]""",
         ItemSchemaWriter.Write(() => isGenerated ? BoxJson.Default.Box : null));
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void A_single_value_is_written_by_the_converter_of_its_property(bool isGenerated)
+    public void A_value_for_a_single_item_property_is_serialized_by_the_JSON_converter_of_that_property(bool isGenerated)
     {
         var serializer = new ItemSerializer<Box>(isGenerated ? BoxJson.Default.Box : null);
 

@@ -12,7 +12,7 @@ public sealed class RetiredKeyTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(Cause.TeamSwitch, false), InlineData(Cause.CopySignsOut, false), InlineData(Cause.Eviction, false)]
     [InlineData(Cause.TeamSwitch, true), InlineData(Cause.CopySignsOut, true), InlineData(Cause.Eviction, true)]
-    public async Task An_offline_write_whose_key_was_retired_is_saved_once_under_a_new_key(Cause cause, bool isChecked)
+    public async Task An_offline_write_whose_signing_key_the_server_has_retired_is_saved_once_under_a_new_key(Cause cause, bool isChecked)
     {
         await using var server = await StartAsync(cause, isChecked);
         await using var laptop = await WriteOfflineAsync(server);
@@ -43,7 +43,7 @@ public sealed class RetiredKeyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Losing_access_cancels_a_permission_to_replay_writes_that_the_device_has_not_used_yet()
+    public async Task An_offline_write_is_rejected_if_access_is_lost_before_the_device_has_rewritten_it_under_its_new_signing_key()
     {
         await using var server = await StartAsync(Cause.TeamSwitch, isChecked: false);
         await using var laptop = await WriteOfflineAsync(server);
@@ -88,7 +88,7 @@ public sealed class RetiredKeyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_refresh_that_fails_for_one_collection_still_revokes_the_others()
+    public async Task Refreshing_a_users_access_still_revokes_other_collections_if_the_access_callback_throws_for_one()
     {
         await using var server = await new TeamServer { Rights = { [("ann", "boards/b")] = Access.Write } }.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

@@ -19,7 +19,8 @@ public sealed class RightsRulesTests
     [InlineData(true, true, 2, null, nameof(KeyFate.Replaced))]
     [InlineData(true, false, 1, 2, nameof(KeyFate.Kept))]
     [InlineData(true, false, null, null, nameof(KeyFate.Kept))]
-    public void A_lowered_login_retires_the_keys_of_older_logins_once(bool mayWrite, bool isNewlyLowered, int? issued, int? loweredIssued, string fate) =>
+    public void A_login_with_reduced_access_retires_the_write_keys_of_older_logins_once(
+        bool mayWrite, bool isNewlyLowered, int? issued, int? loweredIssued, string fate) =>
         Assert.Equal(fate, $"{RightsRules.FateOf(mayWrite, isNewlyLowered, At(issued), At(loweredIssued))}");
 
     [Theory]
@@ -29,7 +30,7 @@ public sealed class RightsRulesTests
     [InlineData(Access.None, Access.Write, true)]
     [InlineData(Access.None, Access.Read, true)]
     [InlineData(Access.None, Access.None, false)]
-    public void A_lower_access_is_new_if_it_differs_from_the_recorded_right(Access access, Access recorded, bool isNew)
+    public void Access_counts_as_newly_reduced_only_if_it_differs_from_the_right_recorded_for_the_device(Access access, Access recorded, bool isNew)
     {
         var right = recorded == Access.None ? null : new DeviceRight(KeyOf('a'), "boards/a", default, recorded == Access.Write ? KeyOf('a') : null);
         Assert.Equal(isNew, RightsRules.IsNewlyLowered(access, right));

@@ -16,7 +16,7 @@ public sealed class LostReceiptTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Map), InlineData(Log), InlineData(Shops.Name)]
-    public async Task A_replayed_write_is_dropped_if_a_teammate_brings_the_original_back_to_a_restored_server_first(string name)
+    public async Task A_reapplied_write_counts_once_if_a_teammate_first_brings_its_original_back_to_a_server_restored_from_backup(string name)
     {
         using DataFolder folder = new(), backup = new();
         MemoryFile ofAnn = new(), ofEve = new();

@@ -50,7 +50,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_log_does_not_report_a_replayed_record_again()
+    public async Task A_log_subscriber_is_not_notified_again_of_a_record_that_is_reapplied_after_an_earlier_one_is_refused()
     {
         var log = await _ann.LogAsync<Row>(Log);
         await LeaveAsync(Log);
@@ -85,7 +85,7 @@ public sealed class OpenViewTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_of_a_replayed_item_merges_and_a_form_that_shows_a_refused_value_is_declined()
+    public async Task After_a_refusal_an_item_read_earlier_can_still_be_saved_unless_it_shows_the_refused_value()
     {
         var map = await _ann.MapAsync<Row>(Board);
         await map.PutAsync("old", new("old"));

@@ -49,7 +49,7 @@ public sealed class RefusedWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_replayed_edit_keeps_its_time_and_its_conflict()
+    public async Task An_edit_reapplied_after_the_refusal_of_an_earlier_write_keeps_its_time_and_its_conflict()
     {
         await using var server = await StartAsync();
         await server.Parts().PutAsync("pen", new("pen"));

@@ -102,7 +102,7 @@ public sealed class RestoredDeviceTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Map), InlineData(Log)]
-    public async Task A_second_replay_of_a_saved_write_is_dropped_without_a_report(string name)
+    public async Task A_duplicate_of_a_write_that_was_already_reapplied_and_saved_is_dropped_and_not_reported_as_rejected(string name)
     {
         await using var server = await NewPartsServer().StartAsync();
         await using var ann = await WriteAndBackUpAsync(server);

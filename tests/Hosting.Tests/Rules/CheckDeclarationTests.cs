@@ -11,14 +11,14 @@ public sealed class CheckDeclarationTests
     private readonly HhsBuilder _hhs = new ServiceCollection().AddHhs(_ => { });
 
     [Fact]
-    public void A_check_that_does_not_return_a_string_is_refused_at_registration()
+    public void A_server_check_that_does_not_return_a_string_is_refused_at_registration()
     {
         var failure = Assert.Throws<ArgumentException>(() => _hhs.AddMaps<Card>("boards").Check((Change<Card> change) => Task.FromResult(true)));
         Assert.StartsWith("the check of 'boards' returns Task<Boolean>: it has to return string", failure.Message);
     }
 
     [Fact]
-    public void A_check_that_takes_the_item_type_of_another_collection_is_refused_at_registration()
+    public void A_server_check_that_takes_the_item_type_of_another_collection_is_refused_at_registration()
     {
         var todos = _hhs.AddMaps<Todo>("todos");
         _hhs.AddMaps<Card>("boards");
@@ -27,7 +27,7 @@ public sealed class CheckDeclarationTests
     }
 
     [Fact]
-    public void Calling_Check_after_a_registration_that_cannot_have_a_check_throws()
+    public void Calling_Check_after_a_registration_that_cannot_have_a_server_check_throws()
     {
         var boards = _hhs.AddMaps<Card>("boards");
         HhsBuilder[] others = [_hhs, boards.AddTexts("notes"), boards.AddPrivateMap<Card>("secrets")];
@@ -42,7 +42,7 @@ public sealed class CheckDeclarationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_host_does_not_start_if_a_check_takes_a_service_that_is_not_registered()
+    public async Task A_host_does_not_start_if_a_server_check_takes_a_service_that_is_not_registered()
     {
         var builder = TestHost.Builder();
         builder.Services.AddHhs(_ => { }).AddMaps<Card>("boards").Check((ClaimsPrincipal user, HttpContext http) => "no");

@@ -13,7 +13,7 @@ public sealed class CheckOrderTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_check_that_reads_and_writes_its_own_collection_sees_every_earlier_write_of_a_backlog()
+    public async Task A_server_check_that_reads_and_writes_its_own_collection_sees_every_earlier_write_of_a_backlog()
     {
         var counts = new ConcurrentQueue<int>();
         await using var server = await StartAsync(async Task<string?> (Change<Card> change, IReplicatedMaps<Card> boards) =>

@@ -91,7 +91,7 @@ public sealed class CheckRestoreTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_forged_receipt_does_not_get_a_write_past_the_check()
+    public async Task A_forged_proof_of_earlier_acceptance_does_not_get_a_write_past_the_server_check()
     {
         await using var server = await StartAsync(_folder, "Frozen.");
         await using var ann = await UserDevice.LogInAsync(server, "ann");

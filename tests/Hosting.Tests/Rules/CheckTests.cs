@@ -35,7 +35,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_check_gets_the_claims_of_the_latest_login()
+    public async Task The_server_check_gets_the_claims_of_the_latest_login()
     {
         await using var server = await With((ClaimsPrincipal user) => user.Identity!.Name == "ann/trainee" ? "Trainees only watch." : null)
             .StartAsync(options => options.UserId = _ => "ann");
@@ -50,7 +50,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_check_works_on_a_single_map_and_its_long_reason_is_sent_only_to_the_writer()
+    public async Task A_server_check_works_on_a_standalone_map_and_its_long_refusal_reason_is_sent_only_to_the_writer()
     {
         string reason = new('\u0001', 10_000);
         await using var server = await new TeamServer
@@ -72,7 +72,7 @@ public sealed class CheckTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("throws", "has failed"), InlineData("hangs", "has not returned"), InlineData("blocks", "has not returned")]
-    public async Task While_the_check_throws_or_hangs_the_write_stays_unsaved_with_a_reason_and_other_users_keep_syncing(string fault, string logged)
+    public async Task While_the_server_check_throws_or_hangs_the_write_stays_unsaved_with_a_reason_and_other_users_keep_syncing(string fault, string logged)
     {
         var repaired = new TaskCompletionSource();
         await using var server = await With(async Task<string?> (Change<Card> change) =>
@@ -128,7 +128,7 @@ public sealed class CheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_check_that_is_added_later_keeps_saved_items_and_applies_to_unsaved_writes()
+    public async Task A_server_check_that_is_added_later_keeps_saved_items_and_applies_to_unsaved_writes()
     {
         using var folder = new DataFolder();
         await using var ann = await WriteBeforeTheCheckAsync();

@@ -154,7 +154,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_check_that_keeps_failing_delays_the_other_collections_only_for_a_while()
+    public async Task A_server_check_that_keeps_failing_delays_the_other_collections_only_for_a_while()
     {
         await using var server = await StartAsync();
         await using var ann = await OpenAndLeaveAsync(server);
@@ -194,7 +194,7 @@ public sealed class WriteOrderTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_device_that_never_answers_about_its_held_write_does_not_block_other_devices()
+    public async Task A_device_that_never_answers_the_servers_question_about_its_earlier_writes_does_not_block_other_devices()
     {
         await using var server = await StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");

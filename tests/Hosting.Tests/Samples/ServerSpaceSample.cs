@@ -13,7 +13,7 @@ public sealed class ServerSpaceSample
     public sealed record Shop(CountersMember Stock, MapMember<Order> Orders);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_devices_transactions_on_a_server_space_are_saved_or_rejected_by_the_check_and_local_spaces_still_work()
+    public async Task A_devices_transactions_are_saved_or_rejected_by_the_server_check_and_local_transaction_spaces_still_work()
     {
         using var folder = new DataFolder();
         await using var server = await new TeamServer { Rights = { [("ann", "shops/a")] = Access.Write } }.StartAsync((_, hhs) => Register(hhs));

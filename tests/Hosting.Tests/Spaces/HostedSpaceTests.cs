@@ -7,7 +7,7 @@ namespace Hhs.Hosting.Tests.Spaces;
 public sealed class HostedSpaceTests
 {
     [Fact]
-    public void Registering_one_name_as_both_a_space_and_a_map_is_refused()
+    public void Registering_one_name_as_both_a_transaction_space_and_a_map_is_refused()
     {
         var hhs = new ServiceCollection().AddHhs(_ => { }).AddSpace<Shop>("shop");
         var refused = Assert.Throws<ArgumentException>(() => hhs.AddMap<Todo>("shop"));
@@ -15,7 +15,7 @@ public sealed class HostedSpaceTests
     }
 
     [Fact]
-    public void A_class_that_is_not_a_valid_space_definition_is_refused_at_registration()
+    public void AddSpace_refuses_a_class_that_does_not_define_a_valid_group_of_transactional_collections()
     {
         var hhs = new ServiceCollection().AddHhs(_ => { });
         Assert.StartsWith("Todo.Text is a String: take MapMember<T>", Assert.Throws<ArgumentException>(() => hhs.AddSpace<Todo>("shop")).Message);
@@ -23,7 +23,7 @@ public sealed class HostedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_app_version_adds_its_new_objects_to_a_space_at_startup_and_keeps_the_existing_ones()
+    public async Task A_new_app_version_adds_its_new_collections_to_a_transaction_space_at_startup_and_keeps_the_existing_ones()
     {
         using var data = new DataFolder();
         await RunAsync<Shop>(shops => shops.TransactAsync((shop, tx) => tx.Increment(shop.Stock, "pen", 2).Append(shop.Sales, new("pen", "Cy"))));

@@ -29,10 +29,11 @@ public sealed partial class CheckStressTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public Task Each_write_is_saved_once_or_rejected_once_and_all_copies_agree() => RunAsync(restarts: 1, writes: 2);
+    public Task Under_stress_each_write_is_saved_or_rejected_once_by_the_server_check_and_all_copies_agree() => RunAsync(restarts: 1, writes: 2);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task No_write_is_lost_or_repeated_in_many_restarts() => RunAsync(restarts: Edition.Of(12, inCi: 3), writes: 6);
+    public Task Under_stress_no_write_checked_by_the_server_is_lost_or_repeated_across_many_restarts() =>
+        RunAsync(restarts: Edition.Of(12, inCi: 3), writes: 6);
 
     private async Task RunAsync(int restarts, int writes)
     {

@@ -13,7 +13,7 @@ public abstract partial class ReplicatedTypeContract
     protected abstract Literal.Map NextCondition(ReplicatedObject obj, DagVersion at, Random random);
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_condition_evaluates_to_the_same_result_on_all_replicas(int seed, bool guarded)
+    public void A_transaction_condition_evaluates_to_the_same_result_on_all_replicas(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 53);
@@ -31,7 +31,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void An_operation_falsifies_a_condition_only_if_the_type_reports_that_it_can(int seed, bool guarded)
+    public void A_write_can_make_a_transaction_condition_false_only_if_its_data_type_reports_that_it_can(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 59);
@@ -45,7 +45,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Malformed_conditions_are_refused_and_fuzzed_conditions_never_throw(int seed, bool guarded)
+    public void Malformed_transaction_conditions_are_refused_and_fuzzed_conditions_never_throw(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 61);

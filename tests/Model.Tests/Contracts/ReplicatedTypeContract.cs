@@ -46,7 +46,7 @@ public abstract partial class ReplicatedTypeContract
     protected static TheoryData<int, bool> SeedsOf(params bool[] guarded) => [.. Enumerable.Range(1, 12).SelectMany(seed => guarded.Select(g => (seed, g)))];
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_view_of_fixed_versions_does_not_change_when_more_entries_arrive(int seed, bool guarded)
+    public void The_data_shown_for_a_past_version_does_not_change_when_more_entries_arrive(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 37);
@@ -63,7 +63,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_delta_matches_the_difference_of_two_views_and_nothing_changes_below_its_revision_bound(int seed, bool guarded)
+    public void The_delta_between_two_versions_matches_their_data_and_leaves_history_below_its_revision_bound_unchanged(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 41);
@@ -88,7 +88,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void An_entry_is_valid_both_with_only_its_own_history_and_with_all_other_entries_present(int seed, bool guarded)
+    public void An_entry_is_valid_whether_a_replica_has_only_its_ancestors_or_all_other_entries_too(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 43);
@@ -104,7 +104,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_replica_reopened_from_stored_tags_shows_the_same_data_and_admits_the_same_entries(int seed, bool guarded)
+    public void A_replica_reopened_from_its_stored_index_tags_shows_the_same_data_and_admits_the_same_entries(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 47);
@@ -128,7 +128,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void Equal_operations_on_one_version_become_two_entries_except_in_the_TypeScript_formats(int seed, bool guarded)
+    public void Identical_writes_at_one_version_become_two_history_entries_except_in_the_TypeScript_formats(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 53);

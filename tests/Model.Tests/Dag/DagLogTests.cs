@@ -8,7 +8,7 @@ public class DagLogTests
     private readonly DagLog _log = new();
 
     [Fact]
-    public void An_empty_log_has_the_empty_frontier_and_answers_every_query()
+    public void An_empty_history_graph_has_no_heads_and_answers_queries_with_empty_results()
     {
         Assert.Equal(Position.Empty, _log.Frontier);
         Assert.True(_log.TryVersion(Position.Empty, out var empty));
@@ -24,7 +24,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Two_root_entries_have_no_common_history_and_each_is_a_fork()
+    public void Two_root_entries_of_a_history_graph_share_no_history_and_each_forms_its_own_branch()
     {
         int a = Add(), b = Add();
         var fork = _log.Fork(_log.VersionOf(a), _log.VersionOf(b));
@@ -35,7 +35,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_version_keeps_the_same_entries_while_the_log_grows()
+    public void A_version_keeps_the_same_entries_while_the_history_graph_grows()
     {
         int root = Add(), a = Add(root);
         var version = _log.FrontierVersion;
@@ -49,7 +49,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void SingleEntryTags_returns_each_tag_that_only_one_entry_has_together_with_that_entry()
+    public void SingleEntryTags_returns_each_index_tag_that_only_one_history_entry_has_together_with_that_entry()
     {
         var random = new Random(1);
         var bearers = new Dictionary<string, int>();
@@ -73,7 +73,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_cover_query_does_not_call_its_predicate_for_ancestors_of_a_matching_entry()
+    public void A_search_for_the_latest_matching_history_entries_does_not_test_the_ancestors_of_a_match()
     {
         int last = Add([]);
         for (int i = 0; i < 100; i++) last = Add([last], new Tag("k", "v"));
@@ -84,7 +84,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_cover_query_returns_entries_in_hash_order_and_not_in_arrival_order()
+    public void A_search_for_the_latest_matching_history_entries_returns_them_in_hash_order_and_not_in_arrival_order()
     {
         int root = Add();
         for (int i = 0; i < 50; i++) Add([root], new Tag("k", "v"));
@@ -95,7 +95,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void A_tag_given_as_text_equals_the_same_tag_given_as_a_hash()
+    public void An_index_tag_of_an_entry_given_as_text_equals_the_same_tag_given_as_a_hash()
     {
         var hash = ContentHash.Of([7]);
         int entry = Add([], new Tag("elmts", hash.ToString()), new Tag("elmts", hash));
@@ -104,7 +104,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Five_writers_that_fork_and_merge_repeatedly_need_only_five_chains()
+    public void Five_writers_that_fork_and_merge_repeatedly_need_only_five_linear_chains_in_the_history_index()
     {
         int joined = Add();
         for (int round = 0; round < 1000; round++)
@@ -116,7 +116,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Appending_to_a_linear_history_allocates_no_new_clock()
+    public void Appending_to_a_linear_history_allocates_no_new_vector_clock()
     {
         int last = Add(Add(), Add(), Add());
         for (int i = 0; i < 5000; i++) last = Add(last);   // lets the lists grow
@@ -127,7 +127,7 @@ public class DagLogTests
     }
 
     [Fact]
-    public void Entries_that_join_two_wide_branches_over_and_over_cost_little_memory_each()
+    public void History_entries_that_join_two_wide_branches_over_and_over_cost_little_memory_each()
     {
         // A hostile peer's shape: each small entry joins two histories that share almost nothing.
         int root = Add();

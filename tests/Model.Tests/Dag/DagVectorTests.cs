@@ -74,13 +74,13 @@ public class DagVectorTests
     }
 
     [Fact]
-    public void The_hashes_of_a_linear_chain_match_the_TypeScript_vectors()
+    public void The_hashes_of_a_linear_history_match_the_TypeScript_test_vectors()
     {
         foreach (var entry in File.GetProperty("linearChain").EnumerateArray()) Assert.Equal(entry.Text("hash"), HeaderOf(entry).Hash.ToString());
     }
 
     [Fact]
-    public void The_hash_of_a_header_with_eleven_predecessors_matches_the_TypeScript_vector()
+    public void The_hash_of_an_entry_header_with_eleven_predecessors_matches_the_TypeScript_vector()
     {
         var entry = File.GetProperty("elevenPredecessors");
         var header = HeaderOf(entry);

@@ -13,7 +13,7 @@ public class HeaderTests
     private const string B = "pjJqooXG9SJCwPBngicc8Xpu44+D6FKSsh54cY96HmI=";
 
     [Fact]
-    public void A_header_is_written_as_canonical_JSON_and_round_trips() => Prop.ForAll(
+    public void An_entry_header_is_written_as_canonical_JSON_and_round_trips() => Prop.ForAll(
         Gen.Choose(0, 40).SelectMany(n => Gen.Choose(0, int.MaxValue).ArrayOf(n)).ToArbitrary(),
         numbers =>
         {
@@ -45,7 +45,7 @@ public class HeaderTests
     [InlineData("{\"payloadHash\":\"" + A + "\",\"prevEntryHashes\":{\"" + B + "\":\"x\"}}")]
     [InlineData("{\"payloadHash\":\"" + A + "\",\"prevEntryHashes\":{\"" + B + "\":true}}")]
     [InlineData("{\"payloadHash\":\"" + A + "\",\"prevEntryHashes\":{\"x\":\"\"}}")]
-    public void Parsing_refuses_a_header_with_missing_extra_or_malformed_fields(string text)
+    public void Parsing_refuses_an_entry_header_with_missing_extra_or_malformed_fields(string text)
     {
         Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var literal, out _));
         Assert.False(Header.TryRead(literal, out _, out var why));
@@ -53,7 +53,7 @@ public class HeaderTests
     }
 
     [Fact]
-    public void Parsing_refuses_a_header_with_too_many_predecessors()
+    public void Parsing_refuses_an_entry_header_with_too_many_predecessors()
     {
         Assert.True(Header.TryRead(WithPrev(Limits.PrevEntryHashesReadMax), out _, out _));
         Assert.False(Header.TryRead(WithPrev(Limits.PrevEntryHashesReadMax + 1), out _, out var why));
@@ -65,14 +65,14 @@ public class HeaderTests
     }
 
     [Fact]
-    public void Parsing_refuses_null_as_a_header_or_a_position()
+    public void Parsing_refuses_null_as_an_entry_header_or_a_set_of_history_heads()
     {
         Assert.False(Header.TryRead(null, out _, out _));
         Assert.False(Position.TryRead(null, 10, out _, out _));
     }
 
     [Fact]
-    public void Positions_are_equal_regardless_of_the_order_and_repetition_of_their_hashes()
+    public void Sets_of_history_heads_are_equal_regardless_of_the_order_and_repetition_of_their_hashes()
     {
         ContentHash a = ContentHash.Parse(A), b = ContentHash.Parse(B);
         Assert.Equal(Position.Of(a, b), Position.Of(b, a, b, a));

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Dag;
 public class HistoryClockTests
 {
     [Fact]
-    public void A_clock_keeps_the_highest_count_set_for_each_chain() => Prop.ForAll(Pairs, pairs =>
+    public void A_vector_clock_keeps_the_highest_count_set_for_each_chain() => Prop.ForAll(Pairs, pairs =>
     {
         var expected = new Dictionary<int, int>();
         foreach (var (chain, count) in pairs) expected[chain] = Math.Max(count, expected.GetValueOrDefault(chain));
@@ -19,7 +19,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Max_takes_the_higher_count_of_each_chain_and_is_commutative_and_associative() => Prop.ForAll(Pairs, Pairs, Pairs, (p, q, r) =>
+    public void Merging_vector_clocks_takes_the_higher_count_of_each_chain_and_is_commutative_and_associative() => Prop.ForAll(Pairs, Pairs, Pairs, (p, q, r) =>
     {
         HistoryClock a = ClockOf(p), b = ClockOf(q), c = ClockOf(r);
         var max = HistoryClock.Max(a, b);
@@ -30,7 +30,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Max_returns_the_same_clock_instance_if_that_clock_includes_the_other() => Prop.ForAll(Pairs, Pairs, (p, q) =>
+    public void Merging_two_vector_clocks_returns_the_existing_instance_if_one_includes_the_other() => Prop.ForAll(Pairs, Pairs, (p, q) =>
     {
         HistoryClock a = ClockOf(p), b = ClockOf([.. p, .. q]);
         Assert.Same(b, HistoryClock.Max(b, a));
@@ -42,14 +42,14 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void With_returns_the_same_clock_instance_if_the_count_is_not_higher() => Prop.ForAll(Pairs, pairs =>
+    public void Updating_a_vector_clock_returns_the_same_instance_if_the_new_count_is_not_higher() => Prop.ForAll(Pairs, pairs =>
     {
         var clock = ClockOf(pairs);
         foreach (var (chain, count) in pairs) Assert.Same(clock, clock.With(chain, count));
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Differences_are_exactly_the_chains_whose_counts_differ() => Prop.ForAll(Pairs, Pairs, (p, q) =>
+    public void Comparing_two_vector_clocks_lists_exactly_the_chains_whose_counts_differ() => Prop.ForAll(Pairs, Pairs, (p, q) =>
     {
         HistoryClock a = ClockOf(p), b = ClockOf(q);
         var expected = p.Concat(q).Select(x => x.Chain).Distinct().Order()
@@ -58,7 +58,7 @@ public class HistoryClockTests
     }).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void Changing_one_of_many_chains_in_a_clock_allocates_little_memory()
+    public void Changing_one_of_many_chains_in_a_vector_clock_allocates_little_memory()
     {
         var clock = HistoryClock.Empty;
         for (int chain = 0; chain < 1 << 16; chain++) clock = clock.With(chain, chain + 1);

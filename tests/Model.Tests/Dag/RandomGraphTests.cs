@@ -7,7 +7,7 @@ public class RandomGraphTests
 {
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Frontiers_and_minimal_covers_match_a_naive_graph_implementation(int block) => Each(block, graph =>
+    public void History_heads_and_minimal_sets_of_latest_entries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         Assert.Equal(graph.Naive.Frontier(), graph.Log.Frontier.Select(h => graph.Log.TryIndex(h, out int e) ? e : -1));
         for (int i = 0; i < 4; i++)
@@ -40,7 +40,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Fork_and_meet_queries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
+    public void The_common_history_and_the_fork_points_of_versions_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 4; i++)
         {
@@ -60,7 +60,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Cover_queries_match_the_algorithm_of_the_specification(int block) => Each(block, graph =>
+    public void Searches_for_the_latest_history_entries_that_pass_a_filter_match_the_specified_algorithm(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -74,7 +74,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Concurrent_cover_queries_match_the_algorithm_of_the_specification(int block) => Each(block, graph =>
+    public void Searches_for_the_latest_matching_entries_concurrent_with_a_version_match_the_specified_algorithm(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -89,7 +89,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void Concurrency_queries_with_lackingAnyTip_match_a_naive_graph_implementation(int block) => Each(block, graph =>
+    public void Searches_for_entries_concurrent_with_any_one_head_of_a_version_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
         for (int i = 0; i < 6; i++)
         {
@@ -106,7 +106,7 @@ public class RandomGraphTests
 
     [Theory]
     [MemberData(nameof(Blocks))]
-    public void The_log_returns_the_headers_and_tags_that_were_appended(int block) => Each(block, graph =>
+    public void A_history_graph_returns_the_entry_headers_and_index_tags_that_were_appended(int block) => Each(block, graph =>
     {
         for (int entry = 0; entry < graph.Log.Count; entry++)
         {

@@ -9,7 +9,7 @@ public sealed class TipSetTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_tip_set_lists_exactly_the_entries_without_successors_in_log_order(int seed)
+    public void The_set_of_history_heads_lists_exactly_the_entries_without_successors_in_the_order_they_were_appended(int seed)
     {
         var random = new Random(seed);
         var log = new DagLog();

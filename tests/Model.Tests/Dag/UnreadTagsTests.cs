@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Dag;
 public class UnreadTagsTests
 {
     [Fact]
-    public void Searching_stored_tags_does_not_match_the_bytes_of_a_tag_inside_another_tag()
+    public void Searching_the_stored_index_tags_of_entries_does_not_match_the_bytes_of_a_tag_inside_another_tag()
     {
         var wanted = new Tag("k", "v");
         var tags = Restored([new("other", "\0\u0001k\0\u0001v")], [wanted], [new("k", "vv")], [new("k", "v"), new("x", "y")]);
@@ -15,7 +15,7 @@ public class UnreadTagsTests
     }
 
     [Fact]
-    public void Searching_for_a_tag_that_is_too_long_to_store_finds_nothing()
+    public void Searching_for_an_index_tag_that_is_too_long_to_store_finds_nothing()
     {
         var tags = Restored([[new("k", "v")]]);
         Assert.Empty(Find(tags, new Tag("k", new string('v', 70_000))));
@@ -23,7 +23,7 @@ public class UnreadTagsTests
     }
 
     [Fact]
-    public void A_tag_search_finds_both_stored_and_newly_appended_entries()
+    public void A_search_by_index_tag_finds_both_stored_and_newly_appended_entries()
     {
         var wanted = new Tag("k", ContentHash.Of([1]));
         var tags = Restored([wanted], []);
@@ -33,7 +33,7 @@ public class UnreadTagsTests
     }
 
     [Fact]
-    public void Repeated_searches_of_unindexed_tags_soon_recommend_building_an_index()
+    public void Repeated_searches_of_unindexed_entry_tags_soon_recommend_building_an_index()
     {
         var tags = Restored([.. Enumerable.Range(0, 1000).Select(i => new Tag[] { new("k", $"{i}") })]);
         int asked = 0;

@@ -10,17 +10,17 @@ public class CurveProvidersTests
     internal static ICurveProvider[] Both { get; } = [CurveProviders.Choose(SodiumProvider.Library), CurveProviders.Choose("no-such-library")];
 
     [Fact]
-    public void Libsodium_is_the_provider_when_its_native_library_is_available()
+    public void Libsodium_is_the_cryptography_provider_when_its_native_library_is_available()
     {
         Assert.IsType<SodiumProvider>(Both[0]);
         Assert.Equal("libsodium", Ed25519.Library);
     }
 
     [Fact]
-    public void BouncyCastle_is_the_provider_when_libsodium_does_not_load() => Assert.IsType<BouncyCastleProvider>(Both[1]);
+    public void BouncyCastle_is_the_cryptography_provider_when_libsodium_does_not_load() => Assert.IsType<BouncyCastleProvider>(Both[1]);
 
     [Fact]
-    public void BouncyCastle_is_the_provider_when_the_loaded_library_is_not_libsodium()
+    public void BouncyCastle_is_the_cryptography_provider_when_the_loaded_library_is_not_libsodium()
     {
         Assert.True(SodiumProvider.TryOpen("libSystem.Native", out _));
         Assert.IsType<BouncyCastleProvider>(CurveProviders.Choose("libSystem.Native"));

@@ -34,7 +34,8 @@ public class Ed25519Tests
 
     [Theory]
     [MemberData(nameof(Rfc8032))]
-    public void Every_provider_and_the_ZIP_215_verifier_match_the_RFC_8032_vectors(string seed, string key, string message, string signature)
+    public void Every_cryptography_library_and_the_ZIP_215_verifier_match_the_Ed25519_RFC_8032_vectors(
+        string seed, string key, string message, string signature)
     {
         byte[] k = Convert.FromHexString(key), m = Convert.FromHexString(message), s = Convert.FromHexString(signature);
         foreach (var provider in CurveProvidersTests.Both)
@@ -67,7 +68,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void No_provider_accepts_a_small_order_or_mixed_order_signature_that_the_ZIP_215_verifier_refuses()
+    public void No_cryptography_library_accepts_a_small_order_or_mixed_order_signature_that_the_ZIP_215_verifier_refuses()
     {
         // Keys and R's with every torsion part, S right and wrong, and encodings that are not canonical.
         var random = new Random(215);
@@ -100,7 +101,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void Point_decoding_accepts_the_same_encodings_as_a_naive_implementation()
+    public void Ed25519_point_decoding_accepts_the_same_encodings_as_a_naive_implementation()
     {
         var random = new Random(25519);
         var encoding = new byte[32];
@@ -133,7 +134,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void IsScalar_accepts_only_values_below_the_group_order()
+    public void The_Ed25519_scalar_check_accepts_only_values_below_the_group_order()
     {
         foreach (var (offset, below) in new[] { (-2, true), (-1, true), (0, false), (1, false) })
             Assert.Equal(below, Zip215.IsScalar(SlowCurve.Bytes(SlowCurve.L + offset)));
@@ -250,7 +251,7 @@ public class Ed25519Tests
     }
 
     [Fact]
-    public void A_signature_is_weak_if_its_y_coordinate_is_not_below_the_field_prime()
+    public void An_Ed25519_signature_is_weak_if_its_y_coordinate_is_not_below_the_field_prime()
     {
         byte[] key = SecretKey.FromSeed(new byte[32]).PublicKey.Key.ToArray();
         for (int low = 0xE0; low <= 0xFF; low++)

@@ -64,7 +64,7 @@ public class SignatureBatchTests
     }
 
     [Fact]
-    public void TryAdd_refuses_malformed_signatures_and_unusable_keys()
+    public void Batch_signature_verification_refuses_malformed_signatures_and_unusable_keys()
     {
         var key = SecretKey.FromSeed(new byte[32]);
         byte[] signature = key.Sign("m"u8), noScalar = [.. signature[..63], 0xFF], noPoint = [2, .. new byte[31], .. signature[32..]];

@@ -6,7 +6,7 @@ public class X25519Tests
 {
     // RFC 7748 section 5.2, first vector.
     [Fact]
-    public void Every_provider_matches_the_RFC_7748_vector()
+    public void Every_cryptography_library_matches_the_X25519_RFC_7748_vector()
     {
         byte[] scalar = Convert.FromHexString("a546e36bf0527c9d3b16154b82465edd62144c0ac1fc5a18506a2244ba449ac4");
         byte[] point = Convert.FromHexString("e6db6867583030db3594c1a424b15f7c726624ec26b3353b10a903a6d0ab1c4c");
@@ -19,7 +19,7 @@ public class X25519Tests
     }
 
     [Fact]
-    public void The_shared_secret_matches_the_test_vector()
+    public void The_X25519_shared_secret_matches_the_test_vector()
     {
         var v = CryptoVectors.Root.GetProperty("kem")[0];
         var shared = new byte[32];
@@ -39,7 +39,7 @@ public class X25519Tests
     [InlineData("eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f")]
     [InlineData("e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800")]
     [InlineData("5f9c95bca3508c24b1d0b1559c83ef5b04445cc4581c8e86d8224eddd09f1157")]
-    public void A_public_key_of_low_order_is_refused(string key)
+    public void An_X25519_public_key_of_low_order_is_refused(string key)
     {
         var scalar = new byte[32];
         scalar[5] = 1;
@@ -53,7 +53,7 @@ public class X25519Tests
     }
 
     [Fact]
-    public void Providers_agree_on_random_scalars_and_points()
+    public void The_cryptography_libraries_agree_on_X25519_for_random_scalars_and_points()
     {
         var random = new Random(7748);
         byte[] scalar = new byte[32], point = new byte[32];

@@ -36,7 +36,7 @@ public class CanonicalJsonTests
     }
 
     [Fact]
-    public void The_vector_file_has_all_69_TypeScript_cases() => Assert.Equal(69, Cases.Length);
+    public void The_test_vector_file_for_canonical_JSON_has_all_69_TypeScript_cases() => Assert.Equal(69, Cases.Length);
 
     [Fact]
     public void HasEscapes_is_true_only_for_control_characters_and_lone_surrogates() =>
@@ -84,7 +84,7 @@ public class CanonicalJsonTests
     }
 
     [Fact]
-    public void The_hash_is_the_SHA_256_of_the_canonical_text() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void The_hash_of_a_JSON_value_is_the_SHA_256_of_its_canonical_text() => Prop.ForAll(Literals.Arbitrary, literal =>
         Assert.Equal(SHA256.HashData(CanonicalJson.Write(literal)), CanonicalJson.Hash(literal).ToBytes())).QuickCheckThrowOnFailure();
 
     public static TheoryData<int> CaseNumbers => [.. Enumerable.Range(0, Cases.Length)];

@@ -16,7 +16,7 @@ public sealed class LiteralConverterTests
     private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 200 };
 
     [Fact]
-    public void Every_literal_round_trips_through_JsonSerializer() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_JSON_value_round_trips_through_JsonSerializer() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         string text = JsonSerializer.Serialize(literal, Deep);
         Assert.Equal(literal, JsonSerializer.Deserialize<Literal>(text, Deep));
@@ -30,7 +30,7 @@ public sealed class LiteralConverterTests
         Assert.All(Enumerable.Range(-1074, 2098).Select(power => (Literal)Math.ScaleB(1, power)), number => Assert.Equal(number, JsonSerializer.Deserialize<Literal>(JsonSerializer.Serialize(number))));
 
     [Fact]
-    public void JsonSerializer_writes_and_reads_a_literal_as_plain_JSON()
+    public void JsonSerializer_writes_and_reads_a_Literal_value_as_plain_JSON()
     {
         var map = Literal.Map.Of(("name", "ann"), ("age", 42), ("tags", new Literal.Array(true, 1.5)));
         Assert.Equal("""{"age":42,"name":"ann","tags":[true,1.5]}""", JsonSerializer.Serialize<Literal>(map));
@@ -43,11 +43,11 @@ public sealed class LiteralConverterTests
     [InlineData("1e999", "not finite")]
     [InlineData("[1e999]", "not finite")]
     [InlineData("{\"id\":725653563933458433}", "write it as text")]
-    public void Deserializing_null_or_an_inexact_number_as_a_literal_throws_with_the_reason(string text, string why) =>
+    public void Deserializing_null_or_an_inexact_number_as_a_Literal_value_throws_with_the_reason(string text, string why) =>
         Assert.Contains(why, Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Literal>(text)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Deserializing_a_literal_enforces_the_depth_and_size_limits_of_payloads()
+    public void Deserializing_a_Literal_value_enforces_the_depth_and_size_limits_of_payloads()
     {
         string deep = new string('[', Limits.JsonTextDepthMax + 1) + new string(']', Limits.JsonTextDepthMax + 1);
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Literal>(deep));

@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.Json;
 public class LiteralReaderTests
 {
     [Fact]
-    public void Every_literal_round_trips_through_JSON_text() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_JSON_value_round_trips_through_JSON_text() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         byte[] text = JsonText.Write(literal);
         Assert.True(LiteralReader.TryRead(text, int.MaxValue, out var read, out var why), why.Detail);
@@ -20,7 +20,7 @@ public class LiteralReaderTests
     }).Check(Config.QuickThrowOnFailure.WithMaxTest(300));
 
     [Fact]
-    public void Literals_without_lone_surrogates_round_trip_through_canonical_JSON() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void JSON_values_without_lone_surrogates_round_trip_through_canonical_JSON() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         Assert.True(LiteralReader.TryReadCanonical(CanonicalJson.Write(literal), out var read, out var why), why.Detail);
         if (PayloadBounds.Check(literal, refusesLoneSurrogates: true) is null) Assert.Equal(literal, read);   // half a character in a key is written as what stands for any
@@ -38,7 +38,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Written_literals_are_valid_JSON_for_JsonDocument() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Serialized_Literal_values_are_valid_JSON_for_JsonDocument() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         using var parsed = System.Text.Json.JsonDocument.Parse(JsonText.Write(literal), new() { MaxDepth = 100 });
         Assert.NotEqual(System.Text.Json.JsonValueKind.Undefined, parsed.RootElement.ValueKind);
@@ -77,7 +77,7 @@ public class LiteralReaderTests
         Assert.True(LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out _, out _));
 
     [Fact]
-    public void Converting_an_integer_or_decimal_to_a_literal_keeps_its_value_or_throws()
+    public void Converting_an_integer_or_decimal_to_a_Literal_value_keeps_its_value_or_throws()
     {
         Assert.All((long[])[0, -5, 1L << 53, 1_000_000_000_000_000_000], number => Assert.Equal($"{number}", ((Literal)number).ToString()));
         Assert.All((long[])[725653563933458433, (1L << 53) + 1, long.MinValue, long.MaxValue], number => Assert.Throws<ArgumentOutOfRangeException>(() => (Literal)number));
@@ -90,7 +90,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Every_written_literal_is_accepted_as_user_input() => Prop.ForAll(Literals.Arbitrary, literal =>
+    public void Every_written_JSON_value_is_accepted_as_user_input() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         Assert.True(LiteralReader.TryReadInput(JsonText.Write(literal), out var read, out var why), why.Detail);
         Assert.Equal(literal, read);
@@ -180,7 +180,7 @@ public class LiteralReaderTests
     [InlineData("22e28222")]                 // cut short
     [InlineData("80")]
     [InlineData("31ff")]
-    public void Ill_formed_UTF_8_is_refused(string hex) => AssertRefused(Convert.FromHexString(hex), RejectCode.Malformed);
+    public void The_JSON_parser_refuses_ill_formed_UTF_8(string hex) => AssertRefused(Convert.FromHexString(hex), RejectCode.Malformed);
 
     [Theory]
     [InlineData("\"\\ud83d\"", "\ufffd")]
@@ -194,7 +194,7 @@ public class LiteralReaderTests
     [InlineData("\"\\u00E9\u00e9\"", "\u00e9\u00e9")]
     [InlineData("\"\u007f\u2028\"", "\u007f\u2028")]
     [InlineData(" \t\r\n\"\" \t\r\n", "")]
-    public void Strings_are_unescaped_and_lone_surrogates_replaced(string text, string expected) =>
+    public void The_JSON_parser_unescapes_strings_and_replaces_lone_surrogates(string text, string expected) =>
         Assert.Equal(expected, Assert.IsType<Literal.String>(Read(text)).Value);
 
     [Theory]
@@ -207,14 +207,14 @@ public class LiteralReaderTests
     [InlineData("9007199254740993", 9007199254740992.0)]
     [InlineData("1.7976931348623157e308", double.MaxValue)]
     [InlineData("0.1e1", 1.0)]
-    public void Numbers_are_parsed_to_the_nearest_double(string text, double expected)
+    public void JSON_numbers_are_parsed_to_the_nearest_double(string text, double expected)
     {
         double value = Assert.IsType<Literal.Number>(Read(text)).Value;
         Assert.Equal(BitConverter.DoubleToInt64Bits(expected), BitConverter.DoubleToInt64Bits(value));
     }
 
     [Fact]
-    public void Parsing_keeps_the_last_duplicate_key_even_if_it_is_escaped_differently()
+    public void JSON_parsing_keeps_the_last_duplicate_key_even_if_it_is_escaped_differently()
     {
         var map = Assert.IsType<Literal.Map>(Read("{\"b\":0,\"a\":1,\"\\u0061\":2,\"b\":3}"));
         Assert.Equal(2, map.Count);
@@ -223,7 +223,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Keys_that_differ_only_in_lone_surrogates_stay_distinct()
+    public void JSON_keys_that_differ_only_in_lone_surrogates_stay_distinct()
     {
         var map = Assert.IsType<Literal.Map>(Read("{\"\\ud800\":1,\"\\ufffd\":2,\"\\udc00\":3}"));
         Assert.Equal(["\ud800", "\udc00", "\ufffd"], map.Entries.ToArray().Select(e => e.Key));
@@ -234,7 +234,7 @@ public class LiteralReaderTests
     [InlineData("[", "]")]
     [InlineData("{\"a\":", "}")]
     [InlineData("[{\"a\":", "}]")]
-    public void Nesting_is_read_up_to_the_limit_and_refused_beyond(string open, string close)
+    public void The_JSON_parser_reads_nesting_up_to_the_depth_limit_and_refuses_deeper_nesting(string open, string close)
     {
         int levels = open.Count(c => c is '[' or '{');
         int most = Limits.JsonTextDepthMax / levels;
@@ -287,7 +287,7 @@ public class LiteralReaderTests
     }
 
     [Fact]
-    public void Parsing_random_bytes_never_throws() => Prop.ForAll(
+    public void Parsing_random_bytes_as_JSON_never_throws() => Prop.ForAll(
         Gen.Elements("{}[]\":,\\u dtrufalsen019.eE+-\n\u0000\u00ff\u00c3\u00a9".Select(c => (byte)c).ToArray()).ArrayOf().ToArbitrary(),
         AssertReadOrReason).Check(Config.QuickThrowOnFailure.WithMaxTest(20_000));
 

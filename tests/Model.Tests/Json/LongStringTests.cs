@@ -9,7 +9,7 @@ public class LongStringTests
     public static TheoryData<int> Lengths => [Long - 2, Long - 1, Long, Long + 1, (2 * Long) - 1, 2 * Long, (2 * Long) + 1, (3 * Long) + 7];
 
     [Theory, MemberData(nameof(Lengths))]
-    public void Special_characters_are_escaped_the_same_in_long_and_short_strings(int length)
+    public void Special_characters_are_escaped_the_same_in_long_and_short_JSON_strings(int length)
     {
         foreach (string special in Specials)
         {
@@ -22,7 +22,7 @@ public class LongStringTests
     }
 
     [Theory, MemberData(nameof(Lengths))]
-    public void A_long_string_with_special_characters_round_trips(int length)
+    public void A_long_JSON_string_with_special_characters_round_trips(int length)
     {
         foreach (string special in Specials)
         {
@@ -35,7 +35,7 @@ public class LongStringTests
     }
 
     [Theory, MemberData(nameof(Lengths))]
-    public void Parsing_refuses_a_long_string_with_an_unescaped_control_character_or_no_closing_quote(int length)
+    public void Parsing_refuses_a_long_JSON_string_with_an_unescaped_control_character_or_no_closing_quote(int length)
     {
         string run = new('x', length);
         Assert.False(LiteralReader.TryRead(Encoding.UTF8.GetBytes($"\"{run}\u001f\""), out _, out _));

@@ -9,7 +9,7 @@ public class TextPackerTests
     private static readonly ContentHash[] Names = [.. Enumerable.Range(0, 500).Select(i => ContentHash.Of(BitConverter.GetBytes(i)))];
 
     [Fact]
-    public void Packed_texts_unpack_to_the_same_bytes()
+    public void Compressed_entry_payloads_decompress_to_the_same_bytes()
     {
         string signature = Convert.ToBase64String(Enumerable.Range(0, 64).Select(i => (byte)(i * 37)).ToArray());
         string[] texts =
@@ -23,7 +23,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void Keystroke_payloads_pack_into_a_few_bytes_each()
+    public void Keystroke_payloads_compress_to_a_few_bytes_each()
     {
         var packer = new TextPacker();
         for (int i = 1; i < 257; i++)
@@ -35,7 +35,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void A_hash_known_to_both_sides_is_packed_as_a_short_reference()
+    public void Payload_compression_replaces_a_hash_known_to_both_peers_with_a_short_reference()
     {
         string text = $"{{\"a\":\"{Names[30]}\",\"b\":\"{Names[7]}\",\"c\":\"{Names[30]}\",\"d\":\"{Names[400]}\"}}";
         var packer = new TextPacker { FindEarlier = hash => Array.IndexOf(Names, hash, 0, 100) };
@@ -55,7 +55,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void Corrupted_packed_data_is_refused_or_unpacks_within_the_size_limit()
+    public void Corrupted_compressed_payloads_are_refused_or_decompress_within_the_size_limit()
     {
         var random = new Random(1);
         byte[] packed = Pack([.. Enumerable.Range(0, 40).Select(i => $"{{\"entry\":\"{Names[i / 2]}\",\"n\":\"Ab0{i:D13}\"}}")]);
@@ -79,7 +79,7 @@ public class TextPackerTests
     }
 
     [Fact]
-    public void Unpacking_refuses_data_that_would_expand_beyond_the_size_limit()
+    public void Payload_decompression_refuses_data_that_would_expand_beyond_the_size_limit()
     {
         byte[] packed = Pack([new string('a', 1_000_000)]);
         Assert.InRange(packed.Length, 1, 2_000);

@@ -12,7 +12,7 @@ public sealed class ElementCostTests
     [Theory]
     [InlineData("add to a growset")]
     [InlineData("initial elements of a set")]
-    public void Reading_the_elements_of_one_entry_allocates_memory_linear_in_their_number(string entry)
+    public void Reading_the_collection_elements_of_one_history_entry_allocates_memory_linear_in_their_number(string entry)
     {
         Allocated(entry, 8);   // what is allocated once
         Assert.InRange(Allocated(entry, 1024), 1, 16 * Allocated(entry, 128));

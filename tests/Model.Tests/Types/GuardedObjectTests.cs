@@ -149,7 +149,7 @@ public sealed class GuardedObjectTests
     }
 
     [Fact]
-    public void A_ref_advance_is_refused_if_it_goes_backwards_is_malformed_or_is_unauthorized()
+    public void Moving_an_object_to_another_permissions_version_is_refused_if_it_goes_backwards_is_malformed_or_is_unauthorized()
     {
         var box = Open();
         var old = _caps.Replica.Log.Frontier;

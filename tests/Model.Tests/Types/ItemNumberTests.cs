@@ -36,11 +36,11 @@ public sealed class ItemNumberTests
     [InlineData("1.", false)]
     [InlineData("-.5", false)]
     [InlineData("", false)]
-    public void An_item_number_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after(string text, bool isOne) =>
+    public void An_incrementable_number_in_a_map_item_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after(string text, bool isOne) =>
         Assert.Equal(isOne, ItemNumber.TryRead(text, out _));
 
     [Fact]
-    public void A_double_becomes_an_item_number_only_if_its_shortest_form_fits_the_digit_limits()
+    public void A_double_becomes_an_incrementable_number_of_a_map_item_only_if_its_shortest_form_fits_the_digit_limits()
     {
         Assert.Equal([0.1m, 0.0000001m, null, null, null], ((double[])[0.1, 1e-7, 0.1 + 0.2, 1e-40, 1e300]).Select(Read));
 
@@ -48,7 +48,7 @@ public sealed class ItemNumberTests
     }
 
     [Fact]
-    public void A_sum_of_concurrent_additions_is_shown_even_beyond_the_digit_limit()
+    public void A_sum_of_concurrent_increments_to_a_map_item_is_shown_even_beyond_the_digit_limit()
     {
         var start = _replica.Log.Frontier;
         foreach (long amount in (long[])[900_000_000_000_000, 800_000_000_000_000]) _replica.Append(Addition(10 + amount, $"{amount}"), start);
@@ -56,7 +56,7 @@ public sealed class ItemNumberTests
     }
 
     [Fact]
-    public void A_conflict_of_many_absolute_counts_lists_the_64_with_the_highest_hashes()
+    public void A_conflict_of_many_concurrent_assignments_to_a_number_in_a_map_item_lists_the_64_with_the_highest_hashes()
     {
         var start = _replica.Log.Frontier;
         ContentHash[] counts = [.. Enumerable.Range(0, 70).Select(count => _replica.Append(RecordPayloads.Set(("pen/Stock", count)), start))];
@@ -68,7 +68,7 @@ public sealed class ItemNumberTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Reading_a_sum_loads_only_the_new_writes_during_endless_concurrent_additions(bool areParts)
+    public void Reading_a_number_in_a_map_item_loads_only_the_new_writes_during_endless_concurrent_increments(bool areParts)
     {
         int before = 0;
         for (int round = 1; round <= 200; round++)
@@ -85,7 +85,7 @@ public sealed class ItemNumberTests
     }
 
     [Fact]
-    public void A_delta_lists_a_number_exactly_when_voiding_an_addition_changes_its_value()
+    public void A_delta_lists_a_number_in_a_map_item_exactly_when_rolling_back_an_increment_changes_its_value()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Alice, Bob);
         foreach (var writer in (SecretKey[])[Alice, Bob]) people.Write(Creator, people.Grant(writer, "write"));

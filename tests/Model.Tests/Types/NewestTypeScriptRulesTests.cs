@@ -22,10 +22,12 @@ public sealed class NewestTypeScriptRulesTests
     public static TheoryData<string> Histories => [.. Vectors.GetProperty("histories").EnumerateArray().Select(history => history.Text("name"))];
 
     [Theory, MemberData(nameof(Histories))]
-    public void Verdicts_and_queries_match_the_vectors_of_the_newest_TypeScript_version(string name) => Judge(name, RuleSet.Of662b96b, "valid", "answer");
+    public void Entry_validity_and_query_results_match_the_test_vectors_of_the_newest_TypeScript_version(string name) =>
+        Judge(name, RuleSet.Of662b96b, "valid", "answer");
 
     [Theory, MemberData(nameof(Histories))]
-    public void Verdicts_and_queries_match_the_vectors_of_TypeScript_commit_d3c0937(string name) => Judge(name, Before, "validBefore", "before");
+    public void Entry_validity_and_query_results_match_the_test_vectors_of_TypeScript_commit_d3c0937(string name) =>
+        Judge(name, Before, "validBefore", "before");
 
     private static void Judge(string name, RuleSet rules, string valid, string answer)
     {

@@ -22,7 +22,7 @@ public sealed class PayloadLimitTests
     public static TheoryData<string> Whats => [.. PayloadLimits.All.Select(row => row.What)];
 
     [Theory, MemberData(nameof(Whats))]
-    public void Each_payload_limit_allows_its_maximum_and_refuses_one_more(string what)
+    public void Each_size_limit_of_entry_payloads_allows_its_maximum_and_refuses_one_more(string what)
     {
         var row = PayloadLimits.All.Single(r => r.What == what);
         var atLimit = row.Judge(row.Most);
@@ -36,7 +36,7 @@ public sealed class PayloadLimitTests
     }
 
     [Fact]
-    public void Every_limit_of_the_model_has_its_test()
+    public void Every_limit_constant_of_the_data_model_is_covered_by_a_test_or_listed_as_exempt()
     {
         const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.DeclaredOnly;
         string[] limits = [.. typeof(Limits).Assembly.GetTypes().SelectMany(type => type.GetFields(All))
@@ -97,42 +97,50 @@ public sealed class PayloadLimitTests
         ["CapabilityFormats.OriginsMax"] = nameof(CapabilityLimitTests.A_list_in_a_permission_operation_is_refused_with_too_many_or_too_long_items),
         ["CapabilityJudge.CutPairsMax"] =
             nameof(HostileCapabilityTests.Managers_who_all_grant_each_other_keep_a_permission_from_a_creator_up_to_the_cycle_limit),
-        ["CapabilityJudge.DepthMax"] = nameof(HostileCapabilityTests.A_chain_of_delegations_is_followed_only_up_to_the_depth_limit),
-        ["CounterPayloads.BoundUnitsMax"] = nameof(ConditionLimitTests.The_bound_in_a_counter_condition_has_at_most_40_characters),
-        ["Limits.ConditionBytesMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_131072_bytes),
-        ["Limits.ConditionDepthMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_4_levels_of_nesting),
-        ["Limits.ConditionPartsMax"] = nameof(ConditionLimitTests.A_condition_has_at_most_64_parts_including_itself),
-        ["Limits.ConditionSeenBytesMax"] = nameof(ConditionLimitTests.A_custom_condition_reports_an_oversized_observed_value_by_hash),
-        ["Limits.JsonTextDepthMax"] = nameof(LiteralReaderTests.Nesting_is_read_up_to_the_limit_and_refused_beyond),
+        ["CapabilityJudge.DepthMax"] = nameof(HostileCapabilityTests.A_chain_of_permission_delegations_is_followed_only_up_to_the_depth_limit),
+        ["CounterPayloads.BoundUnitsMax"] = nameof(ConditionLimitTests.The_bound_in_a_transaction_condition_on_a_counter_has_at_most_40_characters),
+        ["Limits.ConditionBytesMax"] = nameof(ConditionLimitTests.A_transaction_condition_has_at_most_131072_bytes),
+        ["Limits.ConditionDepthMax"] = nameof(ConditionLimitTests.A_transaction_condition_has_at_most_4_levels_of_nesting),
+        ["Limits.ConditionPartsMax"] = nameof(ConditionLimitTests.A_transaction_condition_has_at_most_64_parts_including_itself),
+        ["Limits.ConditionSeenBytesMax"] = nameof(ConditionLimitTests.A_custom_transaction_condition_reports_an_oversized_observed_value_by_hash),
+        ["Limits.JsonTextDepthMax"] = nameof(LiteralReaderTests.The_JSON_parser_reads_nesting_up_to_the_depth_limit_and_refuses_deeper_nesting),
         ["Limits.TypeScriptDepthMax"] = nameof(SpellingOfObjectsTests.Each_TypeScript_rule_set_enforces_its_own_payload_depth_limit),
-        ["Limits.PrevEntryHashesReadMax"] = nameof(HeaderTests.Parsing_refuses_a_header_with_too_many_predecessors),
+        ["Limits.PrevEntryHashesReadMax"] = nameof(HeaderTests.Parsing_refuses_an_entry_header_with_too_many_predecessors),
         ["Limits.PublicKeyBytesMax"] = nameof(IdentityTests.A_serialized_key_over_the_limit_is_refused),
-        ["Limits.SpaceMembersMax"] = nameof(SpaceLimitTests.A_space_has_at_most_1024_objects),
+        ["Limits.SpaceMembersMax"] = nameof(SpaceLimitTests.A_transaction_space_has_at_most_1024_objects),
         ["Limits.TransactionConditionsMax"] = nameof(SpaceLimitTests.A_transaction_has_at_most_64_conditions),
         ["Limits.TransactionOperationsMax"] = nameof(SpaceLimitTests.A_transaction_has_at_most_1024_operations),
-        ["Limits.WinnersMax"] = nameof(SpaceLimitTests.A_review_item_names_at_most_16_winning_entries_but_counts_all_of_them),
-        ["CandidateList.ObservedMax"] = nameof(ConditionLimitTests.A_failed_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
+        ["Limits.WinnersMax"] = nameof(SpaceLimitTests.The_report_of_a_losing_transaction_names_at_most_16_winning_entries_but_counts_all_of_them),
+        ["CandidateList.ObservedMax"] =
+            nameof(ConditionLimitTests.A_failed_transaction_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
         ["Change.SignatureUnitsMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
         ["Change.UsesMax"] = nameof(PrivateLimitTests.An_invitation_allows_at_most_1000_uses_and_a_signature_of_bounded_length),
-        ["AccessChangeRules.DevicesByManagerMax"] = nameof(PrivateLimitTests.A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
-        ["AccessChangeRules.DevicesMax"] = nameof(PrivateLimitTests.A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
-        ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
-        ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
-        ["ItemNumber.DecimalsMax"] = nameof(ItemNumberTests.An_item_number_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
-        ["ItemNumber.UnitsMax"] = nameof(ItemNumberTests.An_item_number_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
-        ["ItemCounterReader.RivalsMax"] = nameof(ItemNumberTests.A_conflict_of_many_absolute_counts_lists_the_64_with_the_highest_hashes),
+        ["AccessChangeRules.DevicesByManagerMax"] =
+            nameof(PrivateLimitTests.A_member_of_an_encrypted_object_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
+        ["AccessChangeRules.DevicesMax"] =
+            nameof(PrivateLimitTests.A_member_of_an_encrypted_object_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member),
+        ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content),
+        ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content),
+        ["ItemNumber.DecimalsMax"] =
+            nameof(ItemNumberTests.An_incrementable_number_in_a_map_item_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
+        ["ItemNumber.UnitsMax"] =
+            nameof(ItemNumberTests.An_incrementable_number_in_a_map_item_is_a_plain_decimal_with_at_most_15_digits_before_the_point_and_9_after),
+        ["ItemCounterReader.RivalsMax"] =
+            nameof(ItemNumberTests.A_conflict_of_many_concurrent_assignments_to_a_number_in_a_map_item_lists_the_64_with_the_highest_hashes),
         ["KeyRotation.TrustedRevocationsMax"] = nameof(PrivateAttackTests.Endless_revocations_of_invented_devices_cause_only_a_bounded_number_of_key_rotations),
-        ["LateTextRecovery.RemovalsMax"] = nameof(GuestTests.Late_writes_can_be_restored_for_at_most_16_removals_at_once),
-        ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.A_file_of_the_maximum_size_has_the_maximum_number_of_pieces),
+        ["LateTextRecovery.RemovalsMax"] =
+            nameof(GuestTests.Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once),
+        ["PieceCodec.FileBytesMax"] = nameof(AttachmentTypeTests.An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces),
         ["ContentCipher.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_allowed_plaintext_fits_into_an_entry_when_encrypted),
-        ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_membership_changes_and_16_key_requests),
-        ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_membership_changes_and_16_key_requests),
-        ["SealedEntry.OwnersMax"] = nameof(PrivateLimitTests.An_object_has_at_most_8_owners),
-        ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content),
-        ["ObservedValue.ValueBytesMax"] = nameof(ConditionLimitTests.A_failed_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
-        ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.The_name_of_an_object_in_a_space_has_at_most_64_characters),
-        ["Stamp.NameUnitsMax"] = nameof(StampTests.Any_author_name_is_normalized_to_safe_text_that_round_trips_through_a_stamp),
-        ["Stamp.TimeMax"] = nameof(StampTests.A_time_outside_the_range_of_a_stamp_is_written_as_zero),
+        ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
+        ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests),
+        ["SealedEntry.OwnersMax"] = nameof(PrivateLimitTests.An_encrypted_object_has_at_most_8_owners),
+        ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content),
+        ["ObservedValue.ValueBytesMax"] =
+            nameof(ConditionLimitTests.A_failed_transaction_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists),
+        ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.The_name_of_an_object_in_a_transaction_space_has_at_most_64_characters),
+        ["Stamp.NameUnitsMax"] = nameof(StampTests.Any_author_name_is_normalized_to_safe_text_that_round_trips_through_the_author_stamp_of_a_write),
+        ["Stamp.TimeMax"] = nameof(StampTests.A_time_outside_the_range_of_a_write_timestamp_is_serialized_as_zero),
     };
 
     // What is held in memory at most, and thrown away beyond; up to where texts are alike; how long a number's text can be; and what is read of a host's own JSON.

@@ -23,7 +23,7 @@ namespace Hhs.Model.Tests.Types;
 public sealed class VoidedEntryTests
 {
     [Fact]
-    public void Voiding_a_register_write_restores_the_previous_value()
+    public void Rolling_back_a_register_write_restores_the_previous_value()
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         replica.Append(RegisterPayloads.Set("old"));
@@ -34,7 +34,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Counters_grow_only_sets_and_logs_omit_void_entries()
+    public void Counters_grow_only_sets_and_logs_omit_rolled_back_entries()
     {
         var counter = MemoryReplica.Of(CounterPayloads.Create("c", 10));
         var spent = counter.Append(CounterPayloads.Add(-7));
@@ -51,7 +51,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Voiding_a_delete_restores_the_element_and_voiding_its_add_removes_the_element()
+    public void Rolling_back_a_delete_restores_the_element_and_rolling_back_its_add_removes_the_element()
     {
         var set = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s" }));
         var add = set.Append(SetPayloads.Add("a"));
@@ -61,7 +61,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Text_anchored_to_a_void_insert_keeps_its_position()
+    public void Text_anchored_to_a_rolled_back_insert_keeps_its_position()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -78,7 +78,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Voiding_a_move_returns_the_list_item_to_its_old_position()
+    public void Rolling_back_a_move_returns_the_list_item_to_its_old_position()
     {
         var replica = MemoryReplica.Of(SequencePayloads.Create("s"));
         var sequence = (ReplicatedSequence)replica.Replica.Object!;
@@ -89,7 +89,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void An_object_nested_in_a_record_ignores_the_void_entries_of_that_record()
+    public void An_object_nested_in_a_record_ignores_the_rolled_back_entries_of_that_record()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r"));
         var id = replica.Append(RecordPayloads.Add("visits", CounterPayloads.Create("c")));
@@ -103,7 +103,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void A_register_nested_in_a_set_ignores_the_void_entries_of_that_set()
+    public void A_register_nested_in_a_set_ignores_the_rolled_back_entries_of_that_set()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RegisterType.Id }));
         var id = replica.Append(SetPayloads.Add(RegisterPayloads.Create("r", "free")));
@@ -113,7 +113,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void A_void_deletion_does_not_remove_a_concurrently_created_capability()
+    public void A_rolled_back_deletion_does_not_remove_a_concurrently_created_capability()
     {
         var caps = new CapabilityScript(CapabilityType.Original);
         caps.Write(Creator, caps.Delete("write"));
@@ -127,7 +127,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void A_void_ref_advance_does_not_change_which_permissions_apply()
+    public void A_rolled_back_switch_to_another_permissions_version_does_not_change_which_permissions_apply()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Bob);
         people.Write(Creator, people.Grant(Bob, "write"));
@@ -155,7 +155,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Voiding_a_revoke_restores_a_permission_and_voiding_the_grant_of_a_manager_cancels_their_grants()
+    public void Rolling_back_a_revoke_restores_a_permission_and_rolling_back_the_grant_of_a_manager_cancels_their_grants()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         var managing = caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -171,7 +171,7 @@ public sealed class VoidedEntryTests
     }
 
     [Fact]
-    public void Views_of_uncached_types_reflect_a_change_of_the_void_entries_at_once()
+    public void Views_of_uncached_data_types_show_at_once_a_change_in_which_entries_are_rolled_back()
     {
         var open = new (Literal.Map Create, Func<int, Literal.Map> Operation, Func<ReplicatedObject, DagVersion, string> Shown)[]
         {

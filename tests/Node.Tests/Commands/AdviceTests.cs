@@ -47,7 +47,7 @@ public sealed partial class AdviceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Failed_tables_commands_leave_a_database_that_the_store_does_not_know_unchanged()
+    public async Task Failed_hhs_tables_commands_leave_a_database_that_the_store_does_not_know_unchanged()
     {
         using DataFolder earlier = new(), now = new();
         using var own = new SqlTarget(now, "sqlite");

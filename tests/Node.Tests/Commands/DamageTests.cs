@@ -19,7 +19,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_commands_warn_of_missing_entries_until_the_quarantine_is_emptied()
+    public async Task Read_commands_warn_of_missing_entries_until_the_quarantine_of_damaged_entries_is_emptied()
     {
         await QuarantineAsync();
         string[][] reads =
@@ -47,7 +47,7 @@ public sealed class DamageTests : IDisposable
     [InlineData("tables add s --to FILE")]
     [InlineData("claim s")]
     [InlineData("fetch s --all --to FOLDER")]
-    public async Task Backups_and_exports_of_a_damaged_object_fail_without_accept_loss(string command)
+    public async Task Backups_and_exports_of_a_damaged_object_fail_without_the_accept_loss_option(string command)
     {
         await QuarantineAsync();
         string[] words = WordsOf(command);
@@ -79,7 +79,7 @@ public sealed class DamageTests : IDisposable
     [InlineData("export s --to FILE")]
     [InlineData("export s --archive FILE")]
     [InlineData("create set other --from s")]
-    public async Task An_export_or_copy_that_discovers_damage_succeeds_with_accept_loss(string command)
+    public async Task An_export_or_copy_that_discovers_damage_succeeds_with_the_accept_loss_option(string command)
     {
         await DamageAsync();
         var accepted = await _data.HhsAsync([.. WordsOf(command), "--accept-loss"]);
@@ -110,7 +110,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Salvaging_counts_previously_quarantined_entries_as_lost()
+    public async Task Salvaging_a_damaged_store_counts_previously_quarantined_entries_as_lost()
     {
         await QuarantineAsync();
         var salvaged = await _data.HhsAsync("verify", "--salvage", Copy, "--json");

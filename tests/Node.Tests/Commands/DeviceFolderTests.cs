@@ -23,7 +23,7 @@ public sealed class DeviceFolderTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task List_and_show_read_the_login_maps_and_private_maps_of_a_device_without_changing_its_folder()
+    public async Task The_list_and_show_commands_read_server_synced_and_encrypted_maps_of_a_device_without_changing_its_folder()
     {
         await MigrateAsync();
         string[] before = Files();
@@ -37,7 +37,7 @@ public sealed class DeviceFolderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task While_the_app_runs_show_works_and_a_backup_opens_as_the_same_device()
+    public async Task While_the_app_runs_the_show_command_works_on_its_folder_and_a_backup_opens_as_the_same_device()
     {
         await using var app = new HhsPeer { Folder = Folder };
         await app.Map("notes", Text, isPrivate: true).PutAsync("1", "zebras");
@@ -55,7 +55,7 @@ public sealed class DeviceFolderTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Verify_and_backup_find_a_damaged_entry()
+    public async Task The_verify_and_backup_commands_find_a_damaged_entry_in_the_folder_of_a_device()
     {
         await MigrateAsync();
         Assert.Contains("0 are in quarantine", await OutputAsync("verify"));

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class DropCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Dropping_a_possible_last_copy_requires_the_lose_changes_option()
+    public async Task Dropping_what_may_be_the_last_copy_of_an_object_requires_the_lose_changes_option()
     {
         using var alice = new DataFolder();
         await alice.CreateSetAsync("s", "--element", "bread");
@@ -25,7 +25,7 @@ public sealed class DropCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Sync_reports_an_attachment_that_the_peer_has_not_fetched_and_drop_names_it_as_the_last_copy()
+    public async Task The_sync_command_reports_an_attachment_that_the_peer_has_not_fetched_and_the_drop_command_names_it_as_the_last_copy()
     {
         using DataFolder phone = new(), laptop = new();
         string id = await laptop.CreateSetAsync("album"), config = laptop.Write("small.conf", "hhs.attachments.fetch-max = 0");
@@ -44,7 +44,7 @@ public sealed class DropCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_running_node_drops_an_object_without_lose_changes_if_a_connected_peer_has_a_copy()
+    public async Task A_running_node_drops_an_object_without_the_lose_changes_option_if_a_connected_peer_has_a_copy()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s", "--element", "bread");

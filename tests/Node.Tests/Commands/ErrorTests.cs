@@ -50,7 +50,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task Verify_and_serve_refuse_a_store_that_another_process_has_open()
+    public async Task The_verify_and_serve_commands_refuse_a_store_that_another_process_has_open()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -88,7 +88,7 @@ public sealed class ErrorTests
     }
 
     [Fact]
-    public async Task Verify_finds_a_damaged_entry_and_lists_it_as_quarantined()
+    public async Task The_verify_command_finds_a_damaged_entry_and_lists_it_as_quarantined()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
@@ -154,7 +154,7 @@ public sealed class ErrorTests
     [InlineData("hhs.peers = [nobody]", "hhs.peers")]
     [InlineData("hhs.mesh.redial-min = soon", "hhs.mesh.redial-min")]
     [InlineData("hhs.mesh.redial-max = ${nothing}", "not HOCON")]
-    public async Task A_bad_configuration_is_explained(string hocon, string says)
+    public async Task A_command_with_an_invalid_configuration_file_fails_with_an_explanation(string hocon, string says)
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync("list", "--config", data.Write("hhs.conf", hocon));

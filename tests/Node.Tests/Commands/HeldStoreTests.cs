@@ -56,7 +56,7 @@ public sealed class HeldStoreTests
     [InlineData("show", "notes")]
     [InlineData("export", "notes")]
     [InlineData("query", "select * from notes")]
-    public async Task A_private_object_that_an_app_has_open_is_read_by_the_identity_of_the_app(string command, string argument)
+    public async Task An_encrypted_object_that_an_app_has_open_is_read_by_the_identity_of_the_app(string command, string argument)
     {
         using var data = new DataFolder();
         await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path });

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class HistoryCommandTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task History_lists_changes_with_authors_and_times_and_shows_the_differences_of_one_change()
+    public async Task The_history_command_lists_changes_with_authors_and_times_and_shows_the_differences_of_one_change()
     {
         using var data = new DataFolder();
         string ann = data.Write("ann.conf", "hhs.name = \"Ann\\u001b[2J\""), bob = data.Write("bob.conf", "hhs { name = Bob, times = off }");
@@ -37,7 +37,7 @@ public sealed class HistoryCommandTests
     [InlineData("register", "set it a", "set it b", """[{"at":"","removed":"a","added":"b"}]""")]
     [InlineData("register", "set it a", "set it a", "[]")]
     [InlineData("record", "set it n a", "set it n b", """[{"at":"n","removed":"a","added":"b"}]""")]
-    public async Task History_shows_the_differences_of_a_change_for_each_data_type(string type, string first, string second, string differences)
+    public async Task The_history_command_shows_the_differences_of_a_change_for_each_data_type(string type, string first, string second, string differences)
     {
         using var data = new DataFolder();
         await Do(data, ["create", .. type.Split(' '), "it"]);
@@ -48,7 +48,7 @@ public sealed class HistoryCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task History_shows_a_changed_map_item_whole_before_and_after_the_change()
+    public async Task The_history_command_shows_a_changed_map_item_whole_before_and_after_the_change()
     {
         using var data = new DataFolder();
         await Do(data, "import", data.Write("people.csv", "key,Paid\nann,no\nbob,no\n"));

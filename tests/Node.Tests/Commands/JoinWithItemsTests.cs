@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class JoinWithItemsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Join_with_items_copies_the_local_log_into_the_joined_log_only_once()
+    public async Task Joining_with_the_with_items_option_copies_the_local_log_into_the_joined_log_only_once()
     {
         using DataFolder ann = new(), bob = new();
         foreach (var (data, record) in new[] { (ann, "bread"), (bob, "eggs") })

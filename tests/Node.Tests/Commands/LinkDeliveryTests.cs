@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class LinkDeliveryTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Share_reports_an_invitation_as_sent_only_if_one_of_its_peers_has_received_it()
+    public async Task The_share_command_reports_an_invitation_as_sent_only_if_one_of_its_peers_has_received_it()
     {
         using DataFolder ann = new(), relay = new(), stranger = new();
         await Do(ann, "create", "set", "chat", "--private");

@@ -48,7 +48,7 @@ public sealed partial class LostDeviceCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_new_recovery_phrase_moves_a_private_text_to_a_copy_that_its_member_can_join()
+    public async Task A_new_recovery_phrase_moves_an_encrypted_text_to_a_copy_that_its_member_can_join()
     {
         using DataFolder ann = new(), bob = new(), fresh = new(), relay = new();
         await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");

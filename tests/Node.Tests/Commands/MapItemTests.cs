@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class MapItemTests
 {
     [Fact]
-    public async Task Rows_are_changed_made_and_removed_by_their_keys()
+    public async Task The_set_and_remove_commands_change_create_and_remove_map_items_by_their_keys()
     {
         using var data = new DataFolder();
         await ImportAsync(data);
@@ -22,7 +22,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task Removing_an_unknown_key_or_setting_a_row_without_a_column_is_refused()
+    public async Task Removing_an_unknown_key_or_setting_a_map_row_without_a_column_is_refused()
     {
         using var data = new DataFolder();
         await ImportAsync(data);
@@ -94,7 +94,7 @@ public sealed class MapItemTests
     }
 
     [Fact]
-    public async Task A_removal_with_an_import_name_can_be_repeated()
+    public async Task Repeating_the_remove_command_with_the_same_import_name_succeeds_and_removes_the_map_item_once()
     {
         using var data = new DataFolder();
         await ImportAsync(data);

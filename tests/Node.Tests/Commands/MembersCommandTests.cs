@@ -10,7 +10,7 @@ public sealed class MembersCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Undoing_a_removal_with_the_texts_option_restores_the_writes_of_the_member_but_not_the_access()
+    public async Task Undoing_the_removal_of_a_member_with_the_texts_option_restores_their_writes_but_not_their_access()
     {
         using DataFolder ann = new(), bob = new(), relay = new();
         string patient = ann.Write("patient.conf", $"hhs.objects.fetch-timeout = {Patience}s");
@@ -74,7 +74,7 @@ public sealed class MembersCommandTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Remove_and_share_warn_if_the_only_connected_peer_does_not_have_the_object()
+    public async Task Removing_a_member_and_sharing_warn_if_the_only_connected_peer_does_not_have_the_object()
     {
         using DataFolder ann = new(), bob = new(), other = new();
         foreach (var data in (DataFolder[])[ann, other]) await Done(data, "create", "set", "common", "--seed", "the same");

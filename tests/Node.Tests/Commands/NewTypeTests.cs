@@ -28,7 +28,7 @@ public sealed class NewTypeTests
     }
 
     [Fact]
-    public async Task A_custom_data_type_can_be_used_in_a_space_with_its_operations_and_conditions()
+    public async Task A_custom_data_type_can_be_used_in_a_transaction_space_with_its_operations_and_conditions()
     {
         using var data = new DataFolder();
         await Do(data, "create", "space", "club");

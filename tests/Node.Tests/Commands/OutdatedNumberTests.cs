@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class OutdatedNumberTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Resolve_refuses_a_candidate_number_after_the_conflict_has_changed_but_accepts_an_entry_hash()
+    public async Task The_resolve_command_refuses_a_candidate_number_after_the_conflict_has_changed_but_accepts_an_entry_hash()
     {
         using DataFolder ann = new(), bob = new(), cid = new();
         await Do(ann, "create", "register", "title");

@@ -34,7 +34,7 @@ public sealed class PassphraseTests
 
     // Each command waits five seconds for the store before it takes a copy.
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task Reading_a_store_that_an_app_has_open_needs_the_passphrase_only_for_private_objects()
+    public async Task Reading_a_store_that_an_app_has_open_needs_the_passphrase_only_for_encrypted_objects()
     {
         using var data = Locked();
         await using var app = await Actors.Node.HhsNode.StartAsync(new() { DataDirectory = data.Path, IdentityPassphrase = () => Passphrase });

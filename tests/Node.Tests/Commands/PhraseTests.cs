@@ -58,7 +58,7 @@ public sealed partial class PhraseTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_new_identity_has_a_new_card_and_can_create_private_objects()
+    public async Task A_replaced_identity_file_gives_a_new_identity_card_and_can_create_encrypted_objects()
     {
         using var copy = new DataFolder();
         string before = (await Done(copy, "id", "--card")).Output;

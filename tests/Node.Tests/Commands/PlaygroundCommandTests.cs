@@ -17,7 +17,7 @@ public sealed class PlaygroundCommandTests
     }
 
     [Fact]
-    public void The_files_are_found_beside_the_executable_and_then_in_the_checkout_around_it()
+    public void The_playground_web_files_are_found_beside_the_executable_and_then_in_the_checkout_around_it()
     {
         using var data = new DataFolder();
         string executables = Directory.CreateDirectory(Path.Combine(data.Path, "src", "bin")).FullName;

@@ -32,7 +32,7 @@ public sealed class PostgresColumnTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_column_keeps_its_type_when_a_rebuild_finds_other_values()
+    public async Task A_PostgreSQL_column_keeps_its_type_when_a_rebuild_finds_other_values()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();

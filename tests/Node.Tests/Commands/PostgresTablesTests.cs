@@ -81,7 +81,7 @@ public sealed class PostgresTablesTests
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]   // SpaceTablesTests has it on SQLite
-    public async Task A_PostgreSQL_transaction_is_applied_or_refused_as_one_transaction_of_a_space()
+    public async Task A_PostgreSQL_transaction_is_applied_or_refused_as_one_synced_transaction()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();

@@ -8,7 +8,7 @@ public sealed class PrivateTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_private_text_syncs_between_two_devices_through_a_relay_that_stores_no_plain_text()
+    public async Task An_encrypted_text_syncs_between_two_devices_through_a_relay_that_stores_no_plain_text()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
         string address;
@@ -45,7 +45,7 @@ public sealed class PrivateTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_new_device_recovers_a_private_text_with_only_the_relay_and_the_recovery_phrase()
+    public async Task A_new_device_recovers_an_encrypted_text_with_only_the_relay_and_the_recovery_phrase()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
         await using var relaying = relay.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");
@@ -67,7 +67,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Members_are_added_and_undone_on_a_private_object_and_an_unencrypted_object_is_shown_as_readable_by_anybody()
+    public async Task Commands_add_a_member_to_an_encrypted_object_and_undo_that_and_show_an_unencrypted_object_as_readable_by_anybody()
     {
         using DataFolder ann = new(), bob = new();
         string card = (await Done(bob, "id", "--card", "--json")).Json[0].GetProperty("card").GetString()!;
@@ -121,7 +121,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task On_a_private_object_a_repeated_import_adds_nothing_and_log_shows_the_decrypted_write()
+    public async Task On_an_encrypted_object_a_repeated_import_adds_nothing_and_log_shows_the_decrypted_write()
     {
         using var data = new DataFolder();
         await Done(data, "create", "log", "events", "--private");
@@ -136,7 +136,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_copy_of_an_unencrypted_text_has_its_content_but_not_its_history()
+    public async Task An_encrypted_copy_of_an_unencrypted_text_has_its_content_but_not_its_history()
     {
         using DataFolder laptop = new();
         await Done(laptop, "create", "text", "notes");

@@ -27,7 +27,7 @@ public sealed class QueryTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_object_without_access_is_left_out_of_the_hhs_values_table()
+    public async Task An_encrypted_object_without_access_is_left_out_of_the_hhs_values_table()
     {
         using DataFolder ann = new(), bob = new();
         string archive = Path.Combine(ann.Path, "diary.hhs");

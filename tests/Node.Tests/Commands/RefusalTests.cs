@@ -38,7 +38,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task Create_refuses_a_seed_for_a_private_object_and_a_caps_option_that_names_no_permissions_object()
+    public async Task The_create_command_refuses_a_seed_for_an_encrypted_object_and_a_caps_option_that_names_no_permissions_object()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -17,7 +17,7 @@ public sealed class ServeAndJoinTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_set_is_joined_by_its_id_and_arrives_whole()
+    public async Task The_join_command_downloads_a_whole_set_from_a_serving_node_by_its_id()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -60,7 +60,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData("received: 2 entries"), InlineData("\"event\":\"unconfirmed\"", "--json")]
-    public async Task Join_does_not_report_synced_if_no_peer_confirms_the_local_changes(string says, params string[] options)
+    public async Task The_join_command_does_not_report_synced_if_no_peer_confirms_the_local_changes(string says, params string[] options)
     {
         using var data = new DataFolder();
         string team = (await data.HhsAsync("create", "caps", "team", "--cap", "write", "--json")).Json[0].GetProperty("id").GetString()!;
@@ -85,7 +85,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Serve_prints_the_numbers_of_peers_and_entries_when_they_change()
+    public async Task The_serve_command_prints_the_numbers_of_peers_and_entries_when_they_change()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -99,7 +99,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Join_until_synced_waits_for_a_peer_that_pauses_during_the_transfer()
+    public async Task Joining_with_the_until_synced_option_waits_for_a_peer_that_pauses_during_the_transfer()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");
@@ -116,7 +116,7 @@ public sealed class ServeAndJoinTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Join_until_synced_fails_if_the_peers_lack_the_object_or_are_unreachable()
+    public async Task Joining_with_the_until_synced_option_fails_if_the_peers_lack_the_object_or_are_unreachable()
     {
         using DataFolder alice = new(), bob = new();
         await alice.CreateSetAsync("another");

@@ -3,7 +3,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class SetCommandsTests
 {
     [Fact]
-    public async Task The_identity_is_made_once_and_only_its_owner_can_read_it()
+    public async Task The_id_command_creates_the_identity_file_once_and_only_its_owner_can_read_it()
     {
         using var data = new DataFolder();
         var first = (await data.HhsAsync("id", "--json")).Json[0];
@@ -18,7 +18,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task Show_lists_the_elements_that_were_added_and_not_removed()
+    public async Task The_show_command_lists_the_set_elements_that_were_added_and_not_removed()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("shopping", "--element", "salt");
@@ -37,7 +37,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task Log_lists_each_entry_with_its_predecessors()
+    public async Task The_log_command_lists_each_history_entry_with_its_predecessors()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
@@ -98,7 +98,7 @@ public sealed class SetCommandsTests
     }
 
     [Fact]
-    public async Task Verify_succeeds_on_an_undamaged_store()
+    public async Task The_verify_command_succeeds_on_an_undamaged_store()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

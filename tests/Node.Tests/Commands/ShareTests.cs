@@ -29,7 +29,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Share_prints_only_the_link_to_standard_output_and_the_QR_code_and_a_warning_to_standard_error()
+    public async Task The_share_command_prints_only_the_link_to_standard_output_and_the_QR_code_and_a_warning_to_standard_error()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
@@ -82,7 +82,7 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Share_refuses_unusable_addresses_and_join_refuses_damaged_invitations_without_creating_a_store()
+    public async Task The_share_command_refuses_unusable_addresses_and_join_refuses_damaged_invitations_without_creating_a_store()
     {
         using DataFolder alice = new(), bob = new();
         string id = await alice.CreateSetAsync("s");

@@ -33,7 +33,7 @@ public sealed class StoreFileTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Backups_archives_salvaged_stores_and_exports_of_private_objects_are_readable_only_by_their_owner()
+    public async Task Backups_archives_salvaged_stores_and_exports_of_encrypted_objects_are_readable_only_by_their_owner()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("Windows has no modes");
         using DataFolder data = new(), shared = new();

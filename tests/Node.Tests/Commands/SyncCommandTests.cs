@@ -36,7 +36,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_failed_object_sets_the_exit_code_and_does_not_stop_the_other_objects_from_syncing()
+    public async Task In_the_sync_command_a_failed_object_sets_the_exit_code_and_does_not_stop_the_other_objects_from_syncing()
     {
         using DataFolder ann = new(), bob = new();
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -54,7 +54,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_peer_that_is_named_is_remembered_only_for_the_objects_that_it_has()
+    public async Task A_peer_given_to_the_sync_command_is_remembered_only_for_the_objects_that_it_has()
     {
         using var ann = new DataFolder();
         await using var peer = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });

@@ -35,7 +35,7 @@ public sealed class TablesCrashTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
-    public async Task No_SQL_transaction_on_a_space_is_lost_duplicated_or_partly_applied_when_the_node_is_killed()
+    public async Task No_SQL_transaction_on_synced_tables_is_lost_duplicated_or_partly_applied_when_the_node_is_killed()
     {
         var random = new Random(8);
         using var folder = new DataFolder();

@@ -98,7 +98,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task Texts_and_lists_take_inserts_and_deletes()
+    public async Task The_insert_and_delete_commands_edit_texts_and_lists()
     {
         using var data = new DataFolder();
         await Do(data, "create", "text", "notes");
@@ -117,7 +117,7 @@ public sealed class TypeCommandsTests
     }
 
     [Fact]
-    public async Task Add_skips_duplicates_in_a_grow_only_set_and_keeps_them_in_a_log()
+    public async Task The_add_command_skips_duplicates_in_a_grow_only_set_and_keeps_them_in_a_log()
     {
         using var data = new DataFolder();
         await Do(data, "create", "growset", "seen", "--element", "a");

@@ -9,7 +9,7 @@ public sealed class UndoCommandTests
     [Theory(Timeout = Hang.Test)]
     [InlineData]
     [InlineData("--private")]
-    public async Task Undo_reverts_a_change_once_and_prints_the_entry_that_restores_it(params string[] options)
+    public async Task The_undo_command_reverts_a_change_once_and_prints_the_entry_that_restores_it(params string[] options)
     {
         using var data = new DataFolder();
         await Done(data, ["create", "text", "notes", .. options]);
@@ -29,7 +29,7 @@ public sealed class UndoCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Undo_refuses_a_missing_extra_or_unknown_entry_and_a_type_without_undo()
+    public async Task The_undo_command_refuses_a_missing_extra_or_unknown_entry_and_a_type_without_undo()
     {
         using var data = new DataFolder();
         await Done(data, "create", "log", "events");

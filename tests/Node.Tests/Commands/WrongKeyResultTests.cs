@@ -8,7 +8,7 @@ public sealed class WrongKeyResultTests
     private static readonly string Nobody = $"{new string('A', 43)}=";
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Revoke_refuses_unenrolled_keys_and_creators_and_names_the_objects_that_need_hhs_advance()
+    public async Task The_revoke_command_refuses_unenrolled_keys_and_creators_and_names_the_objects_that_must_still_apply_the_revocation()
     {
         using DataFolder ann = new(), bob = new();
         string bobs = await OfAsync(bob, "keyId", "id");
@@ -26,7 +26,7 @@ public sealed class WrongKeyResultTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Block_and_offer_refuse_the_key_of_a_user_and_name_the_key_of_the_device()
+    public async Task The_block_and_allow_list_commands_refuse_the_key_of_a_user_and_name_the_key_of_the_device()
     {
         using DataFolder ann = new(), bob = new();
         string device = await OfAsync(bob, "keyId", "id");
@@ -44,7 +44,7 @@ public sealed class WrongKeyResultTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Offer_to_holders_refuses_an_object_without_permissions_and_warns_of_an_unknown_permission()
+    public async Task Setting_an_allow_list_to_permission_holders_refuses_an_object_without_permissions_and_warns_of_unknown_names()
     {
         using var data = new DataFolder();
         await Done(data, "create", "set", "notes");
@@ -56,7 +56,7 @@ public sealed class WrongKeyResultTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_copy_with_a_seed_is_made_once_and_never_into_its_source()
+    public async Task Copying_an_object_with_a_seed_creates_the_copy_only_once_and_never_writes_into_its_source()
     {
         using var data = new DataFolder();
         await Done(data, "create", "counter", "stock", "--seed", "one");

@@ -57,7 +57,7 @@ public sealed class ControlTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task Mistakes_have_the_same_codes_and_messages_as_without_a_running_node()
+    public async Task Invalid_commands_give_the_same_exit_codes_and_messages_with_and_without_a_running_node()
     {
         using var data = new DataFolder();
         await data.CreateSetAsync("s");

@@ -29,7 +29,7 @@ public sealed class BoxOfficeTests
     }
 
     [Fact]
-    public void The_ledger_reports_no_problem_for_consistent_sales()
+    public void The_sales_audit_of_the_box_office_demo_reports_no_problem_for_consistent_sales()
     {
         var ledger = Ledger("0", [("1", "ann"), ("2", "bob")],
             Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: false), Sale("cyd", "2", withProgramme: false, fate: "void"));
@@ -39,17 +39,17 @@ public sealed class BoxOfficeTests
     }
 
     [Fact]
-    public void The_ledger_finds_a_seat_that_is_sold_twice() =>
+    public void The_sales_audit_of_the_box_office_demo_finds_a_seat_that_is_sold_twice() =>
         Assert.Contains("seat 1 was sold to ann and to bob",
             Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: false), Sale("bob", "1", withProgramme: false)).Problems);
 
     [Fact]
-    public void The_ledger_reports_a_negative_stock_of_programmes() =>
+    public void The_sales_audit_of_the_box_office_demo_reports_a_negative_stock_of_programmes() =>
         Assert.Contains(Ledger("-1", [("1", "ann"), ("2", "bob")], Sale("ann", "1", withProgramme: true), Sale("bob", "2", withProgramme: true)).Problems,
             p => p.Contains("-1 programmes", StringComparison.Ordinal));
 
     [Fact]
-    public void The_ledger_reports_stock_and_seats_that_do_not_match_the_sales()
+    public void The_sales_audit_of_the_box_office_demo_reports_stock_and_seats_that_do_not_match_the_sales()
     {
         Assert.Contains("the stock is 1, and by the sales 0", Ledger("1", [("1", "ann")], Sale("ann", "1", withProgramme: true)).Problems);
         Assert.Contains("seat 1 is held by bob, and was sold to ann", Ledger("1", [("1", "bob")], Sale("ann", "1", withProgramme: false)).Problems);

@@ -7,7 +7,7 @@ public sealed class DiaryTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task In_the_diary_demo_a_lost_phone_reads_no_page_written_after_its_removal_and_the_relay_reads_no_private_page()
+    public async Task In_the_diary_demo_a_lost_phone_reads_no_page_written_after_its_removal_and_the_relay_reads_no_encrypted_page()
     {
         var demo = await HhsProcess.RunAsync("demo", "--scenario", "diary", "--json");
         Assert.True(demo.Code == 0, demo.Errors + demo.Output);

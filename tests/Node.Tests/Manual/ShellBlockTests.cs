@@ -30,7 +30,7 @@ public sealed class ShellBlockTests
         await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => TypeAsync($"```sh\n{line}\n```\n"));
 
     [Fact(Timeout = Hang.Test)]
-    public Task The_blocks_of_a_page_share_variables_and_files() => TypeAsync("""
+    public Task The_shell_examples_of_one_manual_page_share_variables_and_files() => TypeAsync("""
         ```sh
         FOOD=bread
         cat > list <<'EOF'

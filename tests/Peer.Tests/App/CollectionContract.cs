@@ -49,7 +49,7 @@ public abstract class CollectionContract : Apps
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Forms_merge_a_conflict_is_resolved_and_a_write_is_undone(bool isPrivate)
+    public async Task Saved_edits_of_one_item_version_merge_a_conflict_is_resolved_and_a_removal_is_undone_and_redone(bool isPrivate)
     {
         var map = (await OpenAsync("ann", isPrivate)).Map;
         var form = await map.SaveAsync("pen", new("Pen"));

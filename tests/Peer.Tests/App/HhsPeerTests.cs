@@ -24,7 +24,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_recovery_phrase_restores_a_private_map_and_its_photo_from_a_relay_on_a_new_device()
+    public async Task The_recovery_phrase_restores_an_encrypted_map_and_its_photo_from_a_relay_on_a_new_device()
     {
         var relay = await RelayAsync();
         var phone = Start("phone", relay);

@@ -91,7 +91,7 @@ public sealed class LiveListTests : Apps
     });
 
     [Fact(Timeout = Hang.Test)]
-    public Task An_item_that_comes_back_after_its_removal_moves_to_the_end_of_the_view() => UiThread.RunAsync(async () =>
+    public Task A_list_item_restored_by_a_concurrent_edit_moves_to_the_end_of_the_live_list_when_its_position_is_removed() => UiThread.RunAsync(async () =>
     {
         var relay = await RelayAsync();
         var (ann, bob) = (Start("ann", relay), Start("bob", relay));

@@ -12,7 +12,7 @@ namespace Hhs.Peer.Tests.App;
 public sealed class NewPhoneTests : Apps
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Recovery_replaces_an_empty_private_list_with_the_list_of_the_same_name_from_the_old_phone()
+    public async Task Recovery_replaces_an_empty_encrypted_list_with_the_list_of_the_same_name_from_the_old_phone()
     {
         var (relay, words) = await OldPhoneAsync();
         var phone = Start("new", relay);
@@ -65,7 +65,7 @@ public sealed class NewPhoneTests : Apps
     [InlineData("removed item")]
     [InlineData("initial value")]
     [InlineData("member")]
-    public async Task Recovery_is_refused_if_the_device_already_has_a_private_object_with_data_or_members(string use)
+    public async Task Recovery_is_refused_if_the_device_already_has_an_encrypted_object_with_data_or_members(string use)
     {
         var (phone, other) = (Start("new"), Start("other"));
         var todos = Todos(phone);

@@ -33,7 +33,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_sync_that_finds_damage_in_an_unused_private_map_fetches_the_lost_items()
+    public async Task A_sync_that_finds_damage_in_an_unused_encrypted_map_fetches_the_lost_items()
     {
         var relay = await FillAsync(isPrivate: true);
         DamageLongestPayload();
@@ -93,7 +93,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_key_is_reported_and_unencrypted_items_stay()
+    public async Task A_damaged_device_identity_key_is_reported_and_unencrypted_items_stay_readable()
     {
         await FillAsync();
         Sql($"UPDATE setting SET value = zeroblob(length(value)) WHERE name = '{StoreKeys.Identity}'");
@@ -204,7 +204,7 @@ public sealed class StoreDamageTests : Apps
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_repair_that_crashed_between_its_renames_is_finished()
+    public async Task A_store_repair_that_crashed_between_its_file_renames_is_finished_at_the_next_start()
     {
         await FillAsync();
         File.Copy(Database, Database + ".repaired");

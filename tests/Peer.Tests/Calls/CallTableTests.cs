@@ -8,7 +8,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed partial class CallTableTests
 {
     [Fact]
-    public void The_page_script_and_the_table_have_the_same_calls()
+    public void The_JavaScript_client_makes_exactly_the_calls_that_the_CSharp_call_table_defines()
     {
         string[] modules = ["attachments", "family", "hhs", "login", "map", "objects", "presence", "undo"];
         string script = string.Concat(modules.Select(name => File.ReadAllText(Checkout.At($"src/Tab/wwwroot/{name}.js"))));

@@ -40,7 +40,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     [MemberData(nameof(Kinds))]
-    public async Task Editors_agree_for_many_seeds(bool isPrivate, bool isNested)
+    public async Task Random_typing_in_several_text_editors_converges_to_the_same_text_for_many_seeds(bool isPrivate, bool isNested)
     {
         for (int seed = 100; seed < 100 + Edition.Of(100, inCi: 15); seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
     }
@@ -63,7 +63,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_later_entry_with_the_same_stamp_is_returned_as_a_remote_change_and_not_as_the_repeated_edit()
+    public async Task A_retried_text_edit_returns_its_first_result_and_reports_a_later_edit_with_the_same_stamp_as_a_remote_change()
     {
         var shown = await MakeAsync("");
         var first = await EditAsync(shown, [new(0, 0, "mine")], "AAAAAAAB");
@@ -119,7 +119,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_wrong_stamp_version_or_type_is_refused()
+    public async Task A_text_edit_from_JavaScript_is_refused_with_an_invalid_stamp_version_splice_or_object_type()
     {
         var shown = await MakeAsync("text");
         await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 0, "x")], "short"));

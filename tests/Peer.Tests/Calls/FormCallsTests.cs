@@ -8,7 +8,7 @@ public sealed class FormCallsTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Two_forms_from_one_version_merge_and_conflict_only_in_a_property_that_both_have_changed(bool isPrivate)
+    public async Task Two_edits_saved_by_a_page_from_one_item_version_merge_and_conflict_only_in_a_property_that_both_changed(bool isPrivate)
     {
         await using var page = await PageMap.MakeAsync(isPrivate, "_rev");
         var opened = await SaveAsync(page, Literal.Map.Of(("name", "Pen"), ("price", 2), ("stock", 10)));
@@ -51,7 +51,7 @@ public sealed class FormCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_a_form_removes_omitted_properties_and_its_undo_keeps_the_changes_of_others()
+    public async Task Saving_a_versioned_item_from_a_page_removes_omitted_properties_and_its_undo_keeps_the_changes_of_others()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         var opened = await SaveAsync(page, Literal.Map.Of(("name", "Pen"), ("note", "old")));
@@ -64,7 +64,7 @@ public sealed class FormCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_is_refused_with_a_wrong_version_and_in_a_map_that_was_opened_without_versions()
+    public async Task Saving_an_item_from_a_page_is_refused_with_a_wrong_version_or_if_the_map_was_opened_without_item_versions()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         string pen = PageMap.Text(await SaveAsync(page, Literal.Map.Of(("name", "Pen"))));

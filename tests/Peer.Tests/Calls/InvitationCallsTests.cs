@@ -72,7 +72,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_invitation_to_an_object_of_the_wrong_type_or_privacy_is_refused_and_assigns_no_name()
+    public async Task An_invitation_to_an_object_of_the_wrong_type_or_encryption_is_refused_and_assigns_no_name()
     {
         string link = await (await _ann.MapAsync<string>("todos", cancel: Cancel)).InviteAsync(Cancel);
         Assert.Contains("of the type record, not text", await RefusalAsync(NamedAsync("text", link)), StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_guest_can_read_a_private_text_as_soon_as_whenHere_returns()
+    public async Task A_guest_can_read_an_encrypted_text_as_soon_as_whenHere_returns()
     {
         var joined = await JoinAsync(await (await DiaryAsync()).InviteAsync(MemberRight.Write, cancel: Cancel));
         Assert.Equal("text", ((Literal.Map)await DoAsync("object.whenHere", joined)).Text("type"));
@@ -89,7 +89,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task For_a_non_member_whenHere_returns_a_private_object_without_its_type()
+    public async Task For_a_non_member_whenHere_returns_an_encrypted_object_without_its_type()
     {
         _tab.AddPeer(_ann.Address());
         var followed = Literal.Map.Of(("id", (await DiaryAsync()).Id.ToString()));

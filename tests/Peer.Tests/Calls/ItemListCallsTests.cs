@@ -52,7 +52,7 @@ public sealed class ItemListCallsTests
     [InlineData("'index':0,'count':-1", "")]
     [InlineData("'index':0,'count':1,'before':2", "")]
     [InlineData("'index':0,'count':1", "'x',''")]
-    public async Task A_wrong_argument_writes_nothing(string arguments, string items)
+    public async Task A_list_splice_from_JavaScript_with_an_invalid_argument_is_refused_and_writes_nothing(string arguments, string items)
     {
         await using var page = await PageMap.MakeAsync();
         await SpliceAsync(page, "'index':0,'count':0", "'a'");

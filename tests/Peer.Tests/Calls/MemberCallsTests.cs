@@ -15,7 +15,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class MemberCallsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_adds_a_node_to_a_private_map_reads_its_writes_and_removes_it_again()
+    public async Task A_page_adds_a_node_to_an_encrypted_map_reads_its_writes_and_removes_it_again()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -65,7 +65,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_lost_device_can_be_removed_right_after_the_first_private_object_was_created()
+    public async Task A_lost_device_can_be_removed_right_after_the_first_encrypted_object_was_created()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
@@ -98,7 +98,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_recovery_phrase_gives_a_second_page_the_private_text_of_the_first()
+    public async Task The_recovery_phrase_gives_a_second_page_the_encrypted_text_of_the_first()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), phone = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -121,7 +121,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_invitation_accepted_offline_lets_a_page_read_and_write_a_private_map_but_not_revoke_the_invitation()
+    public async Task An_invitation_accepted_offline_lets_a_page_read_and_write_an_encrypted_map_but_not_revoke_the_invitation()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
@@ -159,7 +159,7 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Calls_for_private_objects_refuse_an_unencrypted_object()
+    public async Task Calls_for_encrypted_objects_refuse_an_unencrypted_object()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var open = await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "set"));

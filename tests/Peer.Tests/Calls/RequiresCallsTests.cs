@@ -11,7 +11,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class RequiresCallsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Requiring_all_covers_each_operation_and_invalid_requirements_are_refused()
+    public async Task Requiring_a_permission_for_all_operations_covers_each_operation_and_invalid_requirements_are_refused()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         string team = await CreateAsync(("type", "capabilities"), ("capabilities", new Literal.Array("write")));

@@ -45,7 +45,7 @@ public sealed class StepCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_repeated_edit_returns_the_entries_of_the_first_attempt()
+    public async Task A_retried_text_edit_returns_the_entries_written_by_the_first_attempt()
     {
         await MakeAsync("text", isPrivate: false);
         (string, Literal)[] edit =

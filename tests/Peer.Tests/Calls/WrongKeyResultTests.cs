@@ -10,7 +10,7 @@ namespace Hhs.Peer.Tests.Calls;
 public sealed class WrongKeyResultTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_revocation_is_refused_for_a_creator_and_for_a_key_that_is_not_enrolled()
+    public async Task Revoking_a_permission_is_refused_for_the_creator_and_for_a_key_unknown_to_the_permissions_object()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var making = Literal.Map.Of(("type", "capabilities"), ("capabilities", new Literal.Array("write")));

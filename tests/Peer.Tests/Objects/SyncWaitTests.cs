@@ -28,7 +28,7 @@ public sealed class SyncWaitTests
     }
 
     [Fact]
-    public void The_wait_ends_as_soon_as_its_goal_is_met_without_waiting_for_the_next_poll()
+    public void Waiting_for_sync_ends_as_soon_as_the_peer_has_the_local_writes_and_not_at_the_next_poll()
     {
         var waiting = new SyncWait(SyncGoal.PeerHasOurs).WaitAsync(_anns);
         Pass(30);
@@ -41,7 +41,7 @@ public sealed class SyncWaitTests
     }
 
     [Fact]
-    public void The_wait_ends_only_after_the_object_has_stayed_synced_for_ConfirmDelay()
+    public void Waiting_for_sync_ends_only_after_the_object_has_stayed_synced_for_ConfirmDelay()
     {
         var waiting = new SyncWait(SyncGoal.WeHaveTheirs) { ConfirmDelay = TimeSpan.FromSeconds(2) }.WaitAsync(_anns);
         Connect();
@@ -54,7 +54,7 @@ public sealed class SyncWaitTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 20)]
-    public void The_timeout_uses_the_clock_of_the_host_and_is_shorter_without_peers(bool hasPeer, int seconds)
+    public void Waiting_for_sync_times_out_by_the_clock_of_the_host_and_sooner_without_peers(bool hasPeer, int seconds)
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
         var shown = new SyncProgress(Peers: hasPeer ? 1 : 0, Unheard: 0, Behind: 0, Waiting: 1, IsUnderWay: false);
@@ -68,7 +68,7 @@ public sealed class SyncWaitTests
     [Theory]
     [InlineData(false)]   // the object has moved to another node of its cluster
     [InlineData(true)]   // that node is of an earlier release
-    public void The_wait_ends_when_all_its_long_polls_are_lost_or_refused(bool isRefused)
+    public void Waiting_for_sync_succeeds_even_if_all_its_long_polls_are_lost_or_refused(bool isRefused)
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
         (((UnreliableHost)host).Real, ((UnreliableHost)host).Refuses) = (_anns, isRefused);
@@ -80,7 +80,7 @@ public sealed class SyncWaitTests
     }
 
     [Fact]
-    public void The_wait_for_an_object_that_is_dropped_fails()
+    public void Waiting_for_sync_fails_if_the_object_is_deleted_meanwhile()
     {
         var waiting = new SyncWait(SyncGoal.Both).WaitAsync(_anns);
         Pass(30);

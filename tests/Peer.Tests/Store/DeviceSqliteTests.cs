@@ -124,7 +124,7 @@ public sealed class DeviceSqliteTests : JournalContract
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void A_key_that_differs_between_table_and_index_is_found_at_opening(bool isSetting)
+    public void Opening_a_store_reports_corruption_if_a_key_differs_between_a_SQLite_table_and_its_index(bool isSetting)
     {
         Journal.Append(ObjectId(1), Entry("any"));
         Journal.PutSetting("name/todos", new byte[1]);

@@ -68,7 +68,7 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
-    public void An_entry_without_predecessors_is_quarantined_when_the_create_entry_is_damaged()
+    public void An_entry_without_predecessors_is_quarantined_when_the_first_entry_of_its_object_is_damaged()
     {
         JournalEntry create = Entry("create"), loose = Entry("loose");
         Journal.Append(create.Entry, create);

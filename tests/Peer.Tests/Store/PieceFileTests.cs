@@ -32,7 +32,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_commit_that_is_refused_keeps_no_piece_and_no_slot()
+    public void A_refused_commit_leaves_no_attachment_pieces_and_takes_no_space_in_the_attachment_file()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = Open();
@@ -44,7 +44,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_piece_is_refused_if_it_would_use_the_space_reserved_for_other_data()
+    public void An_attachment_piece_is_refused_if_it_would_use_the_disk_space_reserved_for_other_data()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = new FileJournal(_records, _pieces, reservedBytes: 10_000);
@@ -56,7 +56,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void Freed_slots_are_reused_and_free_space_at_the_end_of_the_file_is_released()
+    public void The_attachment_file_reuses_the_space_of_deleted_attachments_and_releases_free_space_at_its_end()
     {
         JournalEntry[] first = Photo(1, 100, 100), second = Photo(2, 100), third = Photo(3, 100, 100, 100);
         var journal = Open();
@@ -70,7 +70,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_crash_at_any_write_leaves_the_state_before_or_after_the_step()
+    public void A_crash_at_any_file_write_of_an_attachment_operation_leaves_the_state_before_or_after_that_operation()
     {
         JournalEntry[] first = Photo(1, 100, 100, 100), second = Photo(2, 100, 100), third = Photo(3, 100, 100, 100, 100);
         (Action<FileJournal> Do, (int, int, int) After)[] steps =
@@ -107,7 +107,7 @@ public sealed class PieceFileTests
     }
 
     [Fact]
-    public void A_damaged_piece_is_never_returned_and_can_be_stored_again()
+    public void A_damaged_attachment_piece_is_never_returned_and_can_be_stored_again()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = Open();

@@ -16,7 +16,7 @@ public sealed class ReplacementTests
 
     [Theory]
     [InlineData(false), InlineData(true)]
-    public void Replace_also_removes_descendants_and_a_failed_replace_changes_nothing(bool isFile)
+    public void Replacing_stored_entries_also_removes_the_entries_based_on_them_and_a_failed_replacement_changes_nothing(bool isFile)
     {
         using var journal = Fill(isFile ? new FileJournal(_file) : new MemoryJournal());
         Assert.Throws<JournalException>(() => journal.Replace(Replacement with { Added = [EntryOf("orphan", Later)] }));
@@ -27,7 +27,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void A_file_truncated_at_any_byte_of_a_replacement_has_either_the_old_or_the_new_contents()
+    public void A_store_file_truncated_at_any_byte_while_entries_are_replaced_has_either_the_old_or_the_new_contents()
     {
         using var journal = Fill(new FileJournal(_file));
         int before = _file.Bytes.Length;
@@ -59,7 +59,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void After_a_replacement_the_file_header_differs_from_the_old_format_and_tolerates_any_one_damaged_byte()
+    public void After_entries_are_replaced_the_store_file_has_a_new_format_header_that_tolerates_any_one_damaged_byte()
     {
         using var journal = Fill(new FileJournal(_file));
         journal.Replace(Replacement);
@@ -75,7 +75,7 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void Scrubbing_a_file_that_does_not_shrink_is_safe_at_each_step()
+    public void Scrubbing_deleted_data_from_a_store_file_that_does_not_shrink_keeps_all_settings_readable_at_each_step()
     {
         using var journal = new FileJournal(_file);
         journal.Replace(new(Root.Entry, new HashSet<ContentHash>(), [Root], [.. Enumerable.Range(0, 50).Select(i => ($"{i}", (byte[]?)[1]))]));

@@ -15,7 +15,7 @@ public sealed class SqliteReplacementTests : IDisposable
 
     [Theory]
     [InlineData(1, 4), InlineData(2, 16), InlineData(3, 256)]
-    public void Random_replacements_give_the_same_log_as_in_memory(int seed, int blockEntries)
+    public void Random_replacements_of_entries_give_the_same_result_in_the_SQLite_store_as_in_the_memory_store(int seed, int blockEntries)
     {
         var random = new Random(seed);
         using IReplacingJournal expected = new MemoryJournal(), actual = _store.Open(blockEntries);
@@ -42,7 +42,7 @@ public sealed class SqliteReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_write_ahead_log_truncated_at_any_page_gives_either_the_old_or_the_new_contents()
+    public void A_SQLite_write_ahead_log_truncated_while_entries_are_replaced_gives_either_the_old_or_the_new_contents()
     {
         var chain = Chain(8);
         using IReplacingJournal journal = _store.Open(blockEntries: 4);

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Bounds;
 public sealed class ConnectionLimitTests
 {
     [Fact]
-    public void A_full_server_evicts_the_oldest_connection_without_a_request_from_the_network_with_the_most_of_them()
+    public void A_full_server_evicts_the_oldest_connection_that_has_sent_no_request_from_the_network_with_the_most_of_them()
     {
         var places = new ConnectionPlaces<string>(max: 6, perHostMax: 3);
         foreach (string name in new[] { "lone", "one", "two", "three", "busy", "also" })

@@ -15,7 +15,7 @@ public sealed class RequestQuotaTests
     }
 
     [Fact]
-    public void New_sources_are_not_limited_once_the_table_of_sources_is_full()
+    public void The_request_rate_limiter_does_not_limit_new_sources_once_its_table_of_sources_is_full()
     {
         var quota = new RequestQuota<int>(1, TimeSpan.FromSeconds(60));
         for (int i = 0; i < RequestQuota<int>.SourcesMax; i++) Assert.True(quota.TryTake(i, TimeSpan.Zero));

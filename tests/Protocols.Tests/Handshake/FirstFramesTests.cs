@@ -9,7 +9,7 @@ public class FirstFramesTests
 {
     // The original loses the interest in this very case, and never answers.
     [Fact]
-    public void A_topic_request_that_arrives_together_with_handshake_message_3_is_answered()
+    public void An_object_request_that_arrives_together_with_handshake_message_3_is_answered()
     {
         var initiator = new InitiatorHandshake(HandshakeSettings.For(HandshakePair.Alice), new TestRandom(1), HandshakePair.Bob.KeyId);
         var responder = new ResponderHandshake(HandshakeSettings.For(HandshakePair.Bob), new TestRandom(2));

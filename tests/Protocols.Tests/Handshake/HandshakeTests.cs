@@ -40,7 +40,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Only_the_TypeScript_key_agreement_reuses_a_key_stream_for_the_identity_and_the_first_frame()
+    public void Only_the_TypeScript_key_agreement_reuses_a_key_stream_for_the_handshake_identity_and_the_first_frame()
     {
         Assert.True(RecoversIdentity(HandshakePair.Of(OriginalAlice, OriginalBob)));
         Assert.False(RecoversIdentity(HandshakePair.Of(Alice, Bob)));
@@ -68,7 +68,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void Removing_the_native_key_agreement_from_message_1_makes_both_sides_fail()
+    public void Removing_the_native_key_agreement_from_handshake_message_1_makes_both_sides_fail()
     {
         byte[] stripped = [];
         var pair = HandshakePair.Of(Alice, Bob, (number, bytes) =>
@@ -100,7 +100,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void The_initiator_closes_before_message_3_if_the_responder_is_not_the_pinned_key()
+    public void The_initiator_closes_before_handshake_message_3_if_the_responder_does_not_have_the_pinned_key()
     {
         var pair = HandshakePair.Of(Alice, Bob, expected: HandshakePair.Alice.KeyId);
         Assert.Equal(RejectCode.UnexpectedRemote, HandshakePair.Closing(pair.Initiated).Code);
@@ -108,7 +108,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void The_initiator_refuses_a_key_agreement_that_it_did_not_offer()
+    public void The_handshake_initiator_refuses_a_key_agreement_that_it_did_not_offer()
     {
         // A responder that holds its key and signs properly, but picks what it was not offered.
         var initiator = new InitiatorHandshake(OriginalAlice, new TestRandom(3), null);
@@ -121,7 +121,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_low_order_kem_key_is_refused_although_it_is_signed()
+    public void The_handshake_refuses_a_low_order_key_exchange_key_although_it_is_signed()
     {
         var initiator = new InitiatorHandshake(Alice, new TestRandom(3), null);
         var start = initiator.Start();
@@ -171,7 +171,7 @@ public class HandshakeTests
     }
 
     [Fact]
-    public void A_nonce_of_the_wrong_length_is_accepted_only_with_the_TypeScript_key_agreement()
+    public void A_handshake_nonce_of_the_wrong_length_is_accepted_only_with_the_TypeScript_key_agreement()
     {
         byte[] names = Encoding.UTF8.GetBytes("[\"x25519-hkdf\"]"), ours = Encoding.UTF8.GetBytes("[\"hhs-actors/x25519-hkdf-v1\",\"x25519-hkdf\"]");
         Assert.IsType<HandshakeState.AwaitingMsg3>(Respond(Bob, FieldArray.Write(new byte[5], names)).Next);
@@ -187,7 +187,7 @@ public class HandshakeTests
     [InlineData("[", RejectCode.Malformed)]
     [InlineData("", RejectCode.Malformed)]
     [InlineData("[null]", RejectCode.Malformed)]
-    public void Message_1_without_a_usable_list_of_agreements_is_refused(string json, RejectCode code) =>
+    public void A_first_handshake_message_without_a_usable_list_of_key_agreements_is_refused(string json, RejectCode code) =>
         Assert.Equal(code, HandshakePair.Closing(Respond(Bob, FieldArray.Write(new byte[32], Encoding.UTF8.GetBytes(json)))).Code);
 
     [Fact]

@@ -26,7 +26,7 @@ public class X25519KemTests
     [InlineData(9, 31)]
     [InlineData(9, 33)]
     [InlineData(9, 0)]
-    public void Keys_of_low_order_or_of_the_wrong_length_are_refused(byte first, int length)
+    public void X25519_keys_of_low_order_or_of_the_wrong_length_are_refused(byte first, int length)
     {
         var kem = new X25519Kem();
         var key = new byte[length];
@@ -36,7 +36,7 @@ public class X25519KemTests
     }
 
     [Fact]
-    public void Keys_are_derived_as_in_the_vectors()
+    public void Session_keys_are_derived_by_HKDF_as_in_the_test_vectors()
     {
         int cases = 0;
         foreach (var v in ProtocolVectors.Crypto.GetProperty("hkdf").EnumerateArray())

@@ -129,7 +129,7 @@ public sealed class InvitationTests
     }
 
     [Fact]
-    public void The_first_words_tell_invitations_apart_and_are_not_enough_to_join()
+    public void The_first_words_of_an_invitation_in_word_form_tell_invitations_apart_and_are_not_enough_to_join()
     {
         var words = InvitationWords.Write(Bytes(Simple));
         Assert.False(InvitationWords.TryRead(string.Join('-', words.Take(InvitationWords.HintWords)), out _, out var why));

@@ -41,7 +41,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void Unusual_frames_are_parsed_as_in_TypeScript()
+    public void Unusual_multiplexer_frames_are_parsed_as_in_TypeScript()
     {
         int cases = 0;
         foreach (var v in ProtocolVectors.Crypto.GetProperty("mux").GetProperty("decode").EnumerateArray())
@@ -81,7 +81,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void WriteData_fills_a_larger_buffer_and_throws_for_one_that_is_too_small()
+    public void Writing_a_data_frame_fills_a_larger_buffer_and_throws_for_one_that_is_too_small()
     {
         var buffer = new byte[64];
         int length = MuxCodec.WriteData("é", "xyz"u8, buffer);
@@ -91,7 +91,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void Writing_a_frame_with_a_topic_over_65535_bytes_throws()
+    public void Writing_a_frame_with_an_object_id_over_65535_bytes_throws()
     {
         string longest = new('a', 65535), longer = new('a', 65536), wide = new('é', 32768);
         foreach (var frame in new MuxFrame[] { new MuxFrame.TopicData(longest, default), new MuxFrame.Interest(longest), new MuxFrame.Accept(longest) })
@@ -105,7 +105,7 @@ public class MuxCodecTests
     }
 
     [Fact]
-    public void A_control_frame_with_a_topic_over_65535_bytes_is_dropped()
+    public void A_control_frame_with_an_object_id_over_65535_bytes_is_dropped()
     {
         Assert.IsType<MuxFrame.Interest>(MuxCodec.Read(new byte[] { 2, 1 }.Concat(new byte[65535]).ToArray()));
         Assert.IsType<MuxFrame.Dropped>(MuxCodec.Read(new byte[] { 2, 1 }.Concat(new byte[65536]).ToArray()));

@@ -16,7 +16,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void An_interest_frame_and_an_accept_frame_open_the_topic_on_both_sides()
+    public void A_sync_request_frame_and_an_accept_frame_open_the_object_on_both_sides_of_a_connection()
     {
         var initiator = new InitiatorNegotiation("T", PeerKind.Native);
         var responder = new ResponderNegotiation();
@@ -35,7 +35,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void Rejecting_the_first_topic_sends_a_reject_frame_and_closes_both_sides()
+    public void Refusing_the_first_object_requested_on_a_connection_sends_a_reject_frame_and_closes_both_sides()
     {
         var responder = new ResponderNegotiation();
         var asked = responder.Advance(responder.Start().Next, Frame(new MuxFrame.Interest("T")));
@@ -52,7 +52,7 @@ public class TopicNegotiationTests
     [Theory]
     [InlineData(PeerKind.Native, 10_000, false)]
     [InlineData(PeerKind.Original, 2_500, true)]
-    public void An_unanswered_topic_request_closes_the_connection_and_redials_only_a_TypeScript_peer(PeerKind peer, int milliseconds, bool redial)
+    public void An_unanswered_request_to_sync_an_object_closes_the_connection_and_redials_only_a_TypeScript_peer(PeerKind peer, int milliseconds, bool redial)
     {
         var initiator = new InitiatorNegotiation("T", peer);
         var start = initiator.Start();
@@ -67,7 +67,7 @@ public class TopicNegotiationTests
 
     [Theory]
     [MemberData(nameof(NotAnInterest))]
-    public void A_responder_closes_if_the_first_frame_is_not_a_topic_request(MuxFrame frame)
+    public void The_accepting_side_closes_a_connection_if_the_first_frame_is_not_a_request_to_sync_an_object(MuxFrame frame)
     {
         var responder = new ResponderNegotiation();
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(responder.Advance(responder.Start().Next, Frame(frame))).Why.Code);
@@ -78,14 +78,14 @@ public class TopicNegotiationTests
 
     [Theory]
     [MemberData(nameof(NotTheAnswer))]
-    public void An_initiator_closes_if_the_next_frame_does_not_answer_its_topic_request(MuxFrame frame)
+    public void The_dialling_side_closes_a_connection_if_the_next_frame_does_not_answer_its_request_to_sync_an_object(MuxFrame frame)
     {
         var initiator = new InitiatorNegotiation("T", PeerKind.Native);
         Assert.Equal(RejectCode.UnexpectedMessage, Closing(initiator.Advance(initiator.Start().Next, Frame(frame))).Why.Code);
     }
 
     [Fact]
-    public void A_responder_times_out_after_ten_seconds_without_a_topic_request_or_a_local_decision()
+    public void The_accepting_side_of_a_connection_times_out_after_ten_seconds_without_a_sync_request_or_a_local_decision_on_it()
     {
         var responder = new ResponderNegotiation();
         var start = responder.Start();
@@ -97,7 +97,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void A_closed_negotiation_ignores_input_and_an_unrequested_decision_throws()
+    public void A_closed_negotiation_of_which_object_to_sync_ignores_input_and_an_unrequested_decision_throws()
     {
         var responder = new ResponderNegotiation();
         var start = responder.Start();
@@ -108,7 +108,7 @@ public class TopicNegotiationTests
     }
 
     [Fact]
-    public void Random_frames_never_make_topic_negotiation_throw()
+    public void Random_frames_never_make_the_negotiation_of_which_object_to_sync_throw()
     {
         var random = new Random(106);
         var initiator = new InitiatorNegotiation("T", PeerKind.Original);

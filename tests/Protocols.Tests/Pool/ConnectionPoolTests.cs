@@ -104,7 +104,7 @@ public class ConnectionPoolTests
     }
 
     [Fact]
-    public void The_pool_refuses_the_node_itself_and_blocked_keys_but_not_another_device_with_its_key()
+    public void The_connection_pool_refuses_the_node_itself_and_blocked_keys_but_not_another_device_with_its_key()
     {
         var pool = Pool();
         Assert.IsType<PoolVerdict.Refused>(pool.Admit(new(new("self"), Key(0), Node(0), Dialled: null, At(0))));

@@ -97,7 +97,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_is_redialled_for_each_topic_in_turn_and_at_once_for_a_new_topic()
+    public void A_TypeScript_peer_is_redialled_for_each_object_in_turn_and_at_once_for_a_new_object()
     {
         var bench = new DiallerBench().Keeping(Ann);
         foreach (string topic in (string[])["one", "two"])
@@ -116,7 +116,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void An_unreachable_TypeScript_peer_that_declined_earlier_is_not_dialled_for_each_new_topic()
+    public void An_unreachable_TypeScript_peer_that_declined_to_sync_earlier_is_not_dialled_for_each_new_object()
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
@@ -128,7 +128,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void Only_opening_the_first_topics_cuts_short_the_redial_delay_of_an_offline_peer()
+    public void Only_opening_the_first_objects_of_a_node_cuts_short_the_redial_delay_of_an_offline_peer()
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
@@ -153,7 +153,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void The_remaining_session_serves_the_address_of_a_closed_duplicate_session()
+    public void When_a_duplicate_connection_to_a_peer_is_closed_the_remaining_connection_also_serves_its_address()
     {
         var bench = new DiallerBench().Keeping(Ann);
         var first = bench.Connect(Ann, 1);
@@ -174,7 +174,7 @@ public class DiallerTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void A_node_redials_a_failed_address_of_a_connected_peer_but_a_page_does_not(bool isPage, int dials)
+    public void A_node_redials_a_failed_address_of_a_connected_peer_but_a_web_page_does_not(bool isPage, int dials)
     {
         var bench = new DiallerBench(isPage ? Usual.ForPage() : Usual).Keeping(Ann);
         bench.Accept(1);
@@ -186,7 +186,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void Topic_requests_to_one_address_share_a_dial_and_each_is_told_of_its_failure()
+    public void Requests_to_sync_objects_with_one_address_share_a_connection_attempt_and_each_is_told_of_its_failure()
     {
         var bench = new DiallerBench();
         foreach (string topic in (string[])["one", "two"]) bench.Dialler.RequestTopic(Ann, topic, isFresh: false, isQuiet: true, bench.Now);
@@ -197,7 +197,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_topic_request_reuses_an_existing_connection_unless_a_fresh_one_is_required()
+    public void A_request_to_sync_an_object_reuses_an_existing_connection_unless_a_fresh_one_is_required()
     {
         var bench = new DiallerBench();
         var session = bench.Accept(1);
@@ -209,7 +209,7 @@ public class DiallerTests
     }
 
     [Fact]
-    public void A_page_dials_at_most_sixteen_peers_for_topics_in_addition_to_its_configured_peers()
+    public void A_web_page_dials_at_most_sixteen_peers_for_specific_objects_in_addition_to_its_configured_peers()
     {
         var bench = new DiallerBench(Usual.ForPage());
         for (int key = 2; key < 20; key++) bench.Dialler.RequestTopic(At(key), "one", isFresh: false, isQuiet: true, bench.Now);

@@ -6,14 +6,14 @@ namespace Hhs.Protocols.Tests.Pool;
 public class RateLimitTests
 {
     [Fact]
-    public void The_penalty_meter_trips_exactly_at_its_limit()
+    public void The_penalty_meter_for_a_misbehaving_peer_trips_exactly_at_its_limit()
     {
         Assert.False(new ChargeMeter(100, 10).Charge(99, default));
         Assert.True(new ChargeMeter(100, 10).Charge(100, default));
     }
 
     [Fact]
-    public void Penalty_points_decay_over_time_but_not_below_zero()
+    public void The_penalty_points_of_a_peer_decay_over_time_but_not_below_zero()
     {
         var meter = new ChargeMeter(100, 10);
         meter.Charge(90, At(0));

@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tests.Session;
 public sealed class InterestQueueTests
 {
     [Fact]
-    public void At_most_256_topic_requests_are_pending_and_unanswered_ones_are_sent_again()
+    public void At_most_256_requests_to_sync_objects_are_pending_and_unanswered_ones_are_sent_again()
     {
         var (sent, moot) = (new List<string>(), new HashSet<string> { "300" });
         var questions = new InterestQueue(sent.Add, moot.Contains);

@@ -11,7 +11,7 @@ public sealed class PeerSessionTests
     private static readonly string A = SessionPair.Topic(1), B = SessionPair.Topic(2), C = SessionPair.Topic(3);
 
     [Fact]
-    public void Two_nodes_join_only_their_common_topics_and_exchange_messages_on_them()
+    public void Two_nodes_sync_only_the_objects_that_both_have_and_exchange_messages_about_them()
     {
         var pair = new SessionPair([A, B], [B, C]);
         Assert.Equal((SessionPhase.Open, SessionPhase.Open), (pair.Dialler.Session.Phase, pair.Listener.Session.Phase));
@@ -36,7 +36,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_peer_that_joins_and_leaves_a_topic_rapidly_is_disconnected_but_a_slow_one_is_not()
+    public void A_peer_that_starts_and_stops_syncing_an_object_rapidly_is_disconnected_but_a_slow_one_is_not()
     {
         var pair = new SessionPair([A], [A]);
         for (int i = 0; i < 40; i++)
@@ -57,7 +57,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_topic_request_received_before_admission_is_handled_after_admission()
+    public void A_request_to_sync_an_object_that_arrives_before_the_connection_is_admitted_is_handled_after_admission()
     {
         var pair = new SessionPair([A], [A], listenerAdmits: false);
         pair.Pass(9);
@@ -82,7 +82,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_session_with_a_TypeScript_peer_ends_if_the_first_topic_is_declined_or_there_is_no_topic()
+    public void A_connection_to_a_TypeScript_peer_ends_if_the_first_requested_object_is_declined_or_there_is_no_object_to_sync()
     {
         var pair = new SessionPair([A], [B], PeerKind.Original);
         pair.Pass(1);
@@ -94,7 +94,7 @@ public sealed class PeerSessionTests
     [Theory]
     [InlineData(PeerKind.Native)]
     [InlineData(PeerKind.Original)]
-    public void A_relay_answers_a_request_for_a_missing_topic_after_its_fetch_succeeds_or_fails(PeerKind kind)
+    public void A_relay_answers_a_request_for_a_missing_object_after_its_fetch_succeeds_or_fails(PeerKind kind)
     {
         foreach (bool comes in new[] { true, false })
         {
@@ -114,7 +114,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_closed_topic_is_left_by_both_peers_and_is_rejoined_at_once_when_it_reopens()
+    public void Both_peers_stop_syncing_a_closed_object_and_resume_at_once_when_it_reopens()
     {
         var pair = new SessionPair([A, B], [A, B]);
         pair.Listener.Topics.Remove(A);
@@ -134,7 +134,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_declined_topic_is_requested_again_with_a_backoff_that_resets_when_the_topic_changes()
+    public void An_object_that_a_peer_declined_to_sync_is_requested_again_with_a_backoff_that_resets_when_the_object_changes()
     {
         var pair = new SessionPair([A], [B]);
         pair.Listener.Session.Topics.WantAll();   // or it would find the session idle
@@ -148,7 +148,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void Frequent_changes_of_other_topics_do_not_reset_the_backoff_of_a_declined_topic()
+    public void Frequent_changes_of_other_objects_do_not_reset_the_backoff_of_an_object_that_a_peer_declined_to_sync()
     {
         var pair = new SessionPair([A, B, C], [B]);
         for (int i = 0; i < 100; i++)
@@ -161,7 +161,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_new_topic_that_the_peer_opens_slightly_later_is_joined_soon_even_in_an_old_session()
+    public void A_new_object_that_the_peer_opens_slightly_later_is_synced_soon_even_on_an_old_connection()
     {
         var pair = new SessionPair([B], [B]);
         pair.Pass(1000);
@@ -176,7 +176,7 @@ public sealed class PeerSessionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Introductions_are_sent_only_to_a_peer_that_supports_them(bool isNew)
+    public void Introductions_of_other_peers_are_sent_only_to_a_peer_that_supports_them(bool isNew)
     {
         var pair = new SessionPair([A], [A], listenerIsNew: isNew);
         int sent = pair.Dialler.All<SessionEffect.Send>().Count();
@@ -187,7 +187,7 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void A_session_without_shared_topics_is_closed_after_a_minute_by_the_side_that_wants_none()
+    public void A_connection_without_shared_objects_is_closed_after_a_minute_by_the_side_that_wants_none()
     {
         var pair = new SessionPair([A], [B]);
         pair.Pass(59);

@@ -26,7 +26,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void Idle_attachment_topics_add_no_traffic_to_a_connection()
+    public void Idle_attachments_add_no_traffic_to_a_connection()
     {
         SessionPair with = Pair(), without = new([List], [List], listenerIsNew: true);
         with.Pass(3600);
@@ -36,7 +36,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void Attachment_topics_are_neither_requested_from_nor_served_to_an_older_peer()
+    public void Attachments_are_neither_requested_from_nor_served_to_an_older_peer()
     {
         var pair = Pair(listenerIsNew: false);
         pair.Listener.Quiet.Clear();
@@ -51,7 +51,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void A_message_that_arrives_after_an_attachment_transfer_ends_does_not_rejoin_the_topic()
+    public void A_message_that_arrives_after_an_attachment_transfer_ends_does_not_restart_syncing_that_attachment()
     {
         var pair = Pair();
         Visit(pair, Photo);
@@ -62,7 +62,7 @@ public sealed class QuietTopicsTests
     }
 
     [Fact]
-    public void Both_peers_leave_an_attachment_topic_whose_transfer_is_cancelled_or_abandoned()
+    public void Both_peers_stop_syncing_an_attachment_whose_transfer_is_cancelled_or_abandoned()
     {
         var pair = Pair();
         pair.Dialler.Session.Topics.Visit(Photo, VisitKind.Transfer);

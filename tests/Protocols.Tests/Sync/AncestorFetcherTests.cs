@@ -20,7 +20,7 @@ public sealed class AncestorFetcherTests
     }
 
     [Fact]
-    public void Requested_ancestor_headers_arrive_newest_first_and_are_not_buffered_as_pending_entries()
+    public void The_requested_headers_of_ancestor_entries_arrive_newest_first_and_are_not_buffered_as_pending_entries()
     {
         _host.Answer(_device, _copy);
         Assert.Equal(_copy.Headers().Select(named => named.Hash), Assert.Single(_host.Fetched).Headers!.Select(header => header.Hash));
@@ -28,7 +28,7 @@ public sealed class AncestorFetcherTests
     }
 
     [Fact]
-    public void A_peer_that_lacks_the_entries_gets_no_penalty()
+    public void A_peer_that_lacks_the_requested_ancestor_entries_gets_no_penalty()
     {
         _host.Answer(_device, MemoryReplica.Fresh());
         Assert.Empty(Assert.Single(_host.Fetched).Headers!);
@@ -36,7 +36,7 @@ public sealed class AncestorFetcherTests
     }
 
     [Fact]
-    public void A_request_for_ancestors_fails_if_a_returned_header_is_not_an_ancestor()
+    public void A_request_for_ancestor_entries_fails_if_a_returned_entry_header_is_not_an_ancestor()
     {
         _copy.Write("above the receipt");
         _host.ServeHeaders(_device, _copy, _host.Sent<SyncMessage.HeaderRequest>(_device).RequestId, auto: false);
@@ -45,7 +45,7 @@ public sealed class AncestorFetcherTests
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void A_request_for_ancestors_fails_if_the_peer_leaves_or_times_out(bool leaves)
+    public void A_request_for_ancestor_entries_fails_if_the_peer_leaves_or_times_out(bool leaves)
     {
         if (leaves) _host.Leave(_device);
         else _host.Pass(SyncSettings.Default.RequestTimeout);

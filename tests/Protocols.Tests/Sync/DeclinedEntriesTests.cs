@@ -30,7 +30,7 @@ public sealed class DeclinedEntriesTests
 
     [Theory]
     [InlineData(true, 30), InlineData(false, 0.5)]
-    public void Declined_entries_are_fetched_again_after_a_delay_that_doubles(bool isRefused, double seconds)
+    public void Entries_that_the_server_refused_or_postponed_are_fetched_again_after_a_delay_that_doubles(bool isRefused, double seconds)
     {
         Decline(isRefused);
         _host.Pass(TimeSpan.FromSeconds(seconds));
@@ -44,7 +44,7 @@ public sealed class DeclinedEntriesTests
     }
 
     [Fact]
-    public void Postponed_entries_are_fetched_at_once_when_their_device_has_answered()
+    public void Entries_that_the_server_postponed_are_fetched_at_once_when_their_device_has_answered()
     {
         var key = new KeyId(ContentHash.Of([1]));
         _host.Leave(_device);
@@ -61,7 +61,7 @@ public sealed class DeclinedEntriesTests
     }
 
     [Fact]
-    public void Entries_declined_from_one_peer_are_fetched_at_once_from_another_peer()
+    public void Entries_that_the_server_refused_from_one_peer_are_fetched_at_once_from_another_peer()
     {
         Decline(isRefused: true);
         Announce(_host.Join("teammate"), _copy);

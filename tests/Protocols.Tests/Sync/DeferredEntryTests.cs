@@ -16,7 +16,7 @@ public class DeferredEntryTests
     private readonly WaitingEntriesBudget _ofAll = new(50 * EntryBytes);
 
     [Fact]
-    public void A_full_buffer_of_deferred_entries_evicts_those_of_the_peer_that_sent_most()
+    public void A_full_buffer_of_entries_waiting_for_another_object_evicts_those_of_the_peer_that_sent_most()
     {
         var host = Host(10);
         PeerId greedy = host.Join("greedy", takesEntries: true), modest = host.Join("modest", takesEntries: true);
@@ -32,7 +32,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void Deferred_entries_that_did_not_fit_the_buffer_are_requested_again_on_retry()
+    public void Entries_waiting_for_another_object_that_did_not_fit_the_buffer_are_requested_again_on_retry()
     {
         var host = Host(3);
         var peer = host.Join("a", takesEntries: true);
@@ -46,7 +46,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void A_deferred_entry_is_evicted_after_ten_minutes_and_is_requested_again_on_retry()
+    public void An_entry_waiting_for_another_object_is_evicted_after_ten_minutes_and_is_requested_again_on_retry()
     {
         var host = Host(10);
         var peer = host.Join("a", takesEntries: true);
@@ -62,7 +62,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void Deferred_entries_of_a_departed_peer_are_dropped_within_two_minutes()
+    public void Entries_waiting_for_another_object_are_dropped_within_two_minutes_after_their_sender_leaves()
     {
         var host = Host(10);
         var peer = host.Join("a", takesEntries: true);
@@ -74,7 +74,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void Objects_share_one_budget_for_deferred_entries_and_a_closed_object_releases_its_share()
+    public void Objects_share_one_budget_for_entries_waiting_for_another_object_and_a_closed_object_releases_its_share()
     {
         Host one = Host(40), other = Host(40);
         PeerId a = one.Join("a", takesEntries: true), b = other.Join("b", takesEntries: true);
@@ -89,7 +89,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void Descendants_of_a_deferred_entry_are_not_buffered_and_are_fetched_after_its_admission()
+    public void Descendants_of_an_entry_waiting_for_another_object_are_not_buffered_and_are_fetched_after_its_admission()
     {
         var host = Host(10);
         var peer = host.Join("a", takesEntries: true);
@@ -108,7 +108,7 @@ public class DeferredEntryTests
     }
 
     [Fact]
-    public void A_peer_that_writes_on_top_of_a_deferred_entry_is_asked_rarely_until_that_entry_is_admitted()
+    public void A_peer_that_writes_on_top_of_an_entry_waiting_for_another_object_is_asked_rarely_until_that_entry_is_admitted()
     {
         var host = Host(10);
         var peer = host.Join("a", takesEntries: true);

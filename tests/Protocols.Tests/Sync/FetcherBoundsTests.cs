@@ -18,7 +18,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void An_endless_chain_of_headers_is_dropped_and_its_sender_is_penalized()
+    public void An_endless_chain_of_entry_headers_is_dropped_and_its_sender_is_penalized()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingEntriesPerPeerMax = 500, HeadersPerResponseMax = 100 });
         var peer = host.Join("a");
@@ -36,7 +36,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Incomplete_header_chains_that_fill_the_buffer_do_not_block_an_honest_peer()
+    public void Incomplete_chains_of_entry_headers_that_fill_the_sync_buffer_do_not_block_an_honest_peer()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingEntriesMax = 300, PendingEntriesPerPeerMax = 250 });
         var strangers = new[] { "a", "b" }.Select(name => (Peer: host.Join(name), Copy: MemoryReplica.Fresh())).ToArray();
@@ -64,7 +64,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void The_buffer_cost_of_a_pending_header_grows_with_its_number_of_predecessors()
+    public void The_buffer_cost_of_a_pending_entry_header_grows_with_its_number_of_predecessors()
     {
         var (host, peer, _) = PeerCopy.Told(3);
         host.Sent(peer);
@@ -78,7 +78,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_header_request_asks_for_no_more_headers_than_fit_the_buffer()
+    public void A_sync_request_asks_for_no_more_entry_headers_than_fit_the_buffer()
     {
         var (host, peer, _) = PeerCopy.Told(50, SyncSettings.Default with { PendingEntriesMax = 40 });
         Assert.Equal(40, host.Sent<SyncMessage.HeaderRequest>(peer).MaxHeaders);
@@ -107,7 +107,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_payload_larger_than_the_buffer_is_still_fetched()
+    public void An_entry_payload_larger_than_the_sync_buffer_is_still_fetched()
     {
         var host = new Host(settings: SyncSettings.Default with { PendingPayloadBytesMax = 10_000 });
         var peer = host.Join("a");
@@ -119,7 +119,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Too_many_payloads_ahead_of_their_predecessors_are_dropped_and_penalized()
+    public void Too_many_entry_payloads_that_arrive_before_their_predecessors_are_dropped_and_their_sender_is_penalized()
     {
         var (host, peer, copy) = PeerCopy.Told(200, SyncSettings.Default with { PendingPayloadBytesMax = 10_000 });
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -131,7 +131,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void Payloads_ahead_of_their_predecessors_share_one_memory_limit_across_objects()
+    public void Entry_payloads_that_arrive_before_their_predecessors_share_one_memory_limit_across_objects()
     {
         var copy = MemoryReplica.Fresh();
         for (int i = 0; i < 200; i++) copy.Write($"{i} {new string('x', 1_000)}");
@@ -160,7 +160,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void A_few_unrequested_responses_just_after_joining_are_tolerated_and_further_ones_are_penalized()
+    public void A_few_unrequested_sync_responses_just_after_joining_are_tolerated_and_further_ones_are_penalized()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         for (int i = 0; i < 8; i++) Answer($"asked before {i}");
@@ -180,7 +180,7 @@ public class FetcherBoundsTests
     }
 
     [Fact]
-    public void An_unrequested_response_long_after_joining_is_penalized()
+    public void An_unrequested_sync_response_long_after_joining_is_penalized()
     {
         var host = new Host();
         var peer = host.Join("a");

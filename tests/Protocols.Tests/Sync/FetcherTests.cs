@@ -11,7 +11,7 @@ public class FetcherTests
     [Theory]
     [InlineData(PeerKind.Native, 256)]         // most often that is all; if not, it goes on from there
     [InlineData(PeerKind.Original, 200_000)]   // its pauses are per response, so one walk is to bring all
-    public void The_fetcher_requests_headers_from_unknown_heads_down_to_its_own_heads(PeerKind kind, int maxHeaders)
+    public void Sync_requests_entry_headers_from_the_unknown_heads_of_a_peer_back_to_the_local_heads(PeerKind kind, int maxHeaders)
     {
         var (host, peer, copy) = PeerCopy.Told(3, kind: kind);
         var request = host.Sent<SyncMessage.HeaderRequest>(peer);
@@ -36,7 +36,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void Promised_payloads_are_requested_after_a_second_and_late_duplicates_are_not_penalized()
+    public void Entry_payloads_that_a_peer_promised_but_did_not_send_are_requested_after_a_second_and_late_duplicates_go_unpenalized()
     {
         var (host, peer, copy) = PeerCopy.Told(20);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -55,7 +55,7 @@ public class FetcherTests
     [Theory]
     [InlineData(PeerKind.Native, 64, 1)]   // how fast it is is not known yet
     [InlineData(PeerKind.Original, 64, 2)]
-    public void Payloads_that_do_not_follow_their_headers_are_requested_in_batches(PeerKind kind, int hashes, int requests)
+    public void Entry_payloads_that_do_not_follow_their_headers_are_requested_in_batches(PeerKind kind, int hashes, int requests)
     {
         var (host, peer, copy) = PeerCopy.Told(200, kind: kind);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -69,7 +69,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void The_fetcher_continues_an_incomplete_header_response_from_where_it_ended()
+    public void Sync_continues_an_incomplete_response_of_entry_headers_from_where_it_ended()
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         var id = host.Sent<SyncMessage.HeaderRequest>(peer).RequestId;
@@ -79,7 +79,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void The_fetcher_skips_known_entries_that_a_peer_sends_again()
+    public void Sync_skips_known_entries_that_a_peer_sends_again()
     {
         var copy = PeerCopy.Linear(5);
         var host = new Host(PeerCopy.Linear(3));
@@ -182,7 +182,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void A_request_times_out_after_30_seconds_or_after_5_if_another_peer_has_the_entries()
+    public void A_sync_request_times_out_after_30_seconds_or_after_5_if_another_peer_has_the_entries()
     {
         var (host, peer, copy) = PeerCopy.Told(3);
         host.Sent(peer);
@@ -225,7 +225,7 @@ public class FetcherTests
     }
 
     [Fact]
-    public void A_deferred_entry_stays_pending_and_is_admitted_on_retry_even_after_its_sender_left()
+    public void An_entry_waiting_for_another_object_stays_pending_and_is_admitted_on_retry_even_after_its_sender_left()
     {
         var (host, peer, copy) = PeerCopy.Told(6);
         bool ready = false;

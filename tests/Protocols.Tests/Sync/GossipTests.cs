@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class GossipTests
 {
     [Fact]
-    public void A_joining_peer_is_sent_the_current_heads()
+    public void A_joining_peer_is_sent_the_current_history_heads()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -17,7 +17,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_peer_beyond_the_peer_limit_gets_a_sync_slot_when_another_peer_leaves()
+    public void A_peer_beyond_the_peer_limit_starts_syncing_when_another_peer_leaves()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 2 });
         PeerId first = host.Join("1"), second = host.Join("2"), third = host.Join("3"), fourth = host.Join("4"), fifth = host.Join("5");
@@ -32,7 +32,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void An_active_waiting_peer_takes_the_sync_slot_of_a_peer_that_sent_nothing_new_for_long()
+    public void At_the_peer_limit_an_active_waiting_peer_replaces_a_peer_that_has_long_sent_nothing_new()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 1 });
         PeerId useful = host.Join("useful"), late = host.Join("late");
@@ -52,7 +52,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Peers_that_deliver_no_entries_yield_their_sync_slots_within_seconds()
+    public void At_the_peer_limit_peers_that_deliver_no_entries_make_room_for_another_peer_within_seconds()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 4 });
         PeerId[] crowd = [.. Enumerable.Range(0, 20).Select(i => host.Join($"{i}"))];
@@ -127,7 +127,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Every_peer_beyond_the_peer_limit_is_eventually_sent_the_heads()
+    public void Every_peer_beyond_the_peer_limit_is_eventually_sent_the_history_heads()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 4 });
         PeerId[] peers = [.. Enumerable.Range(0, 20).Select(i => host.Join($"{i}"))];
@@ -136,7 +136,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Heads_that_do_not_fit_one_message_are_announced_over_several_messages()
+    public void History_heads_that_do_not_fit_one_message_are_announced_over_several_messages()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i < 10_000; i++) replica.Write($"{i}", Position.Of(replica.Id));
@@ -164,7 +164,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void An_announcement_of_equal_heads_gets_no_reply()
+    public void A_peer_that_announces_the_same_history_heads_as_ours_gets_no_reply()
     {
         var host = new Host();
         var peer = host.Join("a");
@@ -176,7 +176,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_peer_with_older_heads_gets_at_most_one_reply_in_15_seconds_unless_there_is_a_new_write()
+    public void A_peer_with_older_history_heads_gets_at_most_one_reply_in_15_seconds_unless_there_is_a_new_write()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("a");
@@ -207,7 +207,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Heads_are_announced_again_periodically_only_to_peers_that_have_not_confirmed_them()
+    public void History_heads_are_announced_again_periodically_only_to_peers_that_have_not_confirmed_them()
     {
         var host = new Host(PeerCopy.Linear(2));
         PeerId silent = host.Join("silent"), agreeing = host.Join("agreeing");
@@ -223,7 +223,7 @@ public class GossipTests
     [Theory]
     [InlineData(60, 120, 241)]
     [InlineData(640, 12, 30)]
-    public void Many_heads_that_a_peer_never_fetches_are_announced_less_and_less_often(int tips, int least, int most)
+    public void Many_history_heads_that_a_peer_never_fetches_are_announced_less_and_less_often(int tips, int least, int most)
     {
         var replica = MemoryReplica.Fresh();
         var behind = replica.Frontier();
@@ -258,7 +258,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_that_makes_no_progress_is_eventually_sent_the_latest_heads()
+    public void A_TypeScript_peer_that_makes_no_progress_is_eventually_sent_the_latest_history_heads()
     {
         var host = new Host(PeerCopy.Linear(1_200));
         var peer = host.Join("original", PeerKind.Original);
@@ -267,7 +267,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void One_announcement_carries_at_most_the_maximum_number_of_heads()
+    public void One_sync_announcement_carries_at_most_the_maximum_number_of_history_heads()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i < WireLimits.HashesMax + 50; i++) replica.Write($"{i}", [replica.Id]);
@@ -288,7 +288,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void An_announcement_for_another_object_is_ignored_without_a_penalty()
+    public void A_sync_announcement_for_another_object_is_ignored_without_a_penalty()
     {
         var host = new Host();
         var peer = host.Join("a");

@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class GossipWithOriginalsTests
 {
     [Fact]
-    public void The_first_announcement_of_a_TypeScript_peer_is_answered_even_if_heads_were_sent_on_joining()
+    public void The_first_announcement_of_a_TypeScript_peer_is_answered_even_if_history_heads_were_sent_on_joining()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -30,7 +30,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_that_repeats_its_heads_is_answered_at_most_once_a_second()
+    public void A_TypeScript_peer_that_repeats_its_history_heads_is_answered_at_most_once_a_second()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -45,7 +45,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_that_announces_older_heads_than_before_is_answered()
+    public void A_TypeScript_peer_that_announces_older_history_heads_than_before_is_answered()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -57,7 +57,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void Repeated_diverged_heads_from_a_TypeScript_peer_cause_no_announcement_loop()
+    public void Repeated_diverged_history_heads_from_a_TypeScript_peer_cause_no_announcement_loop()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("original", PeerKind.Original);
@@ -71,7 +71,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_gets_one_announcement_per_stage_however_often_it_reports_progress()
+    public void A_TypeScript_peer_gets_one_announcement_per_stage_of_a_long_history_however_often_it_reports_progress()
     {
         var host = new Host(PeerCopy.Linear(100), SyncSettings.Default with { OriginalStageEntries = 40 });
         var peer = host.Join("original", PeerKind.Original);
@@ -83,7 +83,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_that_ignores_an_announcement_is_prompted_with_older_and_then_invented_heads()
+    public void A_TypeScript_peer_that_ignores_an_announcement_is_prompted_with_older_and_then_invented_history_heads()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("original", PeerKind.Original);
@@ -107,7 +107,7 @@ public class GossipWithOriginalsTests
 
     /// <summary>It would ask its other peers for it for ever.</summary>
     [Fact]
-    public void An_invented_head_announced_to_a_TypeScript_peer_is_always_withdrawn()
+    public void An_invented_history_head_announced_to_a_TypeScript_peer_is_always_withdrawn()
     {
         var (host, peer, has) = Called();
         host.Pass(TimeSpan.FromSeconds(0.6));
@@ -197,7 +197,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_gets_no_new_header_request_while_payloads_are_outstanding()
+    public void A_TypeScript_peer_gets_no_new_request_for_entry_headers_while_payloads_are_outstanding()
     {
         // It begins them 100 ms after the headers, and then drops the rest of a walk that was asked for in between.
         var copy = PeerCopy.Linear(3);
@@ -220,7 +220,7 @@ public class GossipWithOriginalsTests
     [Theory]
     [InlineData(PeerKind.Native)]
     [InlineData(PeerKind.Original)]
-    public void A_header_response_stops_at_the_earlier_heads_of_a_peer_whose_current_heads_are_unknown(PeerKind kind)
+    public void A_response_of_entry_headers_stops_at_the_earlier_heads_of_a_peer_whose_current_heads_are_unknown(PeerKind kind)
     {
         var host = new Host(PeerCopy.Linear(100));
         var peer = host.Join("other", kind);
@@ -234,7 +234,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_peer_gets_the_headers_that_it_requests_even_if_it_announced_them_itself()
+    public void A_peer_gets_the_entry_headers_that_it_requests_even_if_it_announced_them_itself()
     {
         var host = new Host(PeerCopy.Linear(3));
         var peer = host.Join("other", PeerKind.Original);
@@ -245,7 +245,7 @@ public class GossipWithOriginalsTests
     }
 
     [Fact]
-    public void A_header_request_lists_the_last_shared_heads_as_limits_after_a_local_write()
+    public void After_a_local_write_a_request_for_entry_headers_also_lists_the_last_shared_heads_as_places_to_stop()
     {
         var host = new Host(PeerCopy.Linear(5));
         var peer = host.Join("other", PeerKind.Original);

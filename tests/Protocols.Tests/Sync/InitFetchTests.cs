@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class InitFetchTests
 {
     [Fact]
-    public void The_create_entry_is_requested_from_a_peer_and_a_matching_response_is_accepted()
+    public void The_first_entry_of_a_missing_object_is_requested_from_a_peer_and_a_matching_response_is_accepted()
     {
         var fetch = Fetch();
         var effects = fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -20,7 +20,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void A_wrong_create_entry_is_penalized_and_the_search_continues_with_other_peers()
+    public void A_peer_that_sends_a_wrong_first_entry_of_an_object_is_penalized_and_the_search_continues_with_other_peers()
     {
         var fetch = Fetch();
         fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -33,7 +33,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void The_create_entry_is_requested_again_with_backoff_until_the_timeout()
+    public void The_first_entry_of_a_missing_object_is_requested_again_with_backoff_until_the_timeout()
     {
         var fetch = Fetch();
         var effects = fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -51,7 +51,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void The_create_entry_is_requested_from_every_peer_in_turn_even_if_many_are_silent()
+    public void The_first_entry_of_a_missing_object_is_requested_from_every_peer_in_turn_even_if_many_are_silent()
     {
         var fetch = new InitFetch(MemoryReplica.CreateHeader.Hash, TimeSpan.FromMilliseconds(500), TimeSpan.FromMinutes(1));
         var asked = new HashSet<PeerId>();
@@ -76,7 +76,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void The_create_entry_is_requested_again_soon_after_a_peer_announces_the_object()
+    public void The_first_entry_of_a_missing_object_is_requested_again_soon_after_a_peer_announces_it()
     {
         var fetch = Fetch();
         var now = TimeSpan.Zero;
@@ -100,7 +100,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void An_announcement_after_the_search_deadline_sets_no_timer()
+    public void An_announcement_that_arrives_after_the_search_for_a_missing_object_has_timed_out_sets_no_timer()
     {
         var fetch = Fetch();
         fetch.Advance(new SyncInput.PeerJoined(A, PeerKind.Native, TimeSpan.Zero));
@@ -111,7 +111,7 @@ public class InitFetchTests
     }
 
     [Fact]
-    public void The_search_for_an_object_fails_if_its_create_payload_has_no_type()
+    public void The_search_for_an_object_fails_if_its_first_entry_names_no_data_type()
     {
         var payload = Literal.Map.Of(("action", "create"));
         var fetch = new InitFetch(new Header(CanonicalJson.Hash(payload), Position.Empty).Hash, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class ManySourcesTests
 {
     [Fact]
-    public void Payloads_are_fetched_from_another_peer_without_refetching_headers_when_the_first_peer_leaves()
+    public void Payloads_are_fetched_from_another_peer_without_refetching_entry_headers_when_the_first_peer_leaves()
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         host.ServeHeaders(peer, copy, host.Sent<SyncMessage.HeaderRequest>(peer).RequestId, auto: true);
@@ -27,7 +27,7 @@ public class ManySourcesTests
     [Theory]
     [InlineData(10, true)]
     [InlineData(90, false)]
-    public void Headers_from_a_broken_connection_are_kept_for_a_while_so_that_the_fetch_can_resume(int seconds, bool kept)
+    public void Entry_headers_from_a_broken_connection_are_kept_for_a_while_so_that_the_fetch_can_resume(int seconds, bool kept)
     {
         var (host, peer, copy) = PeerCopy.Told(10);
         host.Join("keeps the clock going");
@@ -51,7 +51,7 @@ public class ManySourcesTests
     }
 
     [Fact]
-    public void Pending_headers_that_only_a_cheating_peer_had_are_dropped()
+    public void Pending_entry_headers_that_only_a_cheating_peer_had_are_dropped()
     {
         var (host, liar, copy) = PeerCopy.Told(10);
         string walk = host.Sent<SyncMessage.HeaderRequest>(liar).RequestId;

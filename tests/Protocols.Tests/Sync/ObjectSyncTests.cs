@@ -12,7 +12,7 @@ public class ObjectSyncTests
     private readonly List<SyncInput> _heard = [];
 
     [Fact]
-    public void Peers_and_their_latest_heads_are_handed_to_the_sync_machine_when_it_starts()
+    public void Peers_that_connected_while_an_object_was_being_fetched_are_handed_over_with_their_latest_heads_when_sync_starts()
     {
         _sync.Seek(timeout: null, default);
         Join(A);
@@ -31,7 +31,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_peer_that_left_or_never_joined_is_not_handed_to_the_sync_machine()
+    public void A_peer_that_left_or_never_joined_while_an_object_was_being_fetched_is_not_handed_over_when_sync_starts()
     {
         _sync.Seek(timeout: null, default);
         Join(A);
@@ -43,7 +43,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_saved_announcement_survives_the_reuse_of_its_receive_buffer()
+    public void An_announcement_kept_until_sync_starts_survives_the_reuse_of_its_receive_buffer()
     {
         Join(A);
         byte[] buffer = Frontier(1);
@@ -54,7 +54,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void The_sync_machine_is_handed_all_peers_but_the_heads_of_at_most_64()
+    public void When_sync_of_an_object_starts_it_gets_all_waiting_peers_but_the_announced_heads_of_at_most_64()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -69,7 +69,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void Starting_the_sync_machine_cancels_the_search_for_the_create_entry()
+    public void Starting_to_sync_an_object_cancels_the_search_for_its_first_entry()
     {
         var armed = _sync.Seek(timeout: null, default).OfType<SyncEffect.ArmTimer>().Last();
         Assert.Equal([new SyncEffect.CancelTimer(armed.Timer)], Start());
@@ -89,7 +89,7 @@ public class ObjectSyncTests
     }
 
     [Fact]
-    public void A_search_without_a_timeout_still_sends_requests_after_a_year()
+    public void A_search_for_a_missing_object_without_a_timeout_still_sends_requests_after_a_year()
     {
         Join(A);
         _sync.Seek(timeout: null, Later);

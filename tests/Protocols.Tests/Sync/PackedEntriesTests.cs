@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class PackedEntriesTests
 {
     [Fact]
-    public void New_entries_are_pushed_at_once_to_an_up_to_date_peer_that_supports_packed_entries()
+    public void New_entries_are_pushed_at_once_to_an_up_to_date_peer_that_supports_compressed_entry_batches()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId peer = host.Join("a", takesEntries: true), older = host.Join("older");
@@ -63,7 +63,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void The_next_stage_of_a_history_is_announced_at_half_of_the_current_stage_and_sent_without_overlap()
+    public void The_next_stage_of_a_long_history_is_announced_halfway_through_the_current_stage_and_sent_without_overlap()
     {
         var host = new Host(PeerCopy.Linear(1_000), SyncSettings.Default with { NativeStageEntries = 100 });
         var peer = host.Join("a", takesEntries: true);
@@ -151,7 +151,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_pushes_duplicates_is_sent_one_prune_message_only_if_there_are_many_peers()
+    public void A_peer_that_pushes_duplicate_entries_is_asked_once_to_stop_pushing_and_only_if_there_are_many_peers()
     {
         var (host, peer, copy) = Level();
         copy.Write("news");
@@ -172,7 +172,7 @@ public class PackedEntriesTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    public void A_peer_is_not_pruned_for_pushing_an_entry_that_first_came_from_a_partial_copy(bool isPart, int pruned)
+    public void A_peer_is_not_asked_to_stop_pushing_because_of_an_entry_that_first_came_from_a_partial_copy(bool isPart, int pruned)
     {
         var (host, peer, copy) = Level();
         for (int i = 0; i < SyncSettings.Default.FloodPeersMax; i++) host.Join($"other {i}", takesEntries: true);
@@ -188,7 +188,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_sent_a_prune_gets_delayed_announcements_until_it_requests_entries()
+    public void A_peer_that_asked_to_stop_pushed_entries_gets_delayed_announcements_until_it_requests_entries()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId[] peers = [.. Enumerable.Range(0, SyncSettings.Default.FloodPeersMax + 1).Select(i => host.Join($"{i}", takesEntries: true))];
@@ -208,7 +208,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_peer_that_sent_a_prune_gets_pushed_entries_again_when_few_peers_remain()
+    public void A_peer_that_asked_to_stop_pushed_entries_gets_them_again_when_few_peers_remain()
     {
         var host = new Host(PeerCopy.Linear(3));
         PeerId[] peers = [.. Enumerable.Range(0, SyncSettings.Default.FloodPeersMax + 1).Select(i => host.Join($"{i}", takesEntries: true))];
@@ -236,7 +236,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Entries_of_a_packed_response_are_admitted_as_each_message_arrives()
+    public void Entries_of_a_compressed_sync_response_are_admitted_as_each_message_arrives()
     {
         var (host, peer, copy) = Level();
         for (int i = 0; i < 500; i++) copy.Write($"more {i}");
@@ -252,7 +252,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_history_too_long_for_one_packed_response_is_fetched_by_headers()
+    public void A_history_too_long_for_one_compressed_response_is_fetched_by_requesting_entry_headers_instead()
     {
         var host = new Host(PeerCopy.Linear(100), SyncSettings.Default with { HeadersPerResponseMax = 50 });
         var peer = host.Join("a", takesEntries: true);
@@ -292,7 +292,8 @@ public class PackedEntriesTests
     [InlineData(33, 300)]
     [InlineData(40, 1_000)]
     [InlineData(64, 700)]
-    public void A_peer_with_a_long_history_is_asked_for_it_although_silent_peers_keep_taking_its_sync_slot(int strangers, int everyMilliseconds)
+    public void A_peer_with_a_long_history_is_asked_for_it_although_silent_peers_keep_taking_its_place_under_the_peer_limit(
+        int strangers, int everyMilliseconds)
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 32 });
         PeerId[] crowd = [.. Enumerable.Range(0, strangers).Select(i => host.Join($"silent {i}", takesEntries: true))];
@@ -314,7 +315,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void An_endless_packed_response_is_cut_off_and_penalized()
+    public void An_endless_compressed_sync_response_is_cut_off_and_penalized()
     {
         var (host, peer, copy) = Level();
         copy.Write("announced");
@@ -343,7 +344,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void Entries_that_do_not_fit_the_buffer_are_requested_again_when_there_is_room()
+    public void Entries_that_do_not_fit_the_sync_buffer_are_requested_again_when_there_is_room()
     {
         var (host, peer, copy) = Level(SyncSettings.Default with { PendingPayloadBytesMax = 20_000 });
         host.Judge = _ => null;   // the object takes its time
@@ -361,7 +362,7 @@ public class PackedEntriesTests
     }
 
     [Fact]
-    public void A_packed_entry_larger_than_the_buffer_is_still_admitted()
+    public void A_compressed_entry_larger_than_the_sync_buffer_is_still_admitted()
     {
         var (host, peer, copy) = Level(SyncSettings.Default with { PendingPayloadBytesMax = 20_000 });
         copy.Write(new string('x', 30_000));

@@ -40,7 +40,7 @@ public class ProgressTests
     }
 
     [Fact]
-    public void Deferred_entries_count_as_waiting_and_a_staged_history_delays_IsSynced()
+    public void Sync_progress_counts_entries_that_need_another_object_as_waiting_and_a_history_sent_in_stages_delays_IsSynced()
     {
         var (host, peer, copy) = PeerCopy.Told(3);
         host.Judge = entry => new SyncInput.EntryDeferred(entry.Hash, host.Now);

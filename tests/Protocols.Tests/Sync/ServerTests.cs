@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Sync;
 public class ServerTests
 {
     [Fact]
-    public void A_header_response_is_breadth_first_and_stops_at_the_requested_limits()
+    public void A_response_of_entry_headers_is_breadth_first_and_stops_at_the_entries_that_the_request_names_as_limits()
     {
         var replica = MemoryReplica.Fresh();
         var a = replica.Write("a");
@@ -21,7 +21,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_header_response_to_a_native_peer_omits_all_ancestors_of_the_limits()
+    public void A_response_of_entry_headers_to_a_native_peer_omits_all_ancestors_of_the_entries_that_the_request_names_as_limits()
     {
         var replica = PeerCopy.Linear(50);
         var old = replica.HeaderAt(10);
@@ -38,7 +38,7 @@ public class ServerTests
     [InlineData(5, 5, false)]
     [InlineData(6, 6, false)]
     [InlineData(7, 6, true)]
-    public void A_header_response_is_marked_complete_only_if_it_has_fewer_headers_than_requested(int maxHeaders, int count, bool complete)
+    public void A_response_of_entry_headers_is_marked_complete_only_if_it_has_fewer_headers_than_requested(int maxHeaders, int count, bool complete)
     {
         var (host, peer) = HostWith(PeerCopy.Linear(5));
         Walk(host, peer, host.Replica.Frontier, [], maxHeaders, out var meta);
@@ -65,7 +65,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_header_response_is_limited_to_the_configured_maximum()
+    public void A_response_of_entry_headers_is_limited_to_the_configured_maximum()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(50), SyncSettings.Default with { HeadersPerResponseMax = 10 });
         Assert.Equal(10, Walk(host, peer, host.Replica.Frontier, [], int.MaxValue, out var meta).Count);
@@ -73,7 +73,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Payloads_follow_a_complete_header_response_oldest_first()
+    public void Entry_payloads_follow_a_complete_response_of_entry_headers_oldest_first()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(400));
         host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 1_000, AutoPayload: true));
@@ -87,7 +87,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_TypeScript_peer_gets_large_header_batches_and_payloads_in_delayed_bursts()
+    public void A_TypeScript_peer_gets_large_batches_of_entry_headers_and_payloads_in_delayed_bursts()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(1_100), kind: PeerKind.Original);
         host.Hear(peer, new SyncMessage.HeaderRequest("r", host.Replica.Id, host.Replica.Frontier, [], MaxHeaders: 5_000, AutoPayload: true));
@@ -104,7 +104,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Responses_pause_until_the_peer_has_read_the_bytes_in_flight()
+    public void Sync_responses_pause_until_the_peer_has_read_the_bytes_in_flight()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
@@ -131,7 +131,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Cancelled_requests_stop_at_once_and_the_next_request_is_served()
+    public void Cancelled_sync_requests_stop_at_once_and_the_next_request_is_served()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 50_000 });
         host.Drains = false;
@@ -148,7 +148,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void Large_queued_requests_reach_the_queue_limit_sooner()
+    public void Large_queued_sync_requests_reach_the_queue_limit_sooner()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000 });
         host.Drains = false;
@@ -160,7 +160,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_request_beyond_the_queue_limit_is_penalized()
+    public void A_peer_that_sends_more_sync_requests_than_the_queue_limit_is_penalized()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(2_000), SyncSettings.Default with { InFlightBytesPerPeerMax = 10_000, RequestsQueuedMax = 3 });
         host.Drains = false;
@@ -184,7 +184,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void An_init_request_is_answered_with_the_create_payload_only_for_the_matching_id()
+    public void A_request_for_the_first_entry_of_an_object_is_answered_only_if_the_object_id_matches()
     {
         var (host, peer) = HostWith(PeerCopy.Linear(3));
         host.Hear(peer, new SyncMessage.InitRequest(host.Replica.Id));

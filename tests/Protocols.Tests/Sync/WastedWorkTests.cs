@@ -59,7 +59,7 @@ public class WastedWorkTests
     }
 
     [Fact]
-    public void Reconnecting_does_not_reset_the_wasted_work_budget_of_a_key()
+    public void Reconnecting_does_not_reset_the_throttling_of_a_peer_that_sent_redundant_entries()
     {
         var copy = MemoryReplica.Fresh();
         copy.Write(new string('x', 900_000));
@@ -85,7 +85,7 @@ public class WastedWorkTests
     }
 
     [Fact]
-    public void Only_the_work_budgets_of_the_most_recently_departed_peers_are_kept()
+    public void Throttling_for_wasted_work_is_remembered_only_for_the_most_recently_departed_peers()
     {
         var owed = new SavedWorkBudgets(capacity: 2);
         KeyId[] keys = [.. Enumerable.Range(1, 3).Select(i => new KeyId(ContentHash.Of([(byte)i])))];

@@ -41,7 +41,7 @@ public class CapturedSessionTests
     [Theory]
     [InlineData("captured_ours_pulls.json")]
     [InlineData("captured_ours_serves.json")]
-    public void Every_captured_header_and_payload_matches_its_hash(string file)
+    public void Every_entry_header_and_payload_of_a_captured_TypeScript_session_matches_its_hash(string file)
     {
         var payloadHashes = new Dictionary<ContentHash, ContentHash>();
         int payloads = 0;

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Tests.Wire;
 public class EntriesMessageTests
 {
     [Fact]
-    public void Random_entry_graphs_keep_their_hashes_in_a_round_trip_through_packed_messages()
+    public void Random_entry_graphs_keep_their_hashes_in_a_round_trip_through_compressed_sync_messages()
     {
         var random = new Random(7);
         for (int run = 0; run < 200; run++)
@@ -41,14 +41,14 @@ public class EntriesMessageTests
     }
 
     [Fact]
-    public void A_create_entry_without_predecessors_round_trips_through_a_packed_message()
+    public void The_first_entry_of_an_object_round_trips_through_a_compressed_sync_message()
     {
         var replica = MemoryReplica.Fresh();
         Assert.Equal(replica.Id, Assert.Single(Read(Answer("0123456789abcdef", 0, TextsOf(replica, 0))).Entries).Hash);
     }
 
     [Fact]
-    public void Packed_entry_messages_have_the_documented_byte_format()
+    public void Compressed_entry_messages_have_the_documented_byte_format()
     {
         var replica = MemoryReplica.Fresh();
         var entry = replica.Write("x");
@@ -60,7 +60,7 @@ public class EntriesMessageTests
     }
 
     [Fact]
-    public void Small_consecutive_entries_pack_into_at_most_20_bytes_each()
+    public void Small_consecutive_entries_compress_to_at_most_20_bytes_each()
     {
         var replica = MemoryReplica.Fresh();
         for (int i = 0; i < 1_000; i++) replica.Write($"element number {i}, about as long as a short chat message");
@@ -68,7 +68,7 @@ public class EntriesMessageTests
     }
 
     [Fact]
-    public void Parsing_refuses_packed_messages_with_inconsistent_counts_or_excessive_sizes()
+    public void Parsing_refuses_compressed_sync_messages_with_inconsistent_counts_or_excessive_sizes()
     {
         Refused(RejectCode.Malformed, [1, 0xff, 0xff, 0xff, 0xff, 0x07]);   // two thousand million hashes
         Refused(RejectCode.OverLimit, [1, 0, 0x81, 0x20]);   // 4,097 entries

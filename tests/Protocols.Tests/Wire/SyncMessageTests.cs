@@ -31,7 +31,7 @@ public class SyncMessageTests
     }
 
     [Fact]
-    public void Captured_headers_match_their_hashes()
+    public void Entry_headers_in_captured_sync_messages_match_their_hashes()
     {
         var batches = Captured().Select(m => Decode(m.ToJsonString(Relaxed))).OfType<SyncMessage.HeaderBatch>().ToArray();
         Assert.NotEmpty(batches);

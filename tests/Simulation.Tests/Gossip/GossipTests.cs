@@ -6,7 +6,7 @@ namespace Hhs.Simulation.Tests.Gossip;
 public class GossipTests
 {
     [Fact]
-    public void The_broadcast_tree_reaches_all_nodes_quickly_with_fewer_bytes_than_flooding()
+    public void Broadcasting_changes_along_a_tree_reaches_all_nodes_quickly_with_fewer_bytes_than_flooding()
     {
         var links = Topology.Random(seed: 1, nodes: 200, degree: 6);
         GossipFigures flood = Settled(links, tree: false), tree = Settled(links, tree: true);
@@ -38,7 +38,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void Concurrent_writers_do_not_prune_each_others_broadcast_paths()
+    public void Concurrent_writers_do_not_cut_off_the_paths_along_which_each_others_changes_are_broadcast()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 12, Topology.Mesh(12));
         GossipScenario.Series(run, changes: 10, apart: 3);
@@ -48,7 +48,7 @@ public class GossipTests
     }
 
     [Fact]
-    public void The_broadcast_tree_recovers_when_a_fifth_of_the_nodes_leave_at_once()
+    public void Changes_still_reach_all_nodes_quickly_when_a_fifth_of_the_nodes_leave_at_once()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 12));
         GossipScenario.Series(run, changes: 5, apart: 3);

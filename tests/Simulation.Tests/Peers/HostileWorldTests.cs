@@ -23,11 +23,11 @@ public class HostileWorldTests
 
     [Theory, Trait("Category", "Long")]
     [InlineData(0)]
-    public void Only_members_can_read_a_private_object_despite_hostile_peers(int first) => Run(Plan.FirstWithDiary + first, count: 2);
+    public void Only_members_can_read_an_encrypted_object_despite_hostile_peers(int first) => Run(Plan.FirstWithDiary + first, count: 2);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(1_000)]
-    public void Only_members_can_read_a_private_object_for_many_seeds(int first) =>
+    public void Only_members_can_read_an_encrypted_object_for_many_seeds(int first) =>
         Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, count: 1));
 
     [Theory]
@@ -36,7 +36,7 @@ public class HostileWorldTests
     [InlineData("found-phone lost-phrase found-phone owed-key")]
     [InlineData("false-noter")]
     [InlineData("phrase-thief")]
-    public void Private_texts_stay_complete_and_secret_through_lost_devices_guests_and_hostile_former_members(string deeds)
+    public void Encrypted_texts_stay_complete_and_secret_through_lost_devices_guests_and_hostile_former_members(string deeds)
     {
         var steps = deeds.Split(' ').SelectMany((deed, i) => (Step[])[new(4 * i, deed, i), new((4 * i) + 2, "diary", i)]);
         var found = HostileRun.Of(new(Plan.FirstWithFamily + 1, 4, "hhs-actors/log_v1", "hhs-actors/log_v1", [.. steps]), out string history);
@@ -45,7 +45,7 @@ public class HostileWorldTests
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(0)]
-    public void Private_texts_stay_complete_and_secret_for_many_seeds(int first) =>
+    public void Encrypted_texts_stay_complete_and_secret_for_many_seeds(int first) =>
         Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithFamily + seed, count: 1));
 
     [Theory]
@@ -61,7 +61,7 @@ public class HostileWorldTests
 
     [Theory(SkipTestWithoutData = true), MemberData(nameof(Kept))]
     [Trait("Category", "Long")]
-    public void Saved_scenarios_of_past_failures_now_pass(string name)
+    public void Saved_hostile_peer_scenarios_of_past_failures_now_pass(string name)
     {
         var found = HostileRun.Of(Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{name}.txt"))), out string history);
         Assert.True(found is null, $"{found}\n{history}");

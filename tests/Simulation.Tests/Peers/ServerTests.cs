@@ -8,12 +8,13 @@ public class ServerTests
     [Theory]
     [InlineData(Plan.FirstWithServer)]
     [InlineData(Plan.FirstWithGenerations)]
-    public void Each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 10);
+    public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 10);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Plan.FirstWithServer + 10)]
     [InlineData(Plan.FirstWithGenerations + 10)]
-    public void Each_write_counts_once_or_is_rejected_with_many_seeds(int first) => RunSeeds(first, Edition.Of(290, inCi: 40));
+    public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected_with_many_seeds(int first) =>
+        RunSeeds(first, Edition.Of(290, inCi: 40));
 
     [Fact]
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunWithoutRestores(Plan.FirstWithSeveralDevices, 6);
@@ -34,7 +35,7 @@ public class ServerTests
     }
 
     [Fact]
-    public void A_crash_at_any_store_call_of_a_refusal_loses_nothing() =>
+    public void A_crash_at_any_storage_call_while_the_server_refuses_a_write_loses_nothing() =>
         Assert.NotEmpty(CrashAtEachStoreCall("map", refusalRate: 0.5, "backlog").Devices[0].Refused);
 
     [Fact]
@@ -54,14 +55,14 @@ public class ServerTests
     [InlineData("map", ServerSteps.Delete)]
     [InlineData("list", ServerSteps.Forget)]
     [InlineData("map", ServerSteps.MissedGenerations)]
-    public void A_crash_at_any_store_call_of_an_erasure_loses_nothing_and_leaves_no_trace(string kind, string step) =>
+    public void A_crash_at_any_storage_call_while_the_server_erases_data_loses_nothing_else_and_leaves_no_trace(string kind, string step) =>
         Assert.NotEqual(0, CrashAtEachStoreCall(kind, refusalRate: 0, step).Server.Generation.Number);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("list", "backlog retire")]
     [InlineData("space", "burst restore")]
     [InlineData("log", "close wipe")]
-    public void A_crash_at_any_store_call_of_a_recovery_loses_nothing(string kind, string steps) =>
+    public void A_crash_at_any_storage_call_while_recovering_from_a_sign_out_or_a_lost_or_restored_store_loses_nothing(string kind, string steps) =>
         CrashAtEachStoreCall(kind, refusalRate: 0.3, steps.Split(' '));
 
     // Repeats a plan with a crash at each store call of a device, and then of the server. Returns the last run, which had no crash.

@@ -163,7 +163,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_inserted_into_lists_sets_and_logs_get_their_keys_in_place_and_keep_user_columns_also_in_spaces()
+    public async Task SQL_rows_inserted_into_lists_sets_and_logs_get_their_keys_in_place_and_keep_user_columns_also_in_transaction_spaces()
     {
         var space = await _node.Objects.CreateAsync<SpaceHandle>();
         await space.AddListAsync("list");
@@ -188,7 +188,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_edit_that_needs_several_operations_is_refused_as_a_whole()
+    public async Task A_SQL_edit_that_needs_several_writes_is_refused_as_a_whole_if_one_of_them_is_invalid()
     {
         var wide = await _node.RecordAsync("wide", schema: new Dictionary<string, FieldRule> { ["a/c99"] = new("number", Max: 1) }, isOpen: true);
         string[] columns = [.. Enumerable.Range(10, 90).Select(i => $"c{i}")];
@@ -200,7 +200,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_edit_is_applied_once_although_WhenCurrentAsync_was_cancelled()
+    public async Task A_SQL_edit_is_applied_once_although_WhenCurrentAsync_was_cancelled()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await AddAsync("sold", counter.Id);
@@ -217,7 +217,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_is_not_updated_while_the_store_is_older_than_the_table()
+    public async Task A_SQL_table_is_not_updated_while_the_store_is_older_than_the_table()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         await counter.IncrementAsync(5);
@@ -238,7 +238,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Registered_tables_are_recreated_after_another_program_releases_the_database_lock()
+    public async Task Registered_SQL_tables_are_recreated_after_another_program_releases_the_database_lock()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]));
         await _tables.DisposeAsync();
@@ -255,7 +255,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_original_journal_mode_is_restored_once_no_other_program_has_the_file_open()
+    public async Task The_original_SQLite_journal_mode_is_restored_once_no_other_program_has_the_file_open()
     {
         await MapAsync("people", ("a", [("name", "Ann")]));
         using (var other = new SqliteConnection($"Data Source={File};Pooling=false"))
@@ -275,7 +275,7 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Edits_of_adjacent_rows_are_batched_into_few_entries()
+    public async Task SQL_edits_of_adjacent_rows_are_batched_into_few_entries()
     {
         var steps = await _node.Objects.CreateAsync<SequenceHandle>();
         await AddAsync("steps", steps.Id);

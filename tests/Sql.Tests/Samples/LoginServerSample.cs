@@ -21,7 +21,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     private readonly Database _database = databases.New("sqlite");
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Copied_imported_and_edited_rows_bypass_the_check_and_reach_a_device()
+    public async Task Rows_copied_imported_or_edited_by_SQL_on_the_server_bypass_its_write_check_and_reach_a_device()
     {
         await using var app = await StartAsync();
         var jobs = app.Services.GetRequiredService<IReplicatedMaps<Job>>();
@@ -68,7 +68,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task An_app_starts_although_its_typed_table_has_missed_an_erasure_and_the_table_catches_up(bool deletes)
+    public async Task An_app_starts_although_its_typed_SQL_table_missed_a_deletion_or_history_erasure_and_the_table_catches_up(bool deletes)
     {
         await using (var first = await StartAsync())
         {
@@ -87,7 +87,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_inserted_row_gets_the_property_names_that_pages_read()
+    public async Task A_row_inserted_by_SQL_gets_the_JSON_property_names_that_web_pages_read()
     {
         await using var app = await StartAsync();
         Assert.Contains("\"title\"", await InsertAsync(app), StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_created_with_class_property_names_keeps_its_columns_and_writes_the_JSON_names_of_the_family()
+    public async Task A_SQL_table_created_with_class_property_names_keeps_its_columns_and_writes_the_JSON_names_that_the_server_uses()
     {
         await using (var node = await HhsNode.StartAsync(new() { DataDirectory = $"{_database.Target}.data" }))
         {

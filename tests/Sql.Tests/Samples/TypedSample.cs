@@ -14,7 +14,7 @@ public sealed class TypedSample
     private sealed record Sales(string City, double Total);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_are_found_by_conditions()
+    public async Task The_documented_sample_finds_typed_map_items_by_SQL_conditions()
     {
         await using var node = await HhsNode.StartAsync(new());
         var people = node.Map<Person>("people");

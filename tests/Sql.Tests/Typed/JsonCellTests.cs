@@ -90,7 +90,7 @@ public sealed class JsonCellTests(Databases databases) : IClassFixture<Databases
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Times_in_json_are_shown_in_utc_and_keep_their_zones_through_an_edit()
+    public async Task Times_in_a_JSON_column_are_shown_in_UTC_and_keep_their_zones_through_a_SQL_edit()
     {
         await using var node = await HhsNode.StartAsync(new());
         var (database, plans) = (databases.New("sqlite"), await node.MapAsync<Plan>("plans"));
@@ -108,7 +108,7 @@ public sealed class JsonCellTests(Databases databases) : IClassFixture<Databases
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Forty_deleted_rows_can_be_inserted_again_in_one_statement()
+    public async Task Forty_deleted_SQL_rows_can_be_inserted_again_in_one_statement()
     {
         await using var node = await HhsNode.StartAsync(new());
         var (database, steps) = (databases.New("sqlite"), await node.MapAsync<Step>("steps"));

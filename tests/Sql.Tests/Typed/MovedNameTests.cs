@@ -31,7 +31,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task When_a_name_moves_to_another_map_the_table_follows_keeps_pending_inserts_and_refuses_pending_updates(string kind)
+    public async Task When_a_name_moves_to_another_map_the_SQL_table_follows_keeps_pending_inserts_and_refuses_pending_updates(string kind)
     {
         var database = databases.New(kind);
         await using var tables = NodeTables.Open(_node, database.Target);   // not begun, so the edits wait
@@ -53,7 +53,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_a_name_has_moved_pending_edits_go_to_the_old_map_and_another_store_cannot_take_over_the_table()
+    public async Task After_a_name_moves_to_another_map_pending_SQL_edits_go_to_the_old_map_and_another_store_cannot_take_over_the_table()
     {
         var database = databases.New("sqlite");
         await (await OpenAsync(_node, database)).DisposeAsync();
@@ -70,7 +70,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_table_that_cannot_be_refilled_for_the_new_map_is_retried_until_the_obstacle_is_removed()
+    public async Task A_SQL_table_that_cannot_be_refilled_after_its_name_moved_to_another_map_is_retried_until_the_obstacle_is_removed()
     {
         var database = databases.New("sqlite");
         await using var tables = await OpenAsync(_node, database);
@@ -85,7 +85,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_tables_does_not_wait_for_a_joined_map_and_inserted_rows_are_applied_when_the_map_arrives()
+    public async Task Opening_SQL_tables_does_not_wait_for_a_joined_map_and_inserted_rows_are_applied_when_the_map_arrives()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var (database, anns) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"));
@@ -101,7 +101,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_table_of_an_object_in_a_space_follows_when_the_name_moves_to_another_space()
+    public async Task The_SQL_table_of_an_object_in_a_transaction_space_follows_when_the_name_moves_to_another_space()
     {
         var (database, one, other) = (databases.New("sqlite"), await _node.SpaceAsync<Shop>("one"), await _node.SpaceAsync<Shop>("other"));
         await one.TransactAsync((shop, tx) => tx.Put(shop.Articles, "pen", new(1)));

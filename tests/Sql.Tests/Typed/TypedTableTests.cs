@@ -49,7 +49,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_typed_column_shows_only_values_of_its_type_and_refuses_other_values(string kind)
+    public async Task A_typed_SQL_column_shows_only_values_of_its_type_and_refuses_other_values(string kind)
     {
         var (database, orders) = (databases.New(kind), await _node.MapAsync<Order>("orders"));
         await orders.PutAsync([new("a", new("pen", 2, Kind.Urgent, 1.10m)), new("b", new("ink", 1, Kind.Normal, 10m, Most: null))]);
@@ -81,7 +81,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task Large_and_tiny_numbers_keep_their_digits_and_unusual_stored_values_do_not_stop_the_table(string kind)
+    public async Task Large_and_tiny_numbers_keep_their_digits_and_unusual_stored_values_do_not_stop_the_SQL_table(string kind)
     {
         var (database, payments) = (databases.New(kind), await _node.MapAsync<Payment>("payments"));
         await payments.PutAsync("a", new(1_234_567_890_123_456_800, 0, Guid.Empty));   // a double has these digits, and another value
@@ -100,7 +100,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task Times_are_shown_in_UTC_and_keep_their_zones_when_they_are_edited(string kind)
+    public async Task Times_in_a_SQL_table_are_shown_in_UTC_and_keep_their_zones_when_they_are_edited(string kind)
     {
         var (database, visits) = (databases.New(kind), await _node.MapAsync<Visit>("visits"));
         var (eight, number) = (new DateTime(2026, 12, 24, 8, 0, 0), new Guid("0f8fad5b-d9cb-469f-a165-70867728950e"));
@@ -145,7 +145,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Increments_of_many_rows_are_batched_into_few_entries()
+    public async Task SQL_increments_of_many_rows_are_batched_into_few_entries()
     {
         var (database, products) = (databases.New("sqlite"), await _node.MapAsync<Product>("products"));
         await products.PutAsync(Enumerable.Range(0, 120).Select(i => KeyValuePair.Create($"{i}", new Product("Pen", 10, 0))));
@@ -171,7 +171,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_in_a_space_is_a_typed_table_too()
+    public async Task A_map_in_a_transaction_space_can_be_a_typed_SQL_table()
     {
         var (database, shop) = (databases.New("sqlite"), await _node.Objects.CreateAsync<SpaceHandle>());
         await _node.Objects.NameAsync(shop.Id, "shop");
@@ -185,7 +185,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_counter_edit_starts_from_the_default_value_or_the_value_under_a_former_name()
+    public async Task A_SQL_edit_of_a_counter_property_starts_from_its_default_value_or_its_value_under_a_former_name()
     {
         var (database, boxes) = (databases.New("sqlite"), await _node.MapAsync<Boxed>("boxes"));
         await (await boxes.RecordAsync()).SetAsync("a/", Literal.Map.Of(("Name", 10)));
@@ -197,7 +197,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task A_changed_item_type_adds_its_columns_and_keeps_pending_edits_and_indexes(string kind)
+    public async Task A_changed_item_type_adds_its_SQL_columns_and_keeps_pending_edits_and_indexes(string kind)
     {
         var (database, todos) = (databases.New(kind), await _node.MapAsync<Todo>("todos"));
         await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
@@ -226,7 +226,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     // ReleasedTypedTests has the release itself.
     [Theory(Timeout = Hang.Test)]
     [InlineData("sqlite"), InlineData("postgres")]
-    public async Task Typed_tables_refuse_the_internal_statements_of_an_earlier_release(string kind)
+    public async Task Typed_SQL_tables_refuse_the_internal_statements_of_an_earlier_release(string kind)
     {
         var database = databases.New(kind);
         await _node.MapAsync<Todo>("todos");
@@ -277,7 +277,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_table_of_an_empty_map_shows_the_joined_map_after_JoinAsync()
+    public async Task The_SQL_table_of_an_empty_map_shows_the_joined_map_after_JoinAsync()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var (database, anns, bobs) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"), await _node.MapAsync<Product>("products"));

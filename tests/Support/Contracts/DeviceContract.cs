@@ -82,7 +82,7 @@ public abstract class DeviceContract : IAsyncLifetime
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Dropping_an_object_removes_its_settings_except_the_marker_of_a_dropped_private_object(bool isPrivate)
+    public async Task Dropping_an_object_removes_its_settings_except_the_marker_of_a_dropped_encrypted_object(bool isPrivate)
     {
         var hers = await HandleAsync(await AnnsMapAsync(isPrivate: isPrivate));
         var own = await HandleAsync(Map("own", isPrivate));
@@ -161,7 +161,7 @@ public abstract class DeviceContract : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task JoinWithItemsAsync_refuses_a_read_only_invitation_and_moving_private_items_to_an_unencrypted_map()
+    public async Task JoinWithItemsAsync_refuses_a_read_only_invitation_and_moving_encrypted_items_to_an_unencrypted_map()
     {
         var own = Map("todos", isPrivate: true);
         await own.PutAsync("second", "eggs");

@@ -13,7 +13,7 @@ public abstract class FencingContract
     protected abstract IJournal New { get; }
 
     [Fact]
-    public void A_writer_with_an_older_epoch_cannot_append_after_a_newer_epoch_was_acquired()
+    public void A_writer_cannot_append_to_an_object_after_another_node_has_acquired_it()
     {
         var chain = Chain(4);
         var older = Old.Acquire(ObjectId(1));
@@ -33,7 +33,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void IsLatest_tells_a_writer_that_a_newer_epoch_was_acquired()
+    public void IsLatest_tells_a_writer_that_another_node_has_since_acquired_the_object()
     {
         var older = Old.Acquire(ObjectId(1));
         Append(Old, older, Entry("a"));
@@ -44,7 +44,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void An_older_epoch_of_the_same_node_is_fenced_too()
+    public void Acquiring_an_object_again_on_the_same_node_makes_appends_under_the_earlier_ownership_fail()
     {
         var older = Old.Acquire(ObjectId(1));
         var newer = Old.Acquire(ObjectId(1));
@@ -53,7 +53,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void Fencing_works_before_either_writer_has_appended_anything()
+    public void An_earlier_owner_of_an_object_cannot_append_even_if_the_new_owner_has_not_written_anything_yet()
     {
         var older = Old.Acquire(ObjectId(1));
         var newer = New.Acquire(ObjectId(1));
@@ -63,7 +63,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void A_commit_of_many_objects_is_refused_whole_if_one_of_them_is_fenced()
+    public void A_commit_of_many_objects_is_refused_whole_if_another_node_has_taken_over_one_of_them()
     {
         var first = Old.Acquire(ObjectId(1));
         var second = Old.Acquire(ObjectId(2));
@@ -77,7 +77,7 @@ public abstract class FencingContract
     }
 
     [Fact]
-    public void A_fenced_writer_cannot_drop_an_object_and_epochs_from_before_a_drop_stay_invalid()
+    public void A_former_owner_cannot_delete_an_object_and_ownership_acquired_before_a_deletion_stays_invalid()
     {
         var older = Old.Acquire(ObjectId(1));
         Append(Old, older, Entry("a"));

@@ -41,7 +41,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Object_numbers_are_increasing_and_stable_and_ObjectsFrom_lists_from_any_number()
+    public void The_store_gives_objects_stable_increasing_numbers_and_ObjectsFrom_lists_them_from_any_number()
     {
         Assert.Empty(Journal.ObjectsFrom(0));
         foreach (int i in new[] { 3, 1, 2 }) Journal.Append(ObjectId(i), Entry($"root {i}"));
@@ -125,7 +125,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void The_same_entry_may_be_in_two_objects()
+    public void The_store_can_hold_the_same_entry_in_two_objects()
     {
         var entry = Entry("shared");
         Journal.Append([new(ObjectId(1), [entry]), new(ObjectId(2), [entry])]);
@@ -154,7 +154,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Each_commit_updates_the_stored_frontier_of_its_objects()
+    public void Each_commit_updates_the_stored_list_of_the_latest_entries_of_its_objects()
     {
         var root = Entry("root");
         var left = Entry("left", root.Entry);
@@ -175,7 +175,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void A_frontier_with_too_many_heads_is_not_stored_until_it_narrows_and_the_index_is_read()
+    public void A_list_of_too_many_concurrent_latest_entries_is_not_stored_until_they_are_merged_and_the_index_is_read()
     {
         var heads = Enumerable.Range(0, FrontierCodec.HashesMax + 1).Select(i => Entry($"head {i}")).ToArray();
         Journal.Append(ObjectId(1), heads[..^1]);

@@ -142,7 +142,7 @@ public sealed class AudienceTests : IAsyncLifetime
 
     /// <summary>Private by default: what is forbidden, what sleeps and what is not here look the same to whoever asks.</summary>
     [Fact]
-    public async Task A_probing_peer_gets_the_same_answers_for_forbidden_dormant_and_unknown_objects()
+    public async Task A_peer_cannot_tell_from_the_answers_whether_an_object_is_forbidden_to_it_paused_or_unknown()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Mesh = MeshNet.Quick }, LogProbe.Config);
         var shared = await MeshNet.NewSet(node, "shared");

@@ -25,7 +25,7 @@ public sealed class ActorSubscriptionTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_subscription_follows_its_map_through_a_join_and_reports_remote_writes()
+    public async Task An_actor_subscribed_to_a_map_receives_remote_writes_after_the_map_joins_another_by_invitation()
     {
         var (ann, bob) = (await StartAsync(), await StartAsync());
         var (hers, his) = (ann.Map<string>("todos"), bob.Map<string>("todos"));
@@ -85,7 +85,7 @@ public sealed class ActorSubscriptionTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_name_of_another_type_ends_the_subscription_with_a_failure_message()
+    public async Task An_actor_that_subscribes_to_a_map_whose_name_belongs_to_a_text_receives_a_failure_message()
     {
         var node = await StartAsync();
         await node.TextAsync("notes");
@@ -109,7 +109,7 @@ public sealed class ActorSubscriptionTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Stopping_the_actor_closes_its_stream()
+    public async Task Stopping_a_subscribed_actor_closes_its_stream_of_collection_changes()
     {
         var (actor, _) = await StartScriptedAsync();
         var stream = await _streams.Reader.ReadAsync();
@@ -118,7 +118,7 @@ public sealed class ActorSubscriptionTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_backlog_closes_the_stream_until_the_actor_has_caught_up()
+    public async Task A_subscribed_actor_with_a_full_backlog_has_its_change_stream_closed_and_resumed_once_it_has_caught_up()
     {
         var (actor, received) = await StartScriptedAsync();
         var busy = new TaskCompletionSource();
@@ -140,7 +140,7 @@ public sealed class ActorSubscriptionTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_interrupted_stream_resumes_and_starts_over_if_its_version_is_declined()
+    public async Task An_interrupted_actor_subscription_resumes_from_its_last_version_or_starts_over_if_that_version_is_declined()
     {
         var (_, received) = await StartScriptedAsync();
         var stream = await _streams.Reader.ReadAsync();

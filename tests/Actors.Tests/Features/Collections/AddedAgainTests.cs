@@ -83,7 +83,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_a_form_of_a_removed_item_changes_only_the_edited_properties_of_the_new_item()
+    public async Task Saving_an_edit_of_an_item_that_was_since_removed_and_added_again_changes_only_the_edited_properties()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 1));
@@ -95,7 +95,7 @@ public sealed class AddedAgainTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_space_an_item_that_is_added_again_lacks_properties_that_another_class_wrote_before_the_removal()
+    public async Task An_item_removed_and_added_again_by_a_transaction_lacks_the_properties_that_another_item_class_wrote_before()
     {
         var shop = await (await StartAsync()).Objects.CreateAsync<SpaceHandle>();
         var products = await shop.AddMapAsync<Product>("products");

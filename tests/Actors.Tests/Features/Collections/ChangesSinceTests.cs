@@ -58,7 +58,7 @@ public sealed class ChangesSinceTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Changes_of_a_log_resume_from_a_version_with_100_heads()
+    public async Task ChangesSinceAsync_of_a_log_resumes_from_a_version_made_of_100_concurrent_appends()
     {
         var log = await (await StartAsync()).LogAsync<int>("sales");
         var handle = (await log.LogAsync()).Object;
@@ -71,7 +71,7 @@ public sealed class ChangesSinceTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_malformed_version_and_a_version_of_another_map_are_refused()
+    public async Task ChangesSinceAsync_refuses_a_malformed_version_and_a_version_of_another_map()
     {
         var node = await StartAsync();
         var (map, other) = (await node.MapAsync<string>("todos"), await node.MapAsync<string>("other"));

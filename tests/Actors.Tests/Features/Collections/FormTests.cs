@@ -14,7 +14,7 @@ public sealed partial class FormTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Two_forms_of_one_version_merge_and_conflict_only_on_a_property_that_both_changed(bool isPrivate)
+    public async Task Two_edits_saved_from_the_same_item_version_merge_and_conflict_only_on_a_property_that_both_changed(bool isPrivate)
     {
         var node = await StartAsync();
         var products = await node.MapAsync<Product>("products", isPrivate);
@@ -116,7 +116,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_form_with_100_edits_can_be_saved_after_a_restart()
+    public async Task An_item_read_before_a_restart_can_be_saved_afterwards_with_100_edited_properties()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-forms-").FullName;
         try
@@ -141,7 +141,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_a_form_restores_a_removed_item_with_the_changes_that_others_had_made()
+    public async Task Saving_an_item_that_was_removed_after_it_was_read_restores_it_with_the_changes_that_others_had_made()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 1));
@@ -157,7 +157,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_a_form_does_not_treat_defaults_former_names_or_equivalent_values_as_edits()
+    public async Task SaveAsync_does_not_treat_default_values_former_property_names_or_equivalent_values_as_edits()
     {
         var node = await StartAsync();
         var offers = await node.MapAsync<Offer>("offers");
@@ -173,7 +173,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_a_form_with_an_invalid_version_is_refused_and_writes_nothing()
+    public async Task Saving_an_item_with_an_invalid_Version_property_is_refused_and_writes_nothing()
     {
         var node = await StartAsync();
         var products = await node.MapAsync<Product>("products");
@@ -193,7 +193,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Forms_saved_in_parallel_keep_every_value_and_more_than_64_give_the_item_an_empty_version()
+    public async Task Parallel_saves_of_one_item_version_keep_every_value_as_a_conflict_and_more_than_64_give_an_empty_version()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
         var form = await products.SaveAsync("pen", new("Pen", 0));
@@ -205,7 +205,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_member_who_joined_a_private_map_after_the_last_write_of_an_item_can_save_a_stale_form()
+    public async Task A_user_who_joined_an_encrypted_map_after_the_last_write_of_an_item_can_save_an_outdated_version_of_it()
     {
         var (anns, bobs) = (await StartAsync(), await StartAsync());
         var (ann, bob) = (await anns.MapAsync<Product>("products", isPrivate: true), await bobs.MapAsync<Product>("products", isPrivate: true));
@@ -231,7 +231,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_partial_copy_saves_a_current_form_and_refuses_a_stale_one_which_the_full_copy_accepts()
+    public async Task A_partial_copy_saves_an_item_read_at_its_current_version_but_only_the_full_copy_accepts_an_outdated_one()
     {
         var (whole, part) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
         await whole.PutAsync("pen", new("Pen", 1));
@@ -270,7 +270,7 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Saving_an_untyped_form_removes_omitted_properties_and_keeps_those_that_others_added()
+    public async Task Saving_a_dictionary_item_with_its_version_removes_omitted_keys_and_keeps_those_that_others_added()
     {
         var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
         await notes.PutAsync("1", new() { ["a"] = 1, ["A"] = 1, ["b"] = 1 });

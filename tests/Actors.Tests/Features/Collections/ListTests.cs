@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class ListTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Items_are_added_inserted_moved_changed_and_removed()
+    public async Task List_items_can_be_added_inserted_moved_updated_and_removed()
     {
         var steps = await (await StartAsync()).ListAsync<Step>("steps");
         string knead = await steps.AddAsync(new("knead"));

@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class MapTests : TwoNodes
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task An_item_is_added_changed_read_and_removed()
+    public async Task A_map_item_can_be_added_updated_read_and_removed()
     {
         var todos = await (await StartAsync()).MapAsync<Todo>("todos");
         string key = await todos.AddAsync(new("bread", false));

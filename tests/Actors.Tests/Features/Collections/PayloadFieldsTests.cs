@@ -7,7 +7,7 @@ public sealed class PayloadFieldsTests
 {
     [Theory]
     [InlineData(1), InlineData(2), InlineData(3)]
-    public void TryFind_locates_each_field_whose_value_is_a_map_in_random_payloads(int seed)
+    public void PayloadFields_TryFind_locates_each_field_whose_value_is_a_JSON_object_in_random_payloads(int seed)
     {
         var random = new Random(seed);
         for (int i = 0; i < 500; i++)

@@ -86,7 +86,7 @@ public sealed partial class QueryTests : TwoNodes
     [Theory]
     [InlineData("{}", "Rank Kind Guarded Owner Due")]
     [InlineData("""{"Made":"2026-12-24","Kind":"bug","Rank":1,"rank":2,"Title":"a","Inner":{"null":true}}""", "Guarded Owner Due Made Title")]
-    public void The_index_evaluates_a_property_only_if_its_deserialized_value_is_certain(string item, string certain)
+    public void A_query_index_evaluates_a_condition_on_stored_JSON_only_if_the_deserialized_property_value_is_certain(string item, string certain)
     {
         var format = new ItemSerializer<Ticket>();
         (string Name, Expression<Func<Ticket, bool>> Condition)[] all =

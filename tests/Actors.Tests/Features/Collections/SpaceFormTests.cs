@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Collections;
 public sealed class SpaceFormTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_precondition_on_a_whole_item_holds_only_if_all_properties_equal_those_of_the_form()
+    public async Task A_transaction_precondition_on_a_whole_item_holds_only_if_all_stored_properties_equal_the_expected_ones()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();
@@ -48,7 +48,7 @@ public sealed class SpaceFormTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_Version_property_is_filled_in_maps_of_spaces_and_in_logs_but_refused_in_lists_of_spaces()
+    public async Task The_Version_property_of_items_is_filled_in_logs_and_transactional_maps_but_refused_in_transactional_lists()
     {
         await using var node = await HhsNode.StartAsync(new());
         var shop = await node.Objects.CreateAsync<SpaceHandle>();

@@ -9,7 +9,7 @@ public sealed class TimeZoneTests
     private sealed record Bill(DateOnly Day, DateTime Plain, DateTime Local);
 
     [Fact]
-    public void A_day_is_stored_without_a_zone_and_a_local_time_is_the_same_moment_in_every_zone()
+    public void A_DateOnly_is_stored_without_a_time_zone_and_a_local_DateTime_is_read_as_the_same_instant_in_another_zone()
     {
         var (format, today) = (new ItemSerializer<Bill>(), new DateTime(2026, 12, 24, 0, 0, 0, DateTimeKind.Local));
         var stored = (Literal.Map)format.Write(new Bill(DateOnly.FromDateTime(today), DateTime.SpecifyKind(today, DateTimeKind.Unspecified), today));

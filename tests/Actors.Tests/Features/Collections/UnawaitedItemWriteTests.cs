@@ -50,7 +50,7 @@ public sealed class UnawaitedItemWriteTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Sixteen_updates_run_at_once_and_a_seventeenth_waits_without_blocking_other_calls()
+    public async Task Sixteen_map_update_callbacks_run_at_once_and_a_seventeenth_waits_without_blocking_other_calls()
     {
         var map = await (await StartAsync()).MapAsync<Product>("stock");
         string[] keys = [.. Enumerable.Range(0, 16).Select(number => $"pen {number}")];

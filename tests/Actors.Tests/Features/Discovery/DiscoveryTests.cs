@@ -67,7 +67,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Unreachable_or_wrong_candidates_do_not_prevent_syncing_with_a_valid_one()
+    public async Task Unreachable_or_wrong_addresses_from_peer_discovery_do_not_prevent_syncing_with_a_valid_peer()
     {
         var directory = new Directory();
         var one = await Start("one", directory);
@@ -127,7 +127,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_passive_object_is_not_searched_for_but_syncs_with_a_peer_that_dials_in()
+    public async Task An_object_in_passive_mode_triggers_no_peer_discovery_but_syncs_with_a_peer_that_dials_in()
     {
         var directory = new Directory();
         var one = await Start("one", new Directory());
@@ -145,7 +145,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_pool_reuse_connected_peers_are_asked_for_other_objects()
+    public async Task With_PoolReuse_a_peer_discovered_for_one_object_is_also_asked_for_other_objects()
     {
         var hub = await Start("hub", new Directory());
         var first = await MeshNet.NewSet(hub, "first");

@@ -28,7 +28,7 @@ public sealed class EarlierVersionTests
     }
 
     [Fact]
-    public void A_write_at_an_earlier_version_does_not_make_another_device_give_the_new_key_to_a_removed_member()
+    public void A_write_at_an_earlier_version_does_not_make_another_device_give_the_new_encryption_key_to_a_removed_user()
     {
         _carol.Hear(_ann.Log);
         _dave.Hear(_ann.Log);

@@ -43,7 +43,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_removed_member_still_reads_its_last_version_with_its_own_late_writes_and_is_told_why_writes_are_refused()
+    public void A_user_removed_from_an_encrypted_text_still_reads_the_last_version_with_own_edits_and_is_told_why_writes_fail()
     {
         RemoveBobWhileBobWrites();
         Assert.Equal(("Ann. Bob.", "Ann. Later."), (_bob.Text, _ann.Text));
@@ -55,7 +55,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_removed_member_sees_its_own_late_writes_when_the_entries_are_fetched_again_in_another_order()
+    public void A_user_removed_from_an_encrypted_text_sees_own_concurrent_edits_even_if_the_entries_arrive_in_another_order()
     {
         RemoveBobWhileBobWrites();
         var again = _bob.Emptied(_create);
@@ -95,7 +95,7 @@ public sealed class EndedAccessTests
     }
 
     [Fact]
-    public void A_late_write_that_the_owner_restores_no_longer_counts_as_local_only_for_the_removed_member()
+    public void An_edit_concurrent_with_the_removal_of_its_author_stops_counting_as_local_only_once_the_owner_restores_it()
     {
         var removal = RemoveBobWhileBobWrites();
         Assert.Equal(1, _bob.Status.OnlyHere);

@@ -20,7 +20,7 @@ public sealed class HomeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void The_recovery_phrase_alone_determines_the_home_object_of_the_published_test_vector()
+    public void The_recovery_phrase_alone_determines_the_users_index_of_encrypted_objects_as_in_the_published_test_vector()
     {
         var person = SecretKey.FromSeed([.. Enumerable.Range(1, 32).Select(i => (byte)i)]);
         var create = HomeFirstEntries.Create(new(person));
@@ -55,7 +55,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task After_all_devices_are_lost_the_recovery_phrase_restores_all_private_objects_from_a_relay()
+    public async Task After_all_devices_are_lost_the_recovery_phrase_restores_all_encrypted_objects_from_a_relay()
     {
         await using var relay = await HhsNode.StartAsync(Relaying);
         var connected = new HhsSettings { Peers = [relay.Address()] };
@@ -126,7 +126,7 @@ public sealed class HomeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_home_object_is_created_only_with_the_first_private_object()
+    public async Task The_users_index_of_encrypted_objects_is_not_created_before_the_first_encrypted_object()
     {
         await using var node = await HhsNode.StartAsync(new());
         await node.Objects.CreateAsync<TextHandle>();

@@ -103,7 +103,7 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_map_that_joins_by_an_access_invitation_can_be_read_and_written()
+    public async Task An_encrypted_map_that_joins_by_an_access_invitation_can_be_read_and_written()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());

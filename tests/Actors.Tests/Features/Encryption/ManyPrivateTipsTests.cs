@@ -17,7 +17,7 @@ public sealed class ManyPrivateTipsTests
     private static readonly SecretKey Identity = SecretKey.Generate(SystemRandom.Instance);
 
     [Fact]
-    public void Writes_to_a_private_object_with_too_many_heads_merge_them_in_several_steps()
+    public void An_encrypted_object_with_too_many_concurrent_branches_merges_them_over_several_writes()
     {
         var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);
@@ -37,7 +37,7 @@ public sealed class ManyPrivateTipsTests
     }
 
     [Fact]
-    public void A_write_to_a_private_object_with_too_many_heads_is_always_based_on_a_member_removal()
+    public void A_write_to_an_encrypted_object_with_too_many_concurrent_branches_always_includes_the_branch_that_removes_a_user()
     {
         var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);

@@ -129,7 +129,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_guests_of_a_named_single_use_invitation_are_both_marked_as_extra_and_get_no_name()
+    public async Task Two_guests_who_use_the_same_single_use_invitation_are_both_marked_as_extra_and_neither_gets_the_invited_name()
     {
         var eve = await StartAsync();
         var link = await _ann.OpenLinkAsync(Id, ForOne with { For = "Bob" });

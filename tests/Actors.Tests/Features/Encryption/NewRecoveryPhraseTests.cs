@@ -114,7 +114,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Other_devices_of_a_member_follow_a_moved_object_once_they_have_received_its_move_notice()
+    public async Task A_members_other_devices_switch_to_the_reencrypted_copy_of_an_object_once_they_receive_the_notice_of_its_move()
     {
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
@@ -159,7 +159,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_move_notice_blocks_writes_only_if_it_comes_from_an_unrevoked_device_of_the_owner()
+    public async Task A_notice_that_an_encrypted_object_has_moved_blocks_writes_only_if_an_unrevoked_device_of_the_owner_wrote_it()
     {
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
@@ -180,7 +180,7 @@ public sealed class NewRecoveryPhraseTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Private_collections_keep_their_keys_and_order_after_a_move_to_a_new_recovery_phrase()
+    public async Task Encrypted_collections_keep_their_keys_and_order_after_a_move_to_a_new_recovery_phrase()
     {
         var ann = await _devices.NewAsync();
         var map = await ann.MapAsync<Note>("notes", isPrivate: true, cancel: Cancel);

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tests.Private;
 public sealed class ObjectCopyTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_copy_has_the_same_value_as_its_source_for_each_data_type()
+    public async Task An_encrypted_copy_has_the_same_value_as_its_source_for_each_data_type()
     {
         await using var node = await HhsNode.StartAsync(new());
         (string Type, (string Word, Literal[] With)[] Operations)[] all =
@@ -38,7 +38,7 @@ public sealed class ObjectCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_copy_of_a_record_keeps_its_schema_and_copying_to_another_type_is_refused()
+    public async Task An_encrypted_copy_of_a_record_keeps_its_schema_and_copying_to_another_type_is_refused()
     {
         await using var node = await HhsNode.StartAsync(new());
         var record = await node.RecordAsync("page", RecordPayloads.Create("", Literal.Map.Of(("title", "Home")))["initial"] as Literal.Map,

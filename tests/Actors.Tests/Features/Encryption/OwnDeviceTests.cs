@@ -168,7 +168,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_fetches_new_private_objects_of_its_user_but_not_dropped_ones_or_those_added_by_a_revoked_device()
+    public async Task A_node_fetches_new_encrypted_objects_of_its_user_but_not_dropped_ones_or_those_added_by_a_revoked_device()
     {
         await using var phone = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var laptop = await HhsNode.StartAsync(new());
@@ -210,7 +210,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Opening_a_private_map_by_name_finds_the_map_that_another_device_of_the_user_created()
+    public async Task Opening_an_encrypted_map_by_name_finds_the_map_that_another_device_of_the_user_created()
     {
         var phone = await _devices.NewAsync();
         await TextAsync(phone, "diary", "zebras");

@@ -14,7 +14,7 @@ public sealed class PendingKeyMaintenanceTests
     [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_encryption_key_requested_before_a_restart_is_handed_out_whether_the_object_is_passivated_or_opened(bool sleeps)
+    public async Task An_encryption_key_requested_before_a_restart_is_handed_out_whether_the_object_is_unloaded_or_opened(bool sleeps)
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), carol = await OfflineDevice.StartAsync();
         var id = await ann.OweKeyAsync(carol);
@@ -28,7 +28,7 @@ public sealed class PendingKeyMaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_is_marked_when_its_key_upkeep_is_done_and_the_mark_is_removed_with_the_object()
+    public async Task An_encrypted_object_is_marked_once_its_encryption_key_maintenance_is_done_and_deleting_it_removes_the_mark()
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), carol = await OfflineDevice.StartAsync();
         var id = await ann.OweKeyAsync(carol);
@@ -64,7 +64,7 @@ public sealed class PendingKeyMaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_second_device_closes_an_expired_invitation_although_the_object_is_passivated_everywhere()
+    public async Task A_second_device_closes_an_expired_invitation_although_the_object_is_unloaded_everywhere()
     {
         await using OfflineDevice laptop = await OfflineDevice.StartAsync(), peer = await OfflineDevice.StartAsync();
         await using var phone = await OfflineDevice.StartAsync(laptop);

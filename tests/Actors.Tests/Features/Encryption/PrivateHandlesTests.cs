@@ -18,7 +18,7 @@ public sealed class PrivateHandlesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Private_objects_of_each_type_are_written_and_read_and_their_entries_contain_no_plaintext()
+    public async Task Encrypted_objects_of_each_type_are_written_and_read_and_their_entries_contain_no_plaintext()
     {
         await using var node = await HhsNode.StartAsync(new());
         var set = await node.Objects.CreateAsync<SetHandle>(isPrivate: true, cancel: Cancel);
@@ -153,7 +153,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Unsupported_private_types_and_invalid_member_operations_are_refused()
+    public async Task Types_that_cannot_be_encrypted_and_invalid_member_operations_are_refused()
     {
         await using var node = await HhsNode.StartAsync(new());
         foreach (var create in (Literal.Map[])[SpacePayloads.Create(new() { Seed = "s", Creators = [node.PublicKey] }), SetPayloads.Create(new SetOptions { Seed = "s" })])
@@ -176,7 +176,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_map_joined_by_an_invitation_is_readable_after_its_user_is_added_as_a_member()
+    public async Task An_encrypted_map_joined_by_an_invitation_is_readable_after_its_user_is_added_as_a_member()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         await using var bob = await HhsNode.StartAsync(new());
@@ -203,7 +203,7 @@ public sealed class PrivateHandlesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_private_handle_refuses_to_open_or_write_an_unencrypted_object()
+    public async Task A_handle_for_encrypted_objects_refuses_to_open_or_write_an_unencrypted_object()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         var open = await ann.MapAsync<string>("open", cancel: Cancel);

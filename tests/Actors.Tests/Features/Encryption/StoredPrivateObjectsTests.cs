@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tests.Private;
 public sealed class StoredPrivateObjectsTests(SharedPostgres postgres)
 {
     [Fact]
-    public void An_object_that_was_acquired_early_and_stored_late_is_found()
+    public void Listing_encrypted_objects_in_PostgreSQL_finds_one_that_was_acquired_before_another_but_stored_after_it()
     {
         using var journal = postgres.Open(SharedPostgres.NewSchema());
         var objects = new StoredPrivateObjects(journal);

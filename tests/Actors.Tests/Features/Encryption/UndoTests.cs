@@ -13,7 +13,7 @@ public sealed class UndoTests
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task An_owner_can_preview_and_undo_the_member_changes_of_a_manager()
+    public async Task The_owner_of_an_encrypted_object_can_preview_and_undo_the_membership_changes_made_by_a_manager()
     {
         await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });

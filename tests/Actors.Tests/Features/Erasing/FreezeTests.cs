@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Login;
 public sealed class FreezeTests
 {
     [Fact]
-    public void A_frozen_object_includes_the_approved_writes_but_not_the_write_that_is_being_checked()
+    public void Freezing_an_object_for_erasure_keeps_approved_writes_but_not_the_write_that_the_server_is_still_checking()
     {
         using var log = new GatedLog();
         var chain = log.Chain(Ann, "approved", "being checked");
@@ -28,7 +28,7 @@ public sealed class FreezeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_object_stays_frozen_after_a_restart_and_cannot_be_created_again_after_its_drop()
+    public async Task An_object_frozen_for_erasure_refuses_writes_after_a_restart_and_cannot_be_created_again_once_deleted()
     {
         var folder = Directory.CreateTempSubdirectory("hhs-freeze-");
         var create = LogPayloads.Create("frozen");

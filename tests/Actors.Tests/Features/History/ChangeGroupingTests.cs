@@ -45,7 +45,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
-    public async Task Small_corrections_belong_to_the_typing_change_and_a_held_delete_key_is_one_separate_change(bool isNested)
+    public async Task Text_history_groups_small_corrections_with_the_typing_and_lists_a_held_delete_key_as_one_separate_change(bool isNested)
     {
         var text = await TextAsync(isPrivate: false, isNested);
         await TypeAsync(text, 0, "Ann", "a misspelled phrase" + Sentence);
@@ -98,7 +98,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_one_hour_limit_of_a_change_does_not_split_rapid_consecutive_writes()
+    public async Task History_does_not_split_rapid_consecutive_writes_at_the_one_hour_limit_for_grouping_writes_into_a_change()
     {
         var text = await TextAsync();
         for (int minute = 0; minute < 60; minute += 4) await TypeAsync(text, minute * Minute, "Ann", "x");
@@ -157,7 +157,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_removal_with_more_entries_than_a_history_page_is_reverted_completely()
+    public async Task Reverting_a_removal_of_more_fields_than_fit_in_one_history_page_restores_all_of_them()
     {
         const int Count = 10_050;
         var record = await _node.Objects.CreateAsync<RecordHandle>();
@@ -210,7 +210,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task In_a_private_text_two_concurrent_undos_restore_the_text_twice_and_reverting_one_leaves_one_copy()
+    public async Task In_an_encrypted_text_two_concurrent_undos_restore_the_text_twice_and_reverting_one_leaves_one_copy()
     {
         var text = await TextAsync(isPrivate: true);
         await TypeAsync(text, 0, "Ann", "abc");

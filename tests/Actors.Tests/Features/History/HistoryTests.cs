@@ -27,7 +27,7 @@ public sealed class HistoryTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
-    public async Task A_pause_of_five_minutes_ends_a_change(bool isPrivate)
+    public async Task History_lists_a_write_made_after_a_five_minute_pause_as_a_new_change(bool isPrivate)
     {
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate));
         Assert.Empty(await text.Object.HistoryAsync());
@@ -49,7 +49,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_lasts_an_hour_at_most()
+    public async Task History_groups_at_most_one_hour_of_writes_into_one_change()
     {
         var text = await _node.Objects.CreateAsync<TextHandle>();
         for (int minute = 0; minute <= 64; minute += 4) await TypeAsync(text, minute, name: null, index: 0, "x");
@@ -95,7 +95,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Removing_a_member_of_a_private_object_does_not_appear_in_or_alter_the_history()
+    public async Task Removing_a_member_of_an_encrypted_object_does_not_appear_in_or_alter_the_history()
     {
         await using var bob = await HhsNode.StartAsync(new());
         var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate: true));
@@ -142,7 +142,7 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Consecutive_writes_share_a_mark_and_equal_writes_in_the_same_millisecond_all_count()
+    public async Task Consecutive_increments_share_a_nonce_and_identical_increments_in_the_same_millisecond_all_count()
     {
         var counter = await _node.Objects.CreateAsync<CounterHandle>();
         for (int i = 0; i < 3; i++) await counter.Object.ApplyAsync(new CounterMessages.Increment(1));

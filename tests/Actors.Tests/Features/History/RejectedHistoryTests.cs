@@ -27,7 +27,7 @@ public sealed class RejectedHistoryTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task History_of_a_private_object_omits_a_write_that_was_concurrent_with_the_loss_of_write_access()
+    public async Task History_of_an_encrypted_object_omits_a_write_that_was_concurrent_with_the_loss_of_write_access()
     {
         var (ann, tina) = (await StartAsync(), await StartAsync());
         var jobs = (await ann.Objects.CreateAsync<RecordHandle>(isPrivate: true)).Object;

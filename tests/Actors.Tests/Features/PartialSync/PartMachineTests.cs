@@ -71,7 +71,7 @@ public sealed class PartMachineTests
     }
 
     [Fact]
-    public void A_selection_that_the_type_does_not_support_ends_the_partial_copy_and_refuses_waiting_requests()
+    public void Asking_for_a_partial_copy_with_a_filter_that_the_object_type_does_not_support_refuses_the_waiting_requests()
     {
         Begin("field name");
         Part.Submit(ObjectProtocol.Open.Instance, "ann");

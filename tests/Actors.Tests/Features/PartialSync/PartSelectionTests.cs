@@ -7,7 +7,7 @@ namespace Hhs.Actors.Tests.Parts;
 public sealed class PartSelectionTests
 {
     [Fact]
-    public void All_built_in_types_except_permissions_and_spaces_support_partial_copies()
+    public void All_built_in_types_support_partial_copies_except_permissions_objects_and_transaction_spaces()
     {
         var whole = new PartTerms([PartSelection.All], []);
         foreach (string typeId in (string[])["counter", "growset", "log", "record", "register", "sequence", "set", "text"]) Assert.Null(whole.CheckType($"hhs-actors/{typeId}_v1"));

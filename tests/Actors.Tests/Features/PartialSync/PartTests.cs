@@ -93,7 +93,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Taking_another_selection_of_the_same_object_returns_the_newly_selected_fields()
+    public async Task Requesting_a_partial_copy_of_the_same_record_with_another_field_range_returns_the_newly_requested_fields()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         var record = await whole.Objects.CreateAsync<RecordHandle>();

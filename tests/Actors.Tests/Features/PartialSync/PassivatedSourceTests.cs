@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tests.Parts;
 public sealed class PassivatedSourceTests
 {
     [Fact]
-    public async Task A_partial_copy_request_wakes_a_passivated_object_and_costs_no_penalty_points()
+    public async Task A_partial_copy_request_wakes_an_unloaded_idle_object_and_costs_no_penalty_points()
     {
         await using var host = await new SleepingHost(2, new()).StartedAsync();
         var session = new FakeSession(host.System, "session-1");
@@ -24,7 +24,7 @@ public sealed class PassivatedSourceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_partial_copy_of_a_passivated_object_can_be_read_and_written()
+    public async Task A_partial_copy_of_an_unloaded_idle_object_can_be_read_and_written()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-part").FullName;
         Model.Hashing.ContentHash id;

@@ -20,7 +20,7 @@ public sealed class PresenceTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_forwards_presence_of_a_passivated_object_and_starts_its_presence_actor_only_when_needed()
+    public async Task A_relay_forwards_presence_of_an_unloaded_idle_object_and_starts_its_presence_actor_only_when_needed()
     {
         var relaying = Listening with
         {
@@ -70,7 +70,7 @@ public sealed class PresenceTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_members_read_presence_of_a_private_object_and_a_removed_member_reads_no_new_presence()
+    public async Task Only_members_read_presence_of_an_encrypted_object_and_a_removed_member_reads_no_new_presence()
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
         var guest = Patient with { Peers = [relay.Address()] };

@@ -206,7 +206,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_keeps_the_home_object_of_a_user_longer_than_other_unused_objects()
+    public async Task A_relay_keeps_a_users_index_of_encrypted_objects_longer_than_other_unused_objects()
     {
         var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
         ContentHash diary, home;
@@ -263,7 +263,7 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_full_relay_hosts_the_home_object_and_the_smallest_objects_and_tells_the_device_which_it_refused()
+    public async Task A_full_relay_hosts_the_index_of_encrypted_objects_and_the_smallest_objects_and_tells_the_device_which_it_refused()
     {
         var sets = new List<ContentHash>();
         ContentHash diary, home;

@@ -40,7 +40,7 @@ public sealed class RetentionTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_relay_keeps_attachments_of_a_private_object_for_90_days_after_the_last_sync_of_that_object()
+    public async Task A_relay_keeps_attachments_of_an_encrypted_object_for_90_days_after_the_last_sync_of_that_object()
     {
         var (album, photo, _) = await UploadAsync(isPrivate: true);
         await SyncOnAsync(day: 30.9, album);

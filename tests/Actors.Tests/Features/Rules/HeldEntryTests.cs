@@ -12,7 +12,7 @@ public sealed class HeldEntryTests : IDisposable
     public void Dispose() => _log.Dispose();
 
     [Fact]
-    public void An_approved_write_is_checked_once_and_never_held()
+    public void A_write_that_the_server_check_approves_is_checked_once_and_is_never_held_for_a_second_check()
     {
         _log.Offer(Ann, _log.Chain(Ann, "1"));
         _log.Approve();
@@ -22,7 +22,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_held_write_lets_other_devices_pass_and_is_saved_if_its_second_check_approves()
+    public void A_write_held_for_a_second_server_check_does_not_block_other_devices_and_is_saved_if_that_check_approves()
     {
         var chain = _log.Chain(Ann, "a1", "a2");
         _log.Offer(Ann, chain);
@@ -39,7 +39,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_of_refusals_ends_before_a_write_whose_earlier_writes_are_not_yet_checked()
+    public void The_server_leaves_a_write_out_of_a_batch_of_refusals_until_the_earlier_writes_of_its_device_are_checked()
     {
         var chain = _log.Chain(Ann, "1", "2", "3");
         _log.Offer(Ann, chain);
@@ -61,7 +61,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_refusal_is_not_sent_if_its_check_began_before_the_device_reported_its_earlier_writes()
+    public void The_server_sends_no_refusal_from_a_check_that_began_before_the_device_reported_its_earlier_writes()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -73,7 +73,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_device_cannot_release_the_held_write_of_another_device()
+    public void A_device_cannot_trigger_the_second_server_check_of_a_write_of_another_device()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -83,7 +83,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void A_held_write_is_postponed_after_the_timeout_and_fetched_again_when_its_device_answers_late()
+    public void A_write_awaiting_its_second_server_check_is_postponed_on_timeout_and_fetched_again_when_its_device_answers_late()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -107,7 +107,7 @@ public sealed class HeldEntryTests : IDisposable
     }
 
     [Fact]
-    public void The_descendants_of_a_refused_write_do_not_wait_for_the_held_write_of_another_device()
+    public void Writes_based_on_a_refused_write_are_checked_without_waiting_for_the_pending_recheck_of_another_device()
     {
         var bobs = _log.Chain(Bob, "b1", "b2");
         _log.Offer(Ann, _log.Chain(Ann, "a1"));

@@ -16,7 +16,7 @@ public sealed class WriteGateTests : IDisposable
     public void Dispose() => _log.Dispose();
 
     [Fact]
-    public void Devices_take_turns_and_one_check_runs_at_a_time()
+    public void The_server_checks_one_write_at_a_time_and_alternates_between_devices()
     {
         _log.Offer(Ann, _log.Chain(Ann, "a1", "a2", "a3"));
         _log.Offer(Bob, _log.Chain(Bob, "b1"));
@@ -41,7 +41,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void Queued_approved_writes_share_one_commit_unless_the_timer_fires()
+    public void Writes_approved_by_the_server_check_share_one_store_commit_unless_the_commit_timer_fires()
     {
         _log.Offer(Ann, _log.Chain(Ann, Numbers(100)));
         Repeat(10, _log.Approve);
@@ -59,7 +59,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_read_during_a_check_sees_the_approved_writes_and_no_later_write()
+    public void A_read_during_a_server_check_sees_the_approved_writes_and_no_later_write()
     {
         _log.Offer(Ann, _log.Chain(Ann, "1", "2"));
         _log.Approve();
@@ -75,7 +75,7 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData("item", 2), InlineData("other", 1)]
-    public void The_app_is_asked_again_only_if_the_server_changes_the_same_item_during_the_check(string written, int checks)
+    public void The_server_repeats_its_check_of_a_write_only_if_it_changed_the_same_item_itself_during_the_check(string written, int checks)
     {
         _log.Offer(Ann, _log.Chain(Ann, "item"));
         _log.Write(written);
@@ -85,7 +85,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_check_that_always_writes_its_own_item_ends_with_a_warning()
+    public void A_server_check_that_always_writes_the_checked_item_causes_a_warning_and_the_write_is_postponed()
     {
         var entry = _log.Chain(Ann, "item")[0];
         _log.Offer(Ann, entry);
@@ -99,7 +99,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_is_revoked_during_the_check_has_its_remaining_entries_refused()
+    public void If_a_writers_key_is_revoked_during_the_server_check_its_remaining_writes_are_refused()
     {
         _log.Offer(Ann, _log.Chain(Ann, "1", "2", "3"));
         _log.Approve();
@@ -111,7 +111,7 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void Descendants_of_a_refused_write_are_refused_until_one_is_approved_or_its_check_fails(bool passes)
+    public void Writes_based_on_a_refused_write_are_refused_with_it_up_to_the_first_that_the_server_check_approves_or_fails_on(bool passes)
     {
         var chain = _log.Chain(Ann, Numbers(202));
         _log.Offer(Ann, chain);
@@ -126,7 +126,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_of_refusals_with_long_reasons_fits_into_one_message()
+    public void A_batch_of_server_refusals_with_long_reasons_fits_into_one_64_KiB_message()
     {
         _log.Offer(Ann, _log.Chain(Ann, Numbers(100)));
         while (_log.Sent.Count == 0) _log.Refuse(new('€', 100_000));
@@ -146,7 +146,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_refused_write_that_is_sent_again_after_a_restart_gets_the_same_refusal_without_a_check()
+    public void A_refused_write_that_is_sent_again_after_a_restart_gets_the_same_refusal_without_a_server_check()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Offer(Ann, chain);
@@ -185,7 +185,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_has_filled_its_refusal_quota_keeps_its_old_refusals_and_has_new_writes_refused()
+    public void A_device_that_has_filled_its_quota_of_stored_refusals_keeps_the_old_ones_and_has_new_writes_refused()
     {
         ContentHash id = ContentHash.Of([0]), refused = ContentHash.Of([1]), next = ContentHash.Of([2]);
         new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, new([new(refused, "", "No.")], IsKeyRetired: false));
@@ -197,7 +197,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_failed_check_postpones_all_entries_of_its_device_and_no_others()
+    public void A_server_check_that_fails_with_an_error_postpones_all_writes_of_that_device_and_of_no_other()
     {
         Entry[] branches = [.. _log.Chain(Ann, "a1"), .. _log.Chain(Ann, "a2")];
         _log.Offer(Ann, branches);
@@ -213,7 +213,7 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void The_result_of_a_check_is_ignored_after_the_object_was_handed_over(bool approves)
+    public void The_result_of_a_server_check_is_ignored_if_the_object_was_closed_for_a_handover_meanwhile(bool approves)
     {
         _log.Offer(Ann, _log.Chain(Ann, "1"));
         _log.Machine.Close();
@@ -224,7 +224,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_node_without_the_rules_of_a_checked_object_takes_no_entries()
+    public void A_node_that_lacks_the_check_callback_accepts_no_writes_to_an_object_that_is_marked_as_checked()
     {
         var chain = _log.Chain(Ann, "1");
         _log.Restart(CheckedObjects.RequireUnchecked);
@@ -238,7 +238,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void An_entry_that_has_waited_for_the_permissions_is_checked_when_it_returns()
+    public void A_write_that_had_to_wait_for_its_permissions_object_still_goes_through_the_server_check()
     {
         var chain = _log.Chain(Ann, "1");
         _log.HasPermissions = false;
@@ -253,7 +253,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void Only_entries_covered_by_a_receipt_are_accepted_without_a_check_also_after_a_restart()
+    public void Only_writes_that_a_server_receipt_proves_were_already_accepted_skip_the_check_also_after_a_restart()
     {
         var chain = _log.Chain(Ann, "1", "2", "3", "above");
         var beside = _log.Chain(Ann, "beside")[0];
@@ -271,7 +271,7 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_receipt_that_arrives_during_the_check_prevents_the_refusal()
+    public void A_write_is_not_refused_if_proof_that_the_server_had_already_accepted_it_arrives_during_its_check()
     {
         var chain = _log.Chain(Ann, "1", "2");
         _log.Offer(Bob, chain[0]);

@@ -11,7 +11,7 @@ public sealed class CopiedIdentityTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Contradicting_seals_from_two_copies_of_one_identity_are_reported_until_a_later_seal_resolves_them()
+    public async Task Conflicting_transaction_finalizations_by_two_clones_of_one_identity_are_reported_until_a_later_one_resolves_them()
     {
         await using var net = new MeshNet();
         using var metrics = new MetricsProbe();
@@ -82,7 +82,7 @@ public sealed class CopiedIdentityTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_single_node_makes_no_contradicting_seals_despite_parallel_writes_and_restarts()
+    public async Task A_single_node_never_finalizes_transactions_in_conflicting_ways_despite_parallel_writes_and_restarts()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try

@@ -61,7 +61,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Objects_of_every_type_in_a_space_are_written_by_transactions_and_read_at_any_version()
+    public async Task Transactions_write_objects_of_every_type_and_their_values_can_be_read_at_any_version()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("all");
@@ -100,7 +100,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Invalid_operations_on_a_space_are_refused_and_the_space_stays_usable()
+    public async Task Invalid_operations_on_a_transaction_space_are_refused_and_later_transactions_still_work()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.Objects.CreateAsync<SpaceHandle>("s");
@@ -122,7 +122,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Transactions_in_a_space_without_a_seal_authority_cannot_become_final()
+    public async Task Transactions_cannot_become_final_if_no_key_is_authorized_to_finalize_them()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         var space = await node.SpaceAsync("s", options => options with { HasNoSealAuthority = true });
@@ -134,7 +134,7 @@ public sealed class SpaceHandleTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_space_keeps_its_data_and_final_transactions_after_a_restart()
+    public async Task Transaction_data_and_the_final_status_of_a_transaction_survive_a_restart()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-test-").FullName;
         try

@@ -24,7 +24,7 @@ public sealed class TransactionStatusTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void Between_lists_the_status_changes_of_a_transaction_in_order(
+    public void TransactionFate_Between_lists_the_status_changes_of_a_transaction_in_order(
         SettledVerdict before, bool wasFinal, SettledVerdict after, bool isFinal, string told) =>
         Assert.Equal(told, string.Join(' ', TransactionFate.Between(Account(before, wasFinal), Account(after, isFinal)).Select(fate => fate.GetType().Name)));
 

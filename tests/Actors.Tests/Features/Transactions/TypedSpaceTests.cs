@@ -18,7 +18,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _net.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Parallel_calls_create_each_object_of_a_space_once_and_build_each_transaction_once()
+    public async Task Parallel_calls_create_each_collection_of_a_transaction_space_once_and_run_each_transaction_callback_once()
     {
         var node = await _net.StartAsync("ann");
         var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => node.SpaceAsync<Shop>("shop")));
@@ -55,7 +55,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Typed_members_work_with_the_untyped_space_handle_and_the_first_object_with_a_name_wins()
+    public async Task Typed_transaction_collections_work_through_the_untyped_handle_and_the_first_object_with_a_name_wins()
     {
         var shops = await (await _net.StartAsync("ann")).SpaceAsync<Shop>("shop", ShopJson.Default);
         var (shop, space) = (await shops.MembersAsync(), await shops.SpaceAsync());
@@ -71,7 +71,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_typed_space_creates_objects_of_each_type_and_refuses_a_name_that_has_another_type()
+    public async Task A_transaction_space_defined_by_a_class_creates_objects_of_each_type_and_refuses_a_name_that_has_another_type()
     {
         var node = await _net.StartAsync("ann");
         var plain = await node.SpaceAsync<Plain>("plain");
@@ -86,7 +86,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_Counter_property_in_a_map_of_a_space_is_refused_before_anything_is_created()
+    public async Task A_Counter_property_in_a_transactional_map_is_refused_before_anything_is_created()
     {
         const string Reason = "Product.Stock is a [Counter], which a map of a space cannot have: take CountersMember";
         var node = await _net.StartAsync("ann");
@@ -113,7 +113,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_joined_space_reports_missing_objects_by_name_until_its_creator_adds_them()
+    public async Task A_joined_transaction_space_reports_missing_collections_by_name_until_its_creator_adds_them()
     {
         var (ann, bob, _, _) = await PairAsync();
         var next = await bob.SpaceAsync<NextShop>("shop");
@@ -154,7 +154,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_creator_that_lost_its_store_rejoins_its_space_without_creating_duplicate_objects()
+    public async Task A_creator_that_lost_its_store_rejoins_its_transaction_space_without_duplicating_the_collections()
     {
         var (ann, _, _, bobs) = await PairAsync();
         string invitation = await bobs.InviteAsync();
@@ -168,7 +168,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task A_space_allows_1000_counters_and_still_has_room_for_objects_of_a_later_app_version()
+    public async Task A_transaction_space_allows_1000_counters_and_still_has_room_for_collections_of_a_later_app_version()
     {
         var node = await _net.StartAsync("ann");
         var shops = await node.SpaceAsync<Shop>("shop");

@@ -105,7 +105,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Work_is_repeated_if_a_keep_alive_has_found_its_connection_broken_between_two_commands()
+    public async Task A_PostgreSQL_write_is_retried_if_a_keep_alive_finds_its_connection_broken_between_two_commands()
     {
         using var connections = new PostgresConnections(Through with { ConnectionString = Through.ConnectionString + ";Keepalive=1" });
         int attempts = 0;

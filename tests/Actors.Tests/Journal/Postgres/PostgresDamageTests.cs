@@ -74,7 +74,7 @@ public sealed class PostgresDamageTests : IDisposable
     }
 
     [Fact]
-    public void Damaged_heads_of_an_object_are_recomputed()
+    public void The_PostgreSQL_store_recomputes_a_damaged_list_of_the_latest_entries_of_an_object()
     {
         Harm("UPDATE object SET frontier = 'nonsense'");
         Assert.Equal([Other.Entry, B.Entry], _journal.Objects[0].Frontier!.Order());

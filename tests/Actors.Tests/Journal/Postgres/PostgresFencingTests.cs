@@ -54,7 +54,7 @@ public sealed class PostgresFencingTests : FencingContract, IDisposable
     }
 
     [Fact]
-    public void Quarantining_an_entry_on_one_node_fences_the_writer_on_another_node()
+    public void Quarantining_a_damaged_entry_on_one_node_makes_another_node_reacquire_the_object_before_it_can_write()
     {
         var chain = Chain(3);
         var epoch = _old.Acquire(ObjectId(1));

@@ -38,7 +38,7 @@ public sealed class PostgresMigrationTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void The_migration_keeps_all_data_and_removes_its_samples_from_the_statistics()
+    public void The_PostgreSQL_schema_migration_keeps_all_data_and_removes_sampled_values_from_the_planner_statistics()
     {
         CreateVersion1();
         Assert.NotEqual("", SampledColumns);
@@ -64,7 +64,7 @@ public sealed class PostgresMigrationTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void A_scrub_leaves_no_samples_of_emptied_tables()
+    public void Scrubbing_deleted_data_leaves_no_values_of_emptied_tables_in_the_PostgreSQL_planner_statistics()
     {
         using var journal = shared.Open(_schema);
         Fill(journal);

@@ -62,7 +62,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     }
 
     [Fact]
-    public void Old_rows_of_objects_without_entries_are_deleted_and_their_owner_is_fenced()
+    public void Opening_a_PostgreSQL_store_deletes_old_rows_of_objects_without_entries_and_their_owner_can_no_longer_write()
     {
         using var journal = shared.Open(_schema);
         var epoch = journal.Acquire(ObjectId(1));

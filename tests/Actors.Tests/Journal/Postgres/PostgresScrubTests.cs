@@ -13,7 +13,7 @@ public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Scrubbing_fails_while_an_open_transaction_can_see_the_old_rows()
+    public void Scrubbing_deleted_data_fails_while_an_open_PostgreSQL_transaction_can_still_see_the_old_rows()
     {
         using var journal = (IScrubbingJournal)Open();
         journal.Append(ObjectId(1), Entry(Secret));

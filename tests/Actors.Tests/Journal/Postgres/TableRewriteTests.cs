@@ -14,7 +14,7 @@ public sealed class TableRewriteTests(SharedPostgres shared)
     [Theory]
     [InlineData("postgres", "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")]
     [InlineData("template1", "BEGIN; SELECT txid_current()")]
-    public void A_refused_rewrite_names_the_session_that_keeps_the_old_rows(string database, string sql)
+    public void A_refused_PostgreSQL_table_rewrite_names_the_database_session_that_still_holds_the_old_rows(string database, string sql)
     {
         using var other = Connect(shared.Server, $"Database={database}");
         other.Execute(sql);
@@ -26,7 +26,7 @@ public sealed class TableRewriteTests(SharedPostgres shared)
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public async Task A_refused_rewrite_names_the_slot_of_a_stopped_standby()
+    public async Task A_refused_PostgreSQL_table_rewrite_names_the_replication_slot_of_a_stopped_standby()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var primary = PostgresServer.Start();

@@ -181,7 +181,7 @@ public sealed class SqliteBlocksTests : IDisposable
     }
 
     [Fact]
-    public void Salvage_copies_the_entries_of_undamaged_blocks()
+    public void Salvaging_a_damaged_SQLite_store_copies_the_entries_of_its_undamaged_compressed_blocks()
     {
         var chains = Enumerable.Range(0, 20).Select(i => Chain(9, $"of {i}")).ToArray();
         using (var journal = Open()) foreach (var chain in chains) journal.Append(Id, [.. chain]);

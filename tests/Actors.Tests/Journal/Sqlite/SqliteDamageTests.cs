@@ -53,7 +53,7 @@ public sealed class SqliteDamageTests : IDisposable
     [Theory]
     [InlineData("UPDATE entry SET checksum = checksum + 1 WHERE place = (3 << 32)")]
     [InlineData("DELETE FROM entry WHERE place = (3 << 32)")]
-    public void An_entry_without_predecessors_is_quarantined_when_the_create_entry_is_lost(string sql)
+    public void An_entry_without_predecessors_is_quarantined_when_the_first_entry_of_its_object_is_lost(string sql)
     {
         JournalEntry create = Entry("create"), loose = Entry("loose");
         using (var journal = _store.Open()) journal.Append(create.Entry, create, loose);

@@ -47,7 +47,7 @@ public sealed class SqliteJournalTests : DatabaseContract
     }
 
     [Fact]
-    public void TryAppendInline_declines_an_entry_with_a_missing_predecessor_and_the_next_write_after_the_failure()
+    public void TryAppendInline_declines_an_entry_with_a_missing_predecessor_and_also_the_next_entry_after_a_failed_append()
     {
         using var scratch = new ScratchStore();
         using var journal = scratch.Open();

@@ -89,7 +89,7 @@ public sealed class SqliteOpeningTests : IDisposable
     [InlineData("UPDATE object SET frontier = x'0102'")]
     [InlineData("UPDATE object SET frontier = substr(frontier, 1, 39) || x'00'")]
     [InlineData("UPDATE object SET frontier = substr(frontier, 1, 8)")]
-    public void Damaged_heads_of_an_object_are_recomputed(string sql)
+    public void The_SQLite_store_recomputes_a_damaged_list_of_the_latest_entries_of_an_object(string sql)
     {
         var chain = Chain(5);
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. chain]);
@@ -102,7 +102,7 @@ public sealed class SqliteOpeningTests : IDisposable
     }
 
     [Fact]
-    public void The_heads_of_an_object_are_updated_when_entries_are_quarantined()
+    public void The_SQLite_store_updates_the_list_of_the_latest_entries_of_an_object_when_damaged_entries_are_quarantined()
     {
         var chain = Chain(5);
         using (var journal = _store.Open()) journal.Append(ObjectId(1), [.. chain]);

@@ -48,7 +48,7 @@ public sealed class SqlitePlatformTests
     }, missing: "libc");
 
     [Fact]
-    public void A_scrub_of_a_server_writes_nothing_to_the_temporary_folder() => IsolatedSqlite.Run(static path =>
+    public void Scrubbing_deleted_data_from_the_SQLite_store_of_a_server_writes_nothing_to_the_temporary_folder() => IsolatedSqlite.Run(static path =>
     {
         using var journal = SqliteJournal.Open(path);
         // VACUUM needs a temporary file only for more data than its cache holds.
@@ -77,7 +77,7 @@ public sealed class SqlitePlatformTests
     }
 
     [Fact]
-    public void A_scrub_of_a_device_with_many_small_collections_needs_little_memory() => IsolatedSqlite.Run(static path =>
+    public void Scrubbing_deleted_data_from_a_device_store_with_many_small_collections_needs_little_memory() => IsolatedSqlite.Run(static path =>
     {
         using var journal = SqliteJournal.Open(path, SqliteOptions.Device);
         var chain = Chain(100, new string('x', 1500));

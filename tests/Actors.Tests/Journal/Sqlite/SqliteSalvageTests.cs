@@ -19,7 +19,7 @@ public sealed class SqliteSalvageTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void Salvage_copies_an_intact_store_completely()
+    public void Salvaging_an_intact_SQLite_store_copies_all_entries_and_settings()
     {
         Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 4000, Lost: 0), SqliteSalvage.Copy(_store.Path, _store.Beside("fresh.db")));
         using var fresh = SqliteJournal.Open(_store.Beside("fresh.db"));
@@ -29,7 +29,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void Salvage_copies_the_rest_of_a_truncated_store_and_the_lost_entries_can_be_appended_again()
+    public void Salvaging_a_truncated_SQLite_store_copies_the_remaining_entries_and_the_lost_ones_can_be_appended_again()
     {
         using (var file = File.OpenWrite(_store.Path)) file.SetLength(file.Length / 2);
         Assert.Equal(JournalFault.Corrupt, _store.Refused().Fault);
@@ -49,7 +49,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void Salvage_skips_damaged_entries_and_their_descendants()
+    public void Salvaging_a_SQLite_store_skips_damaged_entries_and_the_entries_based_on_them()
     {
         _store.Harm("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1990; UPDATE entry SET tags = x'00' WHERE place = (2 << 32) + 5");
         Assert.Equal(new SqliteSalvage.Report(Objects: 2, Entries: 1990 + 5, Lost: 10 + 1995),
@@ -59,7 +59,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact, Trait("Category", "Long")]
-    public void Salvage_recovers_entries_from_a_store_with_a_garbage_page()
+    public void Salvaging_a_SQLite_store_with_a_garbage_page_recovers_valid_entries()
     {
         var original = File.ReadAllBytes(_store.Path);
         for (int seed = 0; seed < 15; seed++)
@@ -78,7 +78,7 @@ public sealed class SqliteSalvageTests : IDisposable
     }
 
     [Fact]
-    public void Salvage_refuses_an_existing_target_a_store_in_use_and_a_database_of_another_program()
+    public void Salvaging_a_SQLite_store_refuses_an_existing_target_file_a_store_in_use_and_a_database_of_another_program()
     {
         File.WriteAllText(_store.Beside("there"), "");
         Assert.Throws<ArgumentException>(() => SqliteSalvage.Copy(_store.Path, _store.Beside("there")));

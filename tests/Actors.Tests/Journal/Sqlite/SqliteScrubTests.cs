@@ -11,7 +11,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void A_scrub_removes_the_traces_of_dropped_compressed_blocks()
+    public void Scrubbing_a_SQLite_store_removes_the_traces_of_a_deleted_object_whose_entries_were_compressed()
     {
         using var journal = Open();
         journal.Append(ObjectId(1), [.. Chain(1_024, Secret)]);

@@ -19,7 +19,7 @@ public sealed partial class KeptMapsTests : IDisposable
 
     // It also has the code of docs/server/many-collections.md.
     [Fact(Timeout = Hang.Test)]
-    public async Task A_live_query_over_kept_maps_updates_when_items_or_the_servers_list_of_kept_maps_change()
+    public async Task A_live_query_over_all_maps_assigned_to_a_device_updates_when_items_or_the_assignment_change()
     {
         await using var server = await StartAsync(namesMax: 2);
         await using var peer = Start(server);
@@ -50,7 +50,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_watched_query_reports_new_items_and_closed_maps()
+    public async Task A_watched_query_over_all_maps_assigned_to_a_device_reports_new_items_and_drops_those_of_unassigned_maps()
     {
         await using var server = await StartAsync();
         await using var peer = Start(server);
@@ -69,7 +69,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_that_is_no_longer_kept_is_deleted_only_after_its_offline_writes_are_saved_or_dismissed()
+    public async Task A_map_no_longer_assigned_to_a_device_is_deleted_only_after_its_offline_writes_are_saved_or_dismissed()
     {
         await using var server = await StartAsync();
         await using (var first = Start(server)) Assert.True(await first.SyncAsync(Hang.Wait));
@@ -127,7 +127,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_map_that_is_no_longer_kept_is_closed_only_after_its_photo_is_uploaded()
+    public async Task A_map_no_longer_assigned_to_a_device_is_closed_only_after_its_photo_is_uploaded()
     {
         await using var server = await StartAsync();
         await using var tina = await UserDevice.LogInAsync(server, "tina");
@@ -168,7 +168,7 @@ public sealed partial class KeptMapsTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Listing_kept_maps_fails_with_an_error_on_a_new_device_whose_login_has_expired()
+    public async Task Listing_the_maps_assigned_to_a_new_device_fails_with_an_error_if_its_login_has_expired()
     {
         await using var server = await StartAsync();
         await using var peer = Start(server, token: "expired");

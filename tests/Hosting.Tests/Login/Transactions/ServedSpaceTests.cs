@@ -38,7 +38,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Later_transactions_keep_their_ids_and_list_positions_through_two_rejections()
+    public async Task When_the_server_rejects_offline_transactions_the_later_ones_keep_their_ids_and_list_positions()
     {
         await using var server = await Shops.StartAsync(Shops.NotSoldOut);
         await server.Shop().RestockAsync(0);
@@ -66,7 +66,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Concurrent_sales_never_exceed_the_stock_and_the_check_sees_exactly_the_states_that_are_saved()
+    public async Task Concurrent_sale_transactions_never_exceed_the_stock_and_the_server_check_sees_exactly_the_states_that_are_saved()
     {
         var approved = new Dictionary<string, string>();
         await using var server = await Shops.StartAsync((SpaceChange<Shop> change) =>
@@ -105,7 +105,7 @@ public sealed class ServedSpaceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Only_the_server_can_add_objects_to_a_space_or_finalize_it_and_a_viewer_cannot_write()
+    public async Task Only_the_server_can_add_collections_to_a_transaction_space_or_finalize_it_and_a_viewer_cannot_write()
     {
         await using var server = await Shops.StartAsync();
         await using var ann = await server.EnterAsync("ann");

@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login.Transactions;
 public sealed class SpaceCheckTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task The_check_gets_the_user_the_written_items_and_the_present_state_of_the_server()
+    public async Task The_server_check_of_a_transaction_gets_the_user_the_written_items_and_the_current_server_state()
     {
         var asked = new TaskCompletionSource<SpaceChange<Shop>>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var server = await Shops.StartAsync(string? (SpaceChange<Shop> change) =>
@@ -43,7 +43,7 @@ public sealed class SpaceCheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_check_runs_again_if_the_server_changes_the_space_while_the_check_is_running()
+    public async Task The_server_checks_a_transaction_again_if_it_commits_another_transaction_during_the_check()
     {
         int calls = 0;
         await using var server = await Shops.StartAsync(async (SpaceChange<Shop> change, IReplicatedSpaces<Shop> shops) =>
@@ -59,7 +59,7 @@ public sealed class SpaceCheckTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_transaction_with_data_that_the_check_cannot_see_is_refused_whole()
+    public async Task A_transaction_with_data_that_the_server_check_cannot_see_is_refused_whole()
     {
         await using var server = await Shops.StartAsync(Shops.NotSoldOut);
         await server.Shop().TransactAsync((shop, tx) => tx.Put(shop.Orders, "1", new Order("bob")));

@@ -57,7 +57,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Offline_batches_increments_stale_forms_resolved_conflicts_and_undo_all_pass_the_check()
+    public async Task Offline_batches_increments_edits_of_outdated_items_resolved_conflicts_and_undo_all_pass_the_server_check()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
@@ -86,7 +86,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_change_that_shows_the_check_a_concurrent_value_of_the_server_is_marked_as_merged()
+    public async Task The_server_check_sees_IsMerged_on_a_change_that_includes_a_concurrent_value_of_the_server()
     {
         await using var server = await StartAsync(hhs => hhs.AddMaps<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedMaps<Part>>()["a"];
@@ -125,7 +125,7 @@ public sealed class CheckedItemTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task No_list_operation_can_move_an_item_that_the_check_has_locked()
+    public async Task No_list_operation_can_move_an_item_that_the_server_check_has_locked()
     {
         await using var server = await StartAsync(hhs => hhs.AddLists<Part>("boards"));
         var stored = server.Services.GetRequiredService<IReplicatedLists<Part>>()["a"];

@@ -12,16 +12,18 @@ public sealed class PreviewPropertyTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public void No_valid_write_is_refused_and_each_merges_as_its_preview_showed() => ForSeeds(first: 0, count: 10, RunHonestDevices);
+    public void No_valid_random_write_is_refused_and_each_merges_to_the_result_that_the_server_check_was_shown() =>
+        ForSeeds(first: 0, count: 10, RunHonestDevices);
 
     [Fact]
-    public void Each_forged_write_is_refused_or_merges_as_previewed() => ForSeeds(first: 0, count: 10, RunForger);
+    public void Each_forged_write_is_refused_or_merges_to_the_result_that_the_server_check_was_shown() => ForSeeds(first: 0, count: 10, RunForger);
 
     [Fact]
-    public void Each_counter_merges_as_previewed_also_over_unchecked_and_ignored_writes() => ForSeeds(first: 0, count: 10, RunCounter);
+    public void Each_counter_merges_to_the_value_that_the_server_check_was_shown_also_over_unchecked_and_ignored_writes() =>
+        ForSeeds(first: 0, count: 10, RunCounter);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Previews_equal_the_merge_for_many_seeds()
+    public void The_result_shown_to_the_server_check_equals_the_actual_merge_for_many_seeds()
     {
         foreach (var run in (Action<PreviewedRecord>[])[RunHonestDevices, RunForger, RunCounter]) ForSeeds(1000, Edition.Of(1000, inCi: 100), run);
     }

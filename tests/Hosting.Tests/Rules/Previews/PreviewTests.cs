@@ -14,7 +14,7 @@ public sealed class PreviewTests
     private readonly PreviewedRecord _server = new();
 
     [Fact]
-    public void The_preview_applies_a_back_dated_edit_to_the_current_item()
+    public void The_server_check_sees_an_edit_of_an_old_version_applied_to_the_current_item()
     {
         var open = _server.Write("{'a/':{'closed':false,'note':'x'}}");
         _server.Write("{'a/closed':true}");
@@ -23,7 +23,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_also_shows_a_value_that_loses_its_conflict()
+    public void The_server_check_also_sees_a_written_value_that_loses_its_conflict()
     {
         var added = _server.Write("{'a/':true}");
         _server.Write("{'a/note':'good'}");
@@ -31,7 +31,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_of_a_removal_shows_the_concurrently_added_item_that_it_uncovers()
+    public void The_server_check_of_a_removal_sees_the_concurrently_added_item_that_the_removal_uncovers()
     {
         var visible = _server.Write("{'a/':{'by':'ann'}}");
         _server.Admit(Loser("{'a/':{'by':'eve'}}", _server.Start));
@@ -39,14 +39,14 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_of_a_back_dated_new_item_shows_the_properties_that_concurrent_edits_hide()
+    public void The_server_check_of_an_item_added_at_an_old_version_sees_the_properties_that_concurrent_edits_hide()
     {
         _server.Write("{'a/':true,'a/note':'good'}");
         AssertAfters(_server.Sign(Set("{'a/':{'note':'bad'}}"), _server.Start), "{'note':'bad'}", "{'note':'good'}");
     }
 
     [Fact]
-    public void If_an_edit_makes_a_concurrently_added_item_win_the_preview_shows_the_edit_alone_and_then_the_merge()
+    public void If_an_edit_makes_a_concurrently_added_item_win_the_server_check_sees_the_edit_alone_and_then_the_merge()
     {
         _server.Write("{'a/':{'id':7}}");
         var servers = _server.Entries[^1].Hash;
@@ -55,7 +55,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void If_an_edit_makes_its_own_item_win_the_preview_shows_the_edit_on_the_current_item_and_then_the_merge()
+    public void If_an_edit_makes_its_own_item_win_the_server_check_sees_the_edit_on_the_current_item_and_then_the_merge()
     {
         _server.Write("{'a/':{'id':7}}");
         var servers = _server.Entries[^1].Hash;
@@ -64,7 +64,7 @@ public sealed class PreviewTests
     }
 
     [Theory, InlineData("{'a/':true,'a/note':'x'}"), InlineData("{'a/note':'x'}")]
-    public void The_preview_shows_a_write_to_a_removed_item_as_a_new_item_with_its_leftover_properties(string fields)
+    public void The_server_check_sees_a_write_to_a_removed_item_as_a_new_item_with_its_leftover_properties(string fields)
     {
         _server.Write("{'a/':true,'a/paid':true}");
         _server.Admit(_server.Sign(RecordPayloads.Remove("a/")));
@@ -72,7 +72,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_of_concurrent_decrements_shows_a_negative_stock_and_a_concurrent_reset_keeps_both_decrements()
+    public void The_server_check_sees_concurrent_decrements_go_below_zero_and_sees_both_applied_to_a_concurrent_reset()
     {
         var one = _server.Write("{'a/':{'stock':1}}");
         var sale = new AdditionMessages.Add("a", [("stock", -1)]);
@@ -82,7 +82,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_shows_the_start_value_of_a_new_counter_even_if_that_value_loses_its_conflict()
+    public void The_server_check_sees_the_start_value_of_a_new_counter_even_if_that_value_loses_its_conflict()
     {
         var added = _server.Write("{'a/':true}");
         _server.Write("{'a/':true,'a/n':1,'a/n/+':'1'}");
@@ -90,7 +90,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
-    public void The_preview_of_a_plain_value_omits_leftover_properties_whose_names_differ_only_in_case()
+    public void The_server_check_sees_an_item_replaced_by_a_number_without_leftover_properties_that_differ_only_in_case()
     {
         _server.Write("{'a/':true,'a/n':1,'a/N':2}");
         AssertAfters(_server.Sign(Set("{'a/':5}")), "5");
@@ -103,7 +103,7 @@ public sealed class PreviewTests
     [InlineData("{'refused/':{'n':7},'refused/n':8}", null)]
     [InlineData("{'a/':{'other':1},'a/note':'x'}", null)]
     [InlineData("['no map']", null)]
-    public void A_write_based_on_a_refused_entry_is_previewed_only_if_the_result_of_its_replay_is_certain(string fields, string? after)
+    public void A_write_based_on_a_refused_write_is_shown_to_the_server_check_only_if_its_result_when_reapplied_is_certain(string fields, string? after)
     {
         _server.Write("{'a/':{'n':1}}");
         var preview = new CollectionPreview(isList: false).OfDescendant(_server.Record, _server.Sign(Set(fields)), []);

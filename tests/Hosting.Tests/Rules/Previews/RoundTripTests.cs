@@ -18,15 +18,15 @@ public sealed partial class RoundTripTests
     [InlineData("{'samples':[1,'NaN']}", "samples[1]")]
     [InlineData("{'vector':['NaN']}", "vector[0]")]
     [InlineData("{'rates':{'a':'NaN'}}", "rates.a")]
-    public void A_number_that_is_not_finite_is_refused(string item, string path) =>
+    public void The_server_refuses_an_item_with_a_number_that_is_not_finite_and_names_the_property(string item, string path) =>
         Assert.Equal($"The item is not valid: '{path}' is not a finite number", Problem(null, item));
 
     [Fact]
-    public void A_dictionary_key_that_is_not_a_finite_number_is_refused() =>
+    public void The_server_refuses_an_item_with_NaN_as_a_dictionary_key() =>
         Assert.Contains("has a key that is not a finite number", Problem(null, "{'byRate':{'NaN':1}}"));
 
     [Fact]
-    public void A_plain_value_that_is_not_finite_is_refused() => Assert.Contains("it is not a finite number", Problem<double>("'NaN'"));
+    public void The_server_refuses_NaN_as_an_item_of_a_collection_of_doubles() => Assert.Contains("it is not a finite number", Problem<double>("'NaN'"));
 
     [Theory]
     [InlineData("{'count':-5}", "count")]

@@ -56,7 +56,7 @@ public sealed partial class StrictItemReaderTests
     [InlineData("{'title':'a','lines':[{'part':'p','count':1,'free':true}]}", "lines[0].free")]
     [InlineData("{'title':'a','payment':{'number':'1'}}", "payment.number")]
     [InlineData("{'title':'a','photo':{" + File + ",'url':'u'}}", "photo.url")]
-    public void A_property_that_the_check_cannot_see_is_accepted_only_if_unknown_properties_are_allowed(string item, string path)
+    public void A_property_that_the_server_check_cannot_see_is_accepted_only_if_unknown_properties_are_allowed(string item, string path)
     {
         Assert.Equal($"The item is not valid: '{path}' is not a known property", Problem(null, item));
         Assert.Null(Problem(null, item, allowUnknown: true));
@@ -107,7 +107,7 @@ public sealed partial class StrictItemReaderTests
     }
 
     [Fact]
-    public void The_first_part_of_an_item_that_needs_several_entries_may_lack_properties()
+    public void Server_validation_accepts_missing_properties_in_the_first_part_of_an_item_too_large_for_one_entry()
     {
         var large = Literal.Map.Of([.. Enumerable.Range(0, 20).Select(i => ($"a{i}", (Literal)new string('x', 65_000))), ("title", "last")]);
         var first = ItemBatches.Of([new("k", true, large)]).First().Single().Properties;

@@ -48,7 +48,7 @@ public sealed class BusinessSample(BusinessServer server) : IClassFixture<Busine
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_last_part_goes_to_the_first_device_that_connects()
+    public async Task Of_two_offline_devices_that_take_the_last_spare_part_the_first_to_connect_wins_and_the_other_is_refused()
     {
         await server.Map<Part>("all").PutAsync("pump", new("Pump", Stock: 1));
         foreach (var device in new[] { _bob, _ann })

@@ -34,11 +34,11 @@ public sealed class AttachmentTypeTests
     }
 
     [Fact]
-    public void A_file_of_the_maximum_size_has_the_maximum_number_of_pieces() =>
+    public void An_attachment_of_the_maximum_size_has_the_maximum_number_of_pieces() =>
         Assert.Equal((PieceCodec.CountMax, PieceCodec.CountMax + 512), (PieceCodec.CountOf(PieceCodec.FileBytesMax), PieceCodec.CountOf(PieceCodec.FileBytesMax + 1)));
 
     [Fact]
-    public void A_piece_decrypts_only_with_its_own_key_and_piece_number()
+    public void An_attachment_piece_decrypts_only_with_its_own_key_and_piece_number()
     {
         byte[] key = new byte[32], box = PieceCodec.Encrypt(key, 3, [7]);
         Assert.Equal([7], PieceCodec.Decrypt(key, 3, box));
@@ -48,7 +48,7 @@ public sealed class AttachmentTypeTests
     }
 
     [Fact]
-    public void An_attachment_admits_only_its_listed_pieces_in_order()
+    public void An_attachment_accepts_only_the_file_pieces_that_it_lists_and_only_in_order()
     {
         var replica = MemoryReplica.Of(Listing(First, Second));
         var id = replica.Replica.Id;
@@ -70,7 +70,7 @@ public sealed class AttachmentTypeTests
     [InlineData("AQ==", true), InlineData("AQI=", true), InlineData("AQID", true)]
     [InlineData("", false), InlineData("AQ", false), InlineData("AR==", false), InlineData("AQJ=", false), InlineData("A===", false)]
     [InlineData("====", false), InlineData("AQ==AQ==", false), InlineData("AQID    ", false), InlineData("    AQID", false), InlineData("AQ-_", false)]
-    public void A_piece_is_admitted_only_if_its_bytes_are_canonical_Base64(string text, bool isValid)
+    public void An_attachment_piece_is_accepted_only_if_its_bytes_are_canonical_Base64(string text, bool isValid)
     {
         var piece = First.With("bytes", text);
         var replica = MemoryReplica.Of(Listing(piece));

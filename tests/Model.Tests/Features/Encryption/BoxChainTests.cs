@@ -50,7 +50,7 @@ public class BoxChainTests
     }
 
     [Fact]
-    public void Key_boxes_use_the_long_form_once_after_their_previous_author_is_removed_and_then_the_short_form()
+    public void Encrypted_key_copies_use_the_long_format_once_after_their_previous_author_is_removed_and_then_the_short_format()
     {
         _laptop.Hear(GiveFalsely(_ann.Id));
         ChangeKey();

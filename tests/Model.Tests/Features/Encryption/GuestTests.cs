@@ -74,7 +74,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Three_guests_of_an_invitation_for_two_are_listed_as_excess_until_each_is_confirmed_or_removed()
+    public void If_three_guests_join_by_an_invitation_for_two_each_is_listed_as_excess_until_confirmed_or_removed()
     {
         var guests = Come(3);
         _laptop.Hear(guests[..2]);
@@ -88,7 +88,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void One_entry_restores_the_late_writes_of_a_removed_member_without_revealing_newer_content()
+    public void One_entry_restores_writes_that_were_concurrent_with_the_removal_of_their_author_without_revealing_newer_content()
     {
         _manager.Say("b");
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
@@ -110,7 +110,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Late_writes_can_be_restored_for_at_most_16_removals_at_once()
+    public void Writes_concurrent_with_the_removal_of_their_author_can_be_restored_for_at_most_16_removals_at_once()
     {
         ContentHash[] removals = [.. Enumerable.Range(0, 17).Select(i => Remove(new Change.Takes(Member.SecretOf($"friend {i}").Id, Right.Read)))];
         var late = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
@@ -120,7 +120,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Restoring_late_writes_does_not_undo_a_late_write_that_came_with_a_new_key()
+    public void Restoring_the_concurrent_writes_of_a_removed_member_does_not_undo_one_that_came_with_a_new_encryption_key()
     {
         Remove(new Change.Takes(Member.SecretOf("nobody").Id, Right.Read));
         _manager.HearFirst(_laptop.Replica.Log.Count - 1, _laptop);   // without the new key, so Bob makes one
@@ -133,7 +133,7 @@ public sealed class GuestTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Late_writes_are_not_restored_if_a_backdated_device_revocation_would_then_drop_earlier_writes(bool isDatedBack)
+    public void Concurrent_writes_of_a_removed_member_are_not_restored_if_a_backdated_device_revocation_would_then_drop_earlier_writes(bool isDatedBack)
     {
         var phrase = new Member("bob's words", _ann, _create, _bob);
         phrase.Hear(_laptop);
@@ -150,7 +150,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Restoring_the_late_writes_of_a_removed_manager_does_not_restore_their_grants_or_invitations()
+    public void Restoring_the_concurrent_writes_of_a_removed_manager_does_not_restore_their_grants_or_invitations()
     {
         var puppet = new Member("puppet", Member.SecretOf("puppet's words"), _create);
         _manager.Say("b");
@@ -166,7 +166,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Guests_who_joined_while_an_invitation_was_being_closed_stay_out_when_their_late_writes_are_restored()
+    public void Guests_who_joined_while_an_invitation_was_being_closed_stay_out_when_their_concurrent_writes_are_restored()
     {
         var guests = Come(SealedEntry.ChangesMax);
         var closing = Remove(new Change.Closes(_link.Id));
@@ -183,7 +183,7 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Restoring_late_writes_is_refused_for_an_entry_that_is_not_a_removal()
+    public void Restoring_the_writes_of_a_removed_member_is_refused_for_an_entry_that_is_not_a_removal()
     {
         var texts = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
         foreach (var entry in (ContentHash[])[_laptop.Sealed.Id, _laptop.Replica.Log.HashOf(1), ContentHash.Of("none"u8)])

@@ -19,7 +19,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void Adding_a_member_updates_the_key_holders_incrementally()
+    public void Adding_a_member_updates_the_list_of_encryption_key_holders_incrementally()
     {
         var holders = Holders();
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
@@ -29,7 +29,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void Removing_a_member_forces_the_key_holders_to_be_recomputed()
+    public void Removing_a_member_forces_the_list_of_encryption_key_holders_to_be_recomputed()
     {
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var holders = Holders();
@@ -38,7 +38,7 @@ public sealed class KeyHoldersTests
     }
 
     [Fact]
-    public void A_concurrent_claim_to_a_device_by_another_member_forces_the_key_holders_to_be_recomputed()
+    public void A_concurrent_claim_to_a_device_by_another_member_forces_the_list_of_encryption_key_holders_to_be_recomputed()
     {
         _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var cid = Member.SecretOf("cid");

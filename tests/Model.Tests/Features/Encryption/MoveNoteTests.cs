@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.Types.Sealed;
 public class MoveNoteTests
 {
     [Fact]
-    public void Only_notes_from_devices_of_an_owner_can_move_a_private_object_and_they_count_in_log_order()
+    public void Only_devices_of_an_owner_can_announce_the_move_of_an_encrypted_object_and_announcements_count_in_history_order()
     {
         var ann = Member.SecretOf("ann");
         var (create, laptop) = Member.Begin("laptop", ann);

@@ -25,7 +25,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void An_entry_replayed_in_another_object_at_another_position_or_under_another_author_is_refused()
+    public void An_entry_of_an_encrypted_object_is_refused_if_replayed_in_another_object_at_another_version_or_under_another_author()
     {
         var (other, laptop) = Member.Begin("laptop", _ann, _bob);
         Assert.Null(laptop.Say("from elsewhere"));
@@ -61,7 +61,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_revoked_device_cannot_rejoin_with_its_old_card_or_with_an_invitation()
+    public void A_revoked_device_cannot_rejoin_an_encrypted_object_with_its_old_identity_card_or_with_an_invitation()
     {
         var link = Member.SecretOf("link");
         _laptop.Decide(_laptop.Opening(link, Right.Write));
@@ -123,7 +123,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_closed_invitation_admits_nobody_and_a_backdated_join_gets_no_key()
+    public void A_closed_invitation_admits_nobody_and_a_backdated_join_gets_no_encryption_key()
     {
         var (link, guest) = (Member.SecretOf("link"), new Member("somebody's phone", Member.SecretOf("somebody"), _create));
         _laptop.Decide(_laptop.Opening(link, Right.Write));
@@ -169,7 +169,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void False_keys_from_a_manager_do_not_lock_out_a_member_after_that_manager_is_removed()
+    public void False_encryption_keys_from_a_manager_do_not_lock_out_a_member_after_that_manager_is_removed()
     {
         var eve = Member.SecretOf("eve's phone");
         var on = _mallory.Replica.Log.Frontier;
@@ -235,7 +235,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_withheld_or_wrong_key_does_not_stop_other_members_from_writing_and_reading()
+    public void A_withheld_or_wrong_encryption_key_does_not_stop_other_members_from_writing_and_reading()
     {
         var none = ContentHash.Of("nobody has this key"u8).ToString();
         var boxes = Literal.Map.Of(("epoch", none), ("carries", Literal.Map.Empty), ("long", Convert.ToBase64String(new byte[3 * KeyBox.LongBytes])));
@@ -269,7 +269,7 @@ public sealed class PrivateAttackTests
     }
 
     [Fact]
-    public void A_new_key_that_falsely_claims_to_carry_older_keys_does_not_hide_earlier_content_from_new_members()
+    public void A_new_encryption_key_that_falsely_claims_to_carry_older_keys_does_not_hide_earlier_content_from_new_members()
     {
         var made = ContentHash.Of("made"u8);
         var wrong = Literal.Map.FromPairs([.. _laptop.Replica.Log.Frontier.Select(_ => KeyValuePair.Create(made.ToString(), (Literal)made.ToString()))]);

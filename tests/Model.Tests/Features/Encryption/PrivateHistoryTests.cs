@@ -12,7 +12,7 @@ public sealed class PrivateHistoryTests
     [Trait("Category", "Long")]
     [InlineData(0)]
     [InlineData(100)]
-    public void Members_with_all_entries_of_a_random_history_see_the_same_rights_and_text(int first)
+    public void Members_of_an_encrypted_object_with_all_entries_of_a_random_history_see_the_same_rights_and_text(int first)
     {
         int readers = Enumerable.Range(first, 25).Sum(Run);
         Assert.True(readers > 40, $"{readers} readers");
@@ -20,7 +20,7 @@ public sealed class PrivateHistoryTests
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(1_000)]
-    public void Members_with_all_entries_see_the_same_rights_and_text_in_hundreds_of_random_histories(int first)
+    public void Members_of_an_encrypted_object_with_all_entries_see_the_same_rights_and_text_in_hundreds_of_random_histories(int first)
     {
         int count = Edition.Of(400, inCi: 80), readers = Enumerable.Range(first, count).Sum(Run);
         Assert.True(readers > count * 7 / 4, $"{readers} readers");

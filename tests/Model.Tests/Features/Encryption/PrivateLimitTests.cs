@@ -12,14 +12,14 @@ public sealed class PrivateLimitTests
     private static readonly MemberSecret Ann = Member.SecretOf("ann's words"), Bob = Member.SecretOf("bob's words");
 
     [Fact]
-    public void An_entry_has_at_most_64_membership_changes_and_16_key_requests()
+    public void An_entry_of_an_encrypted_object_has_at_most_64_membership_changes_and_16_key_requests()
     {
         AssertLimit(SealedEntry.ChangesMax, n => ("change", Array(n, i => Literal.Map.Of(("close", Hash(i))))));
         AssertLimit(SealedEntry.NeedsMax, n => ("need", Array(n, i => Hash(i))));
     }
 
     [Fact]
-    public void Parsing_refuses_an_entry_with_too_many_keys_or_too_much_encrypted_content()
+    public void Parsing_refuses_an_entry_of_an_encrypted_object_with_too_many_keys_or_too_much_content()
     {
         AssertLimit(EpochKeys.CarriedMax, n => ("keys", Literal.Map.Of(
             ("epoch", Hash(0)), ("carries", Literal.Map.FromPairs([.. Enumerable.Range(0, n).Select(i => KeyValuePair.Create(Hash(i), (Literal)Hash(i)))])))));
@@ -45,7 +45,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void An_object_has_at_most_8_owners()
+    public void An_encrypted_object_has_at_most_8_owners()
     {
         Assert.Null(Create(SealedEntry.OwnersMax));
         Assert.NotNull(Create(SealedEntry.OwnersMax + 1));
@@ -55,7 +55,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void A_member_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member()
+    public void A_member_of_an_encrypted_object_can_add_up_to_16_own_devices_and_a_manager_up_to_256_for_that_member()
     {
         var (create, ann) = Member.Begin("laptop", Ann);
         var bob = new Member("bob's phone", Bob, create);
@@ -72,7 +72,7 @@ public sealed class PrivateLimitTests
     }
 
     [Fact]
-    public void Evaluating_a_long_chain_of_removals_and_undos_does_not_overflow_a_small_stack()
+    public void Evaluating_a_long_chain_of_member_removals_and_undos_does_not_overflow_a_small_stack()
     {
         const int Rounds = 500;
         Exception? failure = null;

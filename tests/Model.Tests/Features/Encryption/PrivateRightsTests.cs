@@ -14,7 +14,7 @@ public sealed class PrivateRightsTests
 
     [Theory]
     [InlineData(0)]
-    public void Admission_and_rights_in_random_histories_match_the_reference_implementation(int first)
+    public void Validity_and_rights_in_encrypted_objects_in_random_histories_match_the_reference_implementation(int first)
     {
         int admitted = 0;
         for (int seed = first; seed < first + 60; seed++) admitted += Run(seed);
@@ -23,20 +23,20 @@ public sealed class PrivateRightsTests
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(10_000)]
-    public void Admission_and_rights_match_the_reference_implementation_in_thousands_of_random_histories(int first)
+    public void Validity_and_rights_in_encrypted_objects_match_the_reference_implementation_in_thousands_of_random_histories(int first)
     {
         for (int seed = first; seed < first + Edition.Of(3_000, inCi: 300); seed++) Run(seed);
     }
 
     [Fact]
-    public void Restoring_late_writes_and_closing_invitations_is_valid_and_gives_nobody_new_access()
+    public void Restoring_writes_of_removed_members_and_closing_invitations_is_valid_and_gives_nobody_new_access()
     {
         var done = Enumerable.Range(0, 20).Select(Decide).ToArray();
         Assert.True(done.Sum(one => one.Restored) > 30 && done.Sum(one => one.Closed) > 5, string.Join(' ', done));
     }
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Restoring_late_writes_and_closing_invitations_gives_nobody_new_access_in_hundreds_of_random_histories()
+    public void Restoring_writes_of_removed_members_and_closing_invitations_gives_nobody_new_access_in_hundreds_of_random_histories()
     {
         for (int seed = 10_000; seed < 10_000 + Edition.Of(500, inCi: 60); seed++) Decide(seed);
     }

@@ -8,7 +8,7 @@ public sealed class PrivateTests
     private readonly MemberSecret _ann = Member.SecretOf("ann's words"), _bob = Member.SecretOf("bob's words");
 
     [Fact]
-    public void One_person_writes_on_two_devices_and_a_relay_reads_nothing()
+    public void One_user_writes_to_an_encrypted_object_on_two_devices_and_a_relay_can_read_nothing()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         Assert.Null(laptop.Say("Dear diary"));
@@ -41,7 +41,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void The_recovery_phrase_alone_decrypts_the_content()
+    public void The_recovery_phrase_alone_decrypts_the_content_of_an_encrypted_object()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         laptop.Say("kept");
@@ -101,7 +101,7 @@ public sealed class PrivateTests
     }
 
     [Fact]
-    public void The_recovery_phrase_can_undo_its_revocation_from_an_outdated_copy_and_so_restore_the_lost_writes()
+    public void A_device_revocation_made_with_the_recovery_phrase_on_an_outdated_copy_can_be_undone_to_restore_the_lost_writes()
     {
         var (create, laptop) = Member.Begin("laptop", _ann);
         var phone = new Member("phone", _ann, create);

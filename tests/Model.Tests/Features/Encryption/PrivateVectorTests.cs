@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.Types.Sealed;
 public sealed class PrivateVectorTests
 {
     [Fact]
-    public void The_documented_example_of_a_private_object_is_written_byte_for_byte_and_can_be_read()
+    public void The_documented_example_of_an_encrypted_object_is_serialized_byte_for_byte_and_can_be_read()
     {
         var (create, entry) = Example(out var first, out var payload);
         Assert.Equal(Vector.File("private.json").GetProperty("create").GetRawText(), create);

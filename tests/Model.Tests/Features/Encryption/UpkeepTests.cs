@@ -45,7 +45,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_device_requests_a_key_even_if_a_locked_out_member_has_already_requested_that_key()
+    public void A_device_requests_an_encryption_key_even_if_a_locked_out_member_has_already_requested_that_key()
     {
         var eve = new Member("eve's phone", _eve, _create);
         var tablet = new Member("ann's tablet", _ann, _create);
@@ -69,7 +69,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_key_that_no_member_has_is_requested_only_once()
+    public void An_encryption_key_that_no_member_has_is_requested_only_once()
     {
         var none = ContentHash.Of("nobody has this key"u8).ToString();
         var text = Literal.Map.Of(("epoch", none), ("text", Convert.ToBase64String(new byte[100])));
@@ -81,7 +81,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_key_is_requested_even_if_an_unavailable_key_claims_to_carry_it()
+    public void An_encryption_key_is_requested_even_if_another_unavailable_key_claims_to_contain_it()
     {
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
@@ -100,7 +100,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_key_request_is_answered_again_after_the_author_of_a_false_answer_is_removed()
+    public void A_request_for_an_encryption_key_is_answered_again_after_the_author_of_a_false_answer_is_removed()
     {
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
@@ -120,7 +120,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void After_a_false_answer_a_device_repeats_its_key_request_and_every_key_holder_answers()
+    public void After_a_false_answer_a_device_repeats_its_request_for_an_encryption_key_and_every_key_holder_answers()
     {
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         Member late = new("somebody's phone", Member.SecretOf("somebody"), _create), eve = new("eve's phone", _eve, _create);
@@ -142,7 +142,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_device_that_always_gets_false_answers_requests_a_key_at_most_four_times()
+    public void A_device_that_always_gets_false_answers_requests_an_encryption_key_at_most_four_times()
     {
         var (late, eve) = (LetInWithoutKeys("somebody"), new Member("eve's phone", _eve, _create));
         for (int times = 0; times < 5; times++)
@@ -155,7 +155,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_new_member_requests_a_key_even_after_the_repeated_request_of_another_member_was_answered()
+    public void A_new_member_requests_an_encryption_key_even_after_the_repeated_request_of_another_member_was_answered()
     {
         var (late, eve) = (LetInWithoutKeys("somebody"), new Member("eve's phone", _eve, _create));
         Meet(late, eve);
@@ -186,7 +186,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_member_given_a_wrong_key_requests_the_key_and_is_answered_only_while_still_a_member()
+    public void A_member_given_a_wrong_encryption_key_requests_the_key_and_is_answered_only_while_still_a_member()
     {
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
@@ -209,7 +209,7 @@ public sealed class UpkeepTests
     }
 
     [Fact]
-    public void A_used_up_invitation_is_closed_so_that_a_backdated_join_gets_no_key()
+    public void A_used_up_invitation_is_closed_so_that_a_backdated_join_gets_no_encryption_key()
     {
         var link = Member.SecretOf("link");
         Assert.Null(_laptop.Decide(_laptop.Opening(link, Right.Write)));

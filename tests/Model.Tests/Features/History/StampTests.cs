@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.Types;
 public sealed class StampTests
 {
     [Fact]
-    public void Stamps_are_written_and_parsed_as_in_the_test_vectors()
+    public void The_time_and_author_stamps_of_writes_are_serialized_and_parsed_as_in_the_test_vectors()
     {
         var vectors = Vector.File("stamps.json");
         foreach (var one in vectors.GetProperty("written").EnumerateArray())
@@ -23,11 +23,11 @@ public sealed class StampTests
     }
 
     [Fact]
-    public void A_time_outside_the_range_of_a_stamp_is_written_as_zero() =>
+    public void A_time_outside_the_range_of_a_write_timestamp_is_serialized_as_zero() =>
         Assert.All([-1, 1L << 48], time => Assert.Equal("AAAAAAAAAAECAwQF~", new Stamp(time, "AAECAwQF", null).ToNonce()));
 
     [Fact]
-    public void Any_author_name_is_normalized_to_safe_text_that_round_trips_through_a_stamp()
+    public void Any_author_name_is_normalized_to_safe_text_that_round_trips_through_the_author_stamp_of_a_write()
     {
         const string Units = "a ~\n\u001b\u0085\u0301\u200d\u202e\ud83d\ude00\"\\";
         var random = new Random(1);
@@ -41,7 +41,7 @@ public sealed class StampTests
     }
 
     [Fact]
-    public void Stamps_of_keystrokes_compress_to_at_most_half_the_size_of_random_nonces_and_round_trip()
+    public void Time_and_author_stamps_of_keystrokes_compress_to_at_most_half_the_size_of_random_nonces_and_round_trip()
     {
         var random = new Random(1);
         long time = 1_800_007_200_000;

@@ -66,7 +66,7 @@ public sealed class PartLogTests
     }
 
     [Fact]
-    public void A_partial_copy_defers_an_entry_that_is_concurrent_with_its_snapshot()
+    public void A_partial_copy_defers_an_entry_that_is_concurrent_with_the_snapshot_it_started_from()
     {
         var whole = MemoryReplica.Of(LogPayloads.Create("l"));
         var start = whole.Log.Frontier;

@@ -16,7 +16,7 @@ public sealed class AuthorityBoundTests
 
     // Alice dismissed Carol on a branch of her own; then it turns out that she was no admin any more.
     [Theory, MemberData(nameof(RuleSets))]
-    public void A_delta_reports_an_old_grant_again_when_the_revoke_of_its_author_becomes_void(string rules)
+    public void A_delta_reports_a_permission_as_granted_again_when_the_revocation_of_its_grantor_is_rolled_back(string rules)
     {
         var caps = ScriptOf(rules, Alice, Bob, Carol);
         var admins = caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -36,7 +36,7 @@ public sealed class AuthorityBoundTests
 
     // Alice took write from Bob on a branch of her own; then it turns out that she was no admin any more.
     [Theory, MemberData(nameof(RuleSets))]
-    public void A_delta_reports_an_old_entry_as_revived_when_the_revoke_that_voided_it_becomes_void(string rules)
+    public void A_delta_reports_a_write_as_restored_when_the_revocation_that_cancelled_it_is_rolled_back(string rules)
     {
         var caps = ScriptOf(rules, Alice, Bob);
         var admin = caps.Write(Creator, caps.Grant(Alice, "admin"));

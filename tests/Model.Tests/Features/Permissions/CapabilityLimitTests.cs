@@ -62,7 +62,7 @@ public sealed class CapabilityLimitTests
     }
 
     [Fact]
-    public void The_TypeScript_type_refuses_capOrigins_in_revoke_and_delete_cap_operations()
+    public void A_TypeScript_permissions_object_refuses_capOrigins_in_revoke_and_delete_permission_operations()
     {
         AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "revoke"));
         AssertFormat(passes: false, isOurs: false, Operation(isOurs: true, "delete-cap"));
@@ -104,7 +104,7 @@ public sealed class CapabilityLimitTests
     }
 
     [Fact]
-    public void A_capability_object_cannot_be_nested()
+    public void A_permissions_object_cannot_be_nested_in_a_set()
     {
         var set = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = "hhs/cap_v1" }));
         var inner = CapabilityPayloads.Create(CapabilityType.Original, "s", [Creator.PublicKey], new Dictionary<string, string[]>());

@@ -10,7 +10,7 @@ namespace Hhs.Model.Tests.Types.Capabilities;
 public sealed class CapabilityTests
 {
     [Fact]
-    public void In_the_TypeScript_type_anybody_can_restore_a_revoked_grant_by_replaying_its_payload()
+    public void In_the_TypeScript_permissions_type_anybody_can_restore_a_revoked_grant_by_replaying_its_payload()
     {
         var caps = new CapabilityScript(CapabilityType.Original, "s", Bob);
         var grant = caps.Make(Creator, caps.Grant(Bob, "write"));
@@ -24,7 +24,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_the_native_type_a_revoked_grant_cannot_be_replayed()
+    public void In_the_native_permissions_type_a_revoked_grant_cannot_be_replayed()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var grant = caps.Make(Creator, caps.Grant(Bob, "write"));
@@ -40,7 +40,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_the_native_type_a_signed_operation_is_refused_in_another_object()
+    public void In_the_native_permissions_type_a_signed_operation_is_refused_in_another_object()
     {
         var one = new CapabilityScript(CapabilityType.Ours, "one");
         var other = new CapabilityScript(CapabilityType.Ours, "other");
@@ -63,7 +63,7 @@ public sealed class CapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Only_the_TypeScript_type_admits_a_revoke_whose_grantee_is_not_a_key_id(bool isOurs)
+    public void Only_the_TypeScript_permissions_type_admits_a_revoke_whose_grantee_is_not_a_key_id(bool isOurs)
     {
         var caps = new CapabilityScript(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var revoke = caps.Make(Creator, caps.Revoke(Bob, "write").With("grantee", "b:" + Bob.KeyId));
@@ -71,7 +71,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void A_capability_named_like_a_JavaScript_property_has_no_managers_in_the_TypeScript_type()
+    public void A_capability_named_like_a_JavaScript_property_has_no_managers_in_the_TypeScript_permissions_type()
     {
         var caps = new CapabilityScript(CapabilityType.Original, "s", Alice, Bob);
         caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -108,7 +108,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void Only_in_the_native_type_does_deleting_a_capability_void_its_concurrent_uses()
+    public void Only_in_the_native_permissions_type_does_deleting_a_capability_void_its_concurrent_uses()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         var grant = caps.Write(Creator, caps.Grant(Alice, "admin"));
@@ -126,7 +126,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_the_native_type_deleting_a_capability_does_not_remove_a_concurrent_recreation()
+    public void In_the_native_permissions_type_deleting_a_capability_does_not_remove_a_concurrent_recreation()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var start = caps.Replica.Log.Frontier[0];
@@ -154,7 +154,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
-    public void In_the_native_type_concurrent_creations_of_a_capability_merge_their_managers()
+    public void In_the_native_permissions_type_concurrent_creations_of_a_capability_merge_their_managers()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Alice, Bob);
         var start = caps.Write(Creator, caps.Grant(Alice, "write"));

@@ -53,7 +53,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_chain_of_delegations_is_followed_only_up_to_the_depth_limit(bool isOurs)
+    public void A_chain_of_permission_delegations_is_followed_only_up_to_the_depth_limit(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);
         var tip = log.Grant(CreatorId, Name(0), "admin", log.Root);
@@ -178,7 +178,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void The_native_type_refuses_an_operation_that_is_moved_or_has_redundant_or_no_predecessors()
+    public void The_native_permissions_type_refuses_an_operation_that_is_moved_or_has_redundant_or_no_predecessors()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var root = caps.Object.Id;
@@ -194,7 +194,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Fact]
-    public void The_native_type_refuses_noncanonical_keys_and_signatures()
+    public void The_native_permissions_type_refuses_noncanonical_keys_and_signatures()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s");
         var payload = caps.Make(Creator, CapabilityPayloads.AddIdentity(Bob.PublicKey));

@@ -36,7 +36,7 @@ public sealed class HostileSlotTests
     }
 
     [Theory, InlineData(1), InlineData(2)]
-    public void Thousands_of_concurrent_self_revokes_are_evaluated_in_time(int each)
+    public void Thousands_of_concurrent_revocations_of_ones_own_permission_are_evaluated_in_time(int each)
     {
         var log = Open();
         var start = Appoint(log, 1);
@@ -48,7 +48,7 @@ public sealed class HostileSlotTests
     }
 
     [Fact]
-    public void A_chain_of_thousands_of_delegations_is_followed_to_its_end_in_time()
+    public void A_chain_of_thousands_of_permission_delegations_is_followed_to_its_end_in_time()
     {
         var log = Open();
         var tip = Appoint(log, 1);
@@ -57,7 +57,7 @@ public sealed class HostileSlotTests
     }
 
     [Fact]
-    public void A_cycle_of_revokes_has_no_effect_until_a_creator_breaks_the_cycle()
+    public void A_cycle_of_managers_who_revoke_each_other_has_no_effect_until_a_creator_breaks_the_cycle()
     {
         var log = Open();
         var start = Appoint(log, Count);
@@ -69,7 +69,7 @@ public sealed class HostileSlotTests
     }
 
     [Fact]
-    public void A_long_chain_of_mutual_revokes_is_evaluated_in_time()
+    public void A_long_chain_of_mutual_permission_revocations_is_evaluated_in_time()
     {
         var log = Open();
         var start = Appoint(log, Count);
@@ -83,7 +83,7 @@ public sealed class HostileSlotTests
     }
 
     [Fact]
-    public void Many_revokes_that_only_one_of_many_grants_supersedes_are_evaluated_in_time()
+    public void Many_permission_revocations_that_only_one_of_many_grants_supersedes_are_evaluated_in_time()
     {
         var log = Open();
         var start = Appoint(log, 2);
@@ -99,7 +99,7 @@ public sealed class HostileSlotTests
 
     // Each verdict of the chain has all others looked at again, which have much below them.
     [Fact]
-    public void Revokes_that_depend_on_each_other_in_the_worst_order_are_evaluated_in_time()
+    public void Permission_revocations_that_depend_on_each_other_in_the_worst_order_are_evaluated_in_time()
     {
         const int Chain = Count / 3, Covered = Count / 10, Manager = Chain + 2, Other = Chain + 3;
         var log = Open();
@@ -123,7 +123,7 @@ public sealed class HostileSlotTests
     }
 
     [Theory, InlineData(20), InlineData(500)]
-    public void Thousands_of_random_grants_and_revokes_on_random_branches_are_evaluated_in_time(int people)
+    public void Thousands_of_random_permission_grants_and_revokes_on_random_branches_are_evaluated_in_time(int people)
     {
         var random = new Random(people);
         var log = Open();

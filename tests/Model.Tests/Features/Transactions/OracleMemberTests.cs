@@ -14,7 +14,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class OracleMemberTests
 {
     [Fact]
-    public void Without_transactions_the_objects_in_a_space_merge_like_standalone_objects()
+    public void Without_transactions_the_objects_in_a_transaction_space_merge_like_standalone_objects()
     {
         for (int seed = 0; seed < 24; seed++)
         {

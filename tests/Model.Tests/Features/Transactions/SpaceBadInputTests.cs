@@ -46,7 +46,7 @@ public class SpaceBadInputTests
     public void A_well_formed_transaction_is_admitted() => _home.Write(Bob, Sale(OnStock("atLeast", "1")));
 
     [Fact]
-    public void An_entry_is_refused_if_it_names_an_object_that_is_not_in_its_history()
+    public void An_entry_of_a_transaction_space_is_refused_if_it_names_an_object_that_is_not_in_its_history()
     {
         Refuses(SpacePayloads.Op(Nobody.ToString(), CounterPayloads.Add(1)), RejectCode.InvalidOperation, "no such member");
         Refuses(Sale(OnStock("atLeast", "1"), on: Nobody), RejectCode.InvalidOperation, "no such member");
@@ -74,7 +74,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void An_operation_that_is_invalid_for_its_target_object_is_refused()
+    public void An_operation_in_a_transaction_space_that_is_invalid_for_its_target_object_is_refused()
     {
         Refuses(SpacePayloads.Op(_stock.ToString(), RegisterPayloads.Set("a")), RejectCode.InvalidOperation, "a counter takes add");
         Refuses(Sale(OnStock("atLeast", "1"), RegisterPayloads.Clear), RejectCode.InvalidOperation, "operation 0: a counter takes add");
@@ -84,7 +84,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void Adding_an_object_of_an_unsupported_type_or_with_invalid_settings_to_a_space_is_refused()
+    public void Adding_an_object_of_an_unsupported_type_or_with_invalid_settings_to_a_transaction_space_is_refused()
     {
         Refuses(SpacePayloads.Member("m", Literal.Map.Of(("action", "create"), ("type", "of somebody else"))), RejectCode.Unsupported, "is not known");
         Refuses(SpacePayloads.Member("m", SpacePayloads.Create(new() { Seed = "s", Creators = [Bob.PublicKey] })), RejectCode.InvalidOperation, "cannot be members");
@@ -96,7 +96,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void A_nested_object_with_its_own_permissions_is_refused_in_a_space()
+    public void A_nested_object_with_its_own_permissions_is_refused_in_a_transaction_space()
     {
         var create = SetPayloads.Create(new() { Seed = "s", ContentType = SetType.Id });
         var sets = _home.Write(Ann, SpacePayloads.Member("sets", create));
@@ -109,7 +109,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void Malformed_entries_unauthorized_seals_and_invalid_resolves_are_refused()
+    public void A_transaction_space_refuses_malformed_entries_unauthorized_finalizations_and_invalid_conflict_resolutions()
     {
         Refuses(Literal.Map.Of(("action", "create")), RejectCode.InvalidOperation, "an entry of a space is");
         Refuses(SpacePayloads.Seal.With("more", 1), RejectCode.InvalidOperation, "an entry of a space is");
@@ -122,7 +122,7 @@ public class SpaceBadInputTests
     }
 
     [Fact]
-    public void An_entry_is_refused_if_its_signature_is_for_another_author_payload_position_or_space()
+    public void A_transaction_is_refused_if_its_signature_is_for_another_author_payload_version_or_transaction_space()
     {
         var at = _home.Log.FrontierVersion;
         var good = _home.Space.Sign(Sale(OnStock("atLeast", "1")), at, Bob);

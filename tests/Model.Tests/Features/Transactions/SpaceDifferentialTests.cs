@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceDifferentialTests
 {
     [Fact]
-    public void The_differential_harness_passes_a_replica_that_matches_the_reference_implementation()
+    public void The_comparison_harness_for_transactions_passes_a_replica_that_matches_the_reference_implementation()
     {
         for (int seed = 0; seed < 6; seed++)
         {
@@ -18,7 +18,7 @@ public sealed class SpaceDifferentialTests
     }
 
     [Fact]
-    public void The_differential_harness_detects_a_difference_in_each_field_of_an_outcome()
+    public void The_comparison_harness_for_transactions_detects_a_difference_in_each_field_of_an_outcome()
     {
         var history = new SpaceHistories(1, SpaceShape.Of(1, 48));
         var right = history.Oracle.Settle(history.Oracle.Frontier());

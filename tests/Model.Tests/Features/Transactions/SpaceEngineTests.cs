@@ -7,18 +7,18 @@ public sealed class SpaceEngineTests
     [Trait("Category", "Long")]
     [InlineData(0)]
     [InlineData(1)]
-    public void Spaces_settle_like_the_reference_implementation_in_random_histories(int batch) => Compare(batch);
+    public void Transaction_outcomes_match_the_reference_implementation_in_random_histories(int batch) => Compare(batch);
 
     [Theory]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
     [MemberData(nameof(More))]
-    public void Spaces_settle_like_the_reference_implementation_in_hundreds_of_histories(int batch) => Compare(batch);
+    public void Transaction_outcomes_match_the_reference_implementation_in_hundreds_of_histories(int batch) => Compare(batch);
 
     [Theory]
     [Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     [MemberData(nameof(Most))]
-    public void Spaces_settle_like_the_reference_implementation_in_thousands_of_histories(int batch) => Compare(batch);
+    public void Transaction_outcomes_match_the_reference_implementation_in_thousands_of_histories(int batch) => Compare(batch);
 
     public static TheoryData<int> More => [.. Enumerable.Range(2, 2)];
 

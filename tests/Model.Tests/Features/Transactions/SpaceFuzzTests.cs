@@ -14,7 +14,7 @@ public class SpaceFuzzTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Fuzzed_signed_entries_are_admitted_or_refused_without_throwing(int seed)
+    public void Fuzzed_signed_entries_of_a_transaction_space_are_admitted_or_refused_without_throwing(int seed)
     {
         var random = new Random(seed);
         var (ann, bob) = (SpaceReplica.Key(1), SpaceReplica.Key(2));
@@ -42,7 +42,7 @@ public class SpaceFuzzTests
     }
 
     [Fact]
-    public void Fuzzed_create_payloads_of_a_space_are_parsed_or_refused_without_throwing()
+    public void Fuzzed_create_payloads_of_a_transaction_space_are_parsed_or_refused_without_throwing()
     {
         var random = new Random(3);
         var good = SpacePayloads.Create(new() { Seed = "s", Creators = [SpaceReplica.Key(1).PublicKey], Capabilities = new Dictionary<string, IReadOnlyList<string>> { ["c"] = ["creator"] }, Requires = new Dictionary<string, string> { ["op"] = "c" } })

@@ -27,7 +27,7 @@ public class SpaceLimitTests
         Enumerable.Repeat((member.ToString(), CounterPayloads.Add(1)), ops), isReviewed: false);
 
     [Fact]
-    public void A_space_has_at_most_1024_objects()
+    public void A_transaction_space_has_at_most_1024_objects()
     {
         for (int i = 0; i < Limits.SpaceMembersMax; i++) _home.AddCounter(Ann, "m", 0);
         Over(_home.Try(Ann, SpacePayloads.Member("m", CounterPayloads.Create("m"))), "1024 members");
@@ -52,14 +52,14 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void The_name_of_an_object_in_a_space_has_at_most_64_characters()
+    public void The_name_of_an_object_in_a_transaction_space_has_at_most_64_characters()
     {
         _home.AddCounter(Ann, new string('n', SpaceFormats.NameUnitsMax), 0);
         Over(_home.Try(Ann, SpacePayloads.Member(new string('n', SpaceFormats.NameUnitsMax + 1), CounterPayloads.Create("m"))), "out of bounds", RejectCode.InvalidOperation);
     }
 
     [Fact]
-    public void A_space_can_have_lower_limits_of_its_own()
+    public void A_transaction_space_can_have_lower_limits_of_its_own()
     {
         var create = SpacePayloads.Create(new() { Seed = "s", Creators = [Ann.PublicKey] });
         Assert.Null(SpaceCreate.TryRead(create.With("limits", Literal.Map.Of(("members", 1025))), out _));
@@ -86,7 +86,7 @@ public class SpaceLimitTests
     }
 
     [Fact]
-    public void A_review_item_names_at_most_16_winning_entries_but_counts_all_of_them()
+    public void The_report_of_a_losing_transaction_names_at_most_16_winning_entries_but_counts_all_of_them()
     {
         var stock = _home.AddCounter(Ann, "stock", 20);
         var other = _home.Copy();

@@ -12,7 +12,7 @@ public sealed class SpaceOracleLaws
     private static IEnumerable<SpaceHistories> Histories(int count) => All.Value.Take(count);
 
     [Fact]
-    public void In_a_serial_replay_the_conditions_of_live_entries_hold_and_those_of_rolled_back_entries_fail()
+    public void In_a_serial_replay_the_conditions_of_applied_transactions_hold_and_those_of_rolled_back_ones_fail()
     {
         foreach (var history in Histories(24))
         {
@@ -39,7 +39,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void The_settled_outcome_does_not_depend_on_the_order_in_which_entries_arrived()
+    public void The_outcome_of_transactions_does_not_depend_on_the_order_in_which_entries_arrived()
     {
         foreach (var history in Histories(12))
         {
@@ -51,7 +51,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void The_settled_outcome_of_a_version_does_not_depend_on_entries_outside_that_version()
+    public void The_outcome_of_transactions_at_a_version_does_not_depend_on_entries_outside_that_version()
     {
         foreach (var history in Histories(12))
         {
@@ -63,7 +63,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Final_entries_keep_their_order_and_verdicts_unless_seals_contradict_each_other()
+    public void Finalized_transactions_keep_their_order_and_outcome_unless_finalizations_contradict_each_other()
     {
         int compared = 0;
         foreach (var history in Histories(72))
@@ -89,7 +89,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Without_seals_entries_keep_their_relative_order_when_more_entries_arrive()
+    public void Without_finalization_transactions_keep_their_relative_order_when_more_entries_arrive()
     {
         foreach (var history in Histories(72).Where(h => h.Writer.Create.Text("sealAuthority") == "none"))
         {
@@ -111,7 +111,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void Every_entry_is_live_when_settled_without_concurrent_entries()
+    public void Every_entry_of_a_transaction_space_takes_effect_when_evaluated_without_concurrent_entries()
     {
         foreach (var history in Histories(12))
         {
@@ -120,7 +120,7 @@ public sealed class SpaceOracleLaws
     }
 
     [Fact]
-    public void The_random_histories_cover_all_expected_kinds_of_outcome()
+    public void The_random_transaction_histories_cover_all_expected_kinds_of_outcome()
     {
         var met = new SortedDictionary<string, int>(StringComparer.Ordinal);
         void Meet(string what) => met[what] = met.GetValueOrDefault(what) + 1;

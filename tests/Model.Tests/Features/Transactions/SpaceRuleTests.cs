@@ -14,7 +14,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceRuleTests
 {
     [Fact]
-    public void A_transaction_voided_by_a_revoke_is_revived_when_the_author_of_that_revoke_is_concurrently_revoked()
+    public void A_transaction_cancelled_by_a_revocation_takes_effect_again_when_the_revoker_is_concurrently_revoked()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -32,7 +32,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_sealed_transaction_is_unaffected_by_a_concurrent_revoke_that_arrives_later()
+    public void A_finalized_transaction_is_unaffected_by_a_concurrent_revoke_that_arrives_later()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -49,7 +49,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void Concurrent_seals_are_reported_and_make_only_their_common_history_final()
+    public void Concurrent_finalizations_of_transactions_are_reported_and_make_only_their_common_history_final()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -92,7 +92,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void Deleting_an_element_whose_add_is_voided_later_stays_live_but_deleting_an_absent_element_is_refused()
+    public void Deleting_an_element_whose_add_is_rolled_back_later_stays_valid_but_deleting_an_absent_element_is_refused()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -125,7 +125,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_dismissed_transaction_is_not_revived_when_its_rival_is_rolled_back()
+    public void A_losing_transaction_that_was_dismissed_does_not_take_effect_when_its_rival_is_rolled_back()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -147,7 +147,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void A_revived_transaction_is_named_as_the_winner_over_a_later_transaction_that_it_makes_fail()
+    public void A_transaction_that_takes_effect_again_is_named_as_the_winner_over_a_later_one_that_it_makes_fail()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -169,7 +169,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void Writes_to_an_object_are_void_if_the_entry_that_added_the_object_is_void()
+    public void Writes_to_an_object_in_a_transaction_space_are_rolled_back_if_the_entry_that_added_the_object_is_rolled_back()
     {
         var space = WithAuthority();
         space.Enroll(Alice);
@@ -187,7 +187,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void The_author_with_the_earlier_grant_is_ordered_first_regardless_of_hashes()
+    public void The_transaction_of_the_author_with_the_earlier_permission_grant_is_ordered_first_regardless_of_hashes()
     {
         for (int i = 0; i < 8; i++)
         {
@@ -208,7 +208,7 @@ public sealed class SpaceRuleTests
     }
 
     [Fact]
-    public void An_entry_of_a_senior_author_is_ordered_after_the_junior_entry_that_it_is_based_on()
+    public void A_transaction_space_entry_of_a_higher_ranked_author_is_ordered_after_the_lower_ranked_entry_that_it_is_based_on()
     {
         // By the page's rule, and not by anybody's wish: a junior's entry kept back can so come before the creator's.
         var winners = new HashSet<string>();

@@ -12,7 +12,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceScenarioTests
 {
     [Fact]
-    public void When_two_buyers_take_one_seat_the_loser_is_listed_for_review_with_the_winner_named()
+    public void When_two_buyers_take_one_seat_the_losing_transaction_is_listed_for_review_with_the_winner_named()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -64,7 +64,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void The_second_of_two_concurrent_renames_that_require_the_old_name_is_void()
+    public void The_second_of_two_concurrent_renames_that_require_the_old_name_is_rolled_back()
     {
         var space = Open();
         var names = space.Write(Creator, Member("names", RecordPayloads.Create("names", Literal.Map.Of(("boat", "Anna")))));
@@ -101,7 +101,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_backdated_transaction_of_a_senior_author_wins_unless_its_rival_is_sealed()
+    public void A_backdated_transaction_of_a_higher_ranked_author_wins_unless_its_rival_is_finalized()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -122,7 +122,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_retry_becomes_void_when_the_original_transaction_is_revived()
+    public void The_retry_of_a_losing_transaction_is_rolled_back_when_the_original_transaction_takes_effect_again()
     {
         var space = WithAuthority();
         var seats = space.Write(Creator, Seats);
@@ -150,7 +150,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void Only_the_first_of_two_concurrent_resolutions_of_a_transaction_counts()
+    public void Only_the_first_of_two_concurrent_resolutions_of_a_losing_transaction_counts()
     {
         var space = Open();
         var seats = space.Write(Creator, Seats);
@@ -168,7 +168,7 @@ public sealed class SpaceScenarioTests
     }
 
     [Fact]
-    public void A_transaction_that_relied_on_a_rolled_back_entry_is_void_and_names_that_entry_as_lost()
+    public void A_transaction_that_relied_on_a_rolled_back_entry_is_rolled_back_too_and_names_that_entry_as_lost()
     {
         var space = Open();
         var stock = space.Write(Creator, Member("stock", CounterPayloads.Create("stock")));

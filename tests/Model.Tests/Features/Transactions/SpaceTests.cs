@@ -20,7 +20,7 @@ public class SpaceTests
         [(stock.ToString(), CounterPayloads.Add(-amount))], isReviewed: false);
 
     [Fact]
-    public void One_seat_goes_to_one_of_two_buyers_and_the_other_is_told_who_won()
+    public void Of_two_concurrent_transactions_for_one_seat_one_wins_and_the_other_buyer_is_told_who_won()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat 12");
@@ -53,7 +53,7 @@ public class SpaceTests
     }
 
     [Fact]
-    public void Stock_never_goes_below_zero_in_any_version()
+    public void Stock_sold_by_conditional_transactions_never_goes_below_zero_in_any_version()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 10);
@@ -82,7 +82,7 @@ public class SpaceTests
     }
 
     [Fact]
-    public void A_reopened_space_has_the_same_settled_order_and_verdicts()
+    public void A_reopened_transaction_space_has_the_same_order_and_outcome_of_transactions()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 5);

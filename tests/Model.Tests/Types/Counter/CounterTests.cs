@@ -40,7 +40,7 @@ public sealed class CounterTests : ReplicatedTypeContract
         $"{view.Total} of {string.Join(' ', view.ByAuthor.Where(a => !a.Value.IsZero).Select(a => $"{a.Key[..6]}={a.Value}"))}";
 
     [Fact]
-    public void Equal_concurrent_increments_with_different_nonces_all_count()
+    public void Equal_concurrent_counter_increments_with_different_nonces_all_count()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"));
         var start = replica.Log.Frontier;
@@ -52,7 +52,7 @@ public sealed class CounterTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void The_sum_is_exact_beyond_64_bits()
+    public void The_total_of_a_counter_is_exact_beyond_64_bits()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("big", long.MaxValue));
         for (int i = 0; i < 1000; i++) replica.Append(CounterPayloads.Add(long.MaxValue));
@@ -72,7 +72,7 @@ public sealed class CounterTests : ReplicatedTypeContract
     [InlineData("9223372036854775808")]
     [InlineData("-9223372036854775809")]
     [InlineData("\u0665")]
-    public void An_amount_is_refused_unless_it_is_a_canonical_nonzero_64_bit_integer(string amount)
+    public void A_counter_increment_is_refused_unless_it_is_a_canonical_nonzero_64_bit_integer(string amount)
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"));
         var add = Literal.Map.Of(("action", "add"), ("amount", amount));
@@ -81,7 +81,7 @@ public sealed class CounterTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void An_add_with_a_numeric_amount_an_extra_field_or_another_action_is_refused()
+    public void A_counter_increment_with_a_numeric_amount_an_extra_field_or_another_action_is_refused()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"));
         foreach (var operation in (Literal.Map[])[Literal.Map.Of(("action", "add"), ("amount", 5)), CounterPayloads.Add(5).With("more", true), Literal.Map.Of(("action", "sub"), ("amount", "5"))])
@@ -91,7 +91,7 @@ public sealed class CounterTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_seed_has_at_most_1024_characters()
+    public void The_seed_that_determines_the_id_of_a_counter_has_at_most_1024_characters()
     {
         Assert.Null(new CounterType().CheckCreate(CounterPayloads.Create(new string('s', 1024)), TypeRegistry.BuiltIn, null));
         Assert.NotNull(new CounterType().CheckCreate(CounterPayloads.Create(new string('s', 1025)), TypeRegistry.BuiltIn, null));

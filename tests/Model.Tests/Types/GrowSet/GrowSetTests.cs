@@ -33,7 +33,7 @@ public sealed class GrowSetTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void An_add_has_1_to_1024_elements()
+    public void An_add_to_a_grow_only_set_has_1_to_1024_elements()
     {
         var replica = MemoryReplica.Of(GrowSetPayloads.Create("g"));
         Literal[] many = [.. Enumerable.Range(0, 1025).Select(i => (Literal)i)];

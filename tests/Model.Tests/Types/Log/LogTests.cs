@@ -51,7 +51,7 @@ public sealed class LogTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Page_returns_the_requested_slice_of_the_log()
+    public void Reading_a_page_of_a_log_returns_the_requested_slice_of_its_records()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("l"));
         for (int i = 0; i < 50; i++) replica.Append(LogPayloads.Append(i));
@@ -61,7 +61,7 @@ public sealed class LogTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_record_has_at_most_65536_bytes()
+    public void A_log_record_has_at_most_65536_bytes()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("l"));
         Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(LogPayloads.Append(new string('x', PayloadValue.BytesMax - 1)), replica.Log.Frontier)));

@@ -26,7 +26,7 @@ public sealed class OpaqueTests
     }
 
     [Fact]
-    public void An_object_stored_as_opaque_stays_opaque_when_its_type_becomes_known()
+    public void An_object_stored_while_its_type_was_unknown_stays_uninterpreted_when_the_type_becomes_known()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c"), Unknowing);
         replica.Append(Literal.Map.Of(("action", "add"), ("amount", "not a number")));
@@ -38,7 +38,7 @@ public sealed class OpaqueTests
     }
 
     [Fact]
-    public void A_registry_can_be_told_to_refuse_unknown_types()
+    public void The_registry_of_data_types_can_be_told_to_refuse_unknown_types()
     {
         var create = Entry.Make(CounterPayloads.Create("c"), Position.Empty);
         var replica = new MemoryReplica(create.Hash, new TypeRegistry { RelaysUnknown = false });

@@ -155,7 +155,7 @@ public sealed class RecordTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void The_schema_is_enforced_at_admission()
+    public void Writes_that_violate_the_schema_of_a_record_are_refused()
     {
         var replica = MemoryReplica.Of(Create);
         foreach (var (operation, why) in ((Literal.Map, string)[])[

@@ -29,7 +29,7 @@ public sealed class RegisterTests : ReplicatedTypeContract
     private static string Text(RegisterView view) => $"{view.Value}: {string.Join(", ", view.Candidates.Select(c => $"{c.Entry.Short}={c.Value}"))}";
 
     [Fact]
-    public void Concurrent_writes_are_all_candidates_and_the_write_with_the_highest_hash_wins()
+    public void A_register_keeps_all_concurrent_writes_as_candidates_and_shows_the_one_with_the_highest_hash()
     {
         var (replica, at) = (MemoryReplica.Of(RegisterPayloads.Create("r")), MemoryReplica.Of(RegisterPayloads.Create("r")).Log.Frontier);
         Assert.Null(View(replica).Value);
@@ -41,7 +41,7 @@ public sealed class RegisterTests : ReplicatedTypeContract
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Resolving_a_conflict_keeps_only_the_chosen_value(int choice)
+    public void Resolving_a_register_conflict_keeps_only_the_chosen_value(int choice)
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var at = replica.Log.Frontier;
@@ -56,7 +56,7 @@ public sealed class RegisterTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_value_has_at_most_65536_bytes_of_canonical_text()
+    public void A_register_value_has_at_most_65536_bytes_of_canonical_JSON()
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         // Two quotes and two bytes a letter.

@@ -11,7 +11,7 @@ namespace Hhs.Model.Tests.Types.Sequence;
 public sealed class RunPayloadTests
 {
     [Theory, InlineData(1), InlineData(2), InlineData(3)]
-    public void Delete_payloads_are_canonical_and_match_a_naive_implementation(int seed)
+    public void The_payloads_of_list_and_text_deletions_are_canonical_and_match_a_naive_implementation(int seed)
     {
         var random = new Random(seed);
         ContentHash[] entries = [.. Enumerable.Range(0, seed == 1 ? 2500 : 20).Select(i => CanonicalJson.Hash($"entry {i}"))];

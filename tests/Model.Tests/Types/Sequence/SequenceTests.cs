@@ -74,7 +74,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 
     [Theory, MemberData(nameof(Seeds))]
-    public void A_recent_snapshot_of_a_list_matches_a_flat_snapshot_while_the_log_grows(int seed, bool guarded)
+    public void A_list_snapshot_derived_from_a_recent_one_matches_a_fully_built_snapshot_while_the_history_grows(int seed, bool guarded)
     {
         var history = Generate(seed, guarded);
         var random = new Random(seed * 59);
@@ -103,7 +103,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     public static TheoryData<int> NaiveSeeds => [.. Enumerable.Range(1, 40)];
 
     [Fact]
-    public void An_item_moved_concurrently_appears_once_and_the_conflict_can_be_resolved_either_way()
+    public void A_list_item_moved_concurrently_appears_once_and_the_conflict_can_be_resolved_either_way()
     {
         foreach (int choice in (int[])[0, 1])
         {
@@ -124,7 +124,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_deleted_element_stays_deleted_when_it_is_moved_concurrently()
+    public void A_deleted_list_element_stays_deleted_when_it_is_moved_concurrently()
     {
         var replica = MemoryReplica.Of(SequencePayloads.Create("s"));
         var sequence = (ReplicatedSequence)replica.Replica.Object!;
@@ -137,7 +137,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void An_insert_has_1_to_1024_items()
+    public void A_list_insert_has_1_to_1024_items()
     {
         var replica = MemoryReplica.Of(SequencePayloads.Create("s"));
         var sequence = (ReplicatedSequence)replica.Replica.Object!;

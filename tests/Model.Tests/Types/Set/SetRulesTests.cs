@@ -16,7 +16,7 @@ public sealed class SetRulesTests
     private static readonly SetOptions WithBarriers = new() { Seed = "s", SupportBarrierDelete = true, InitialElements = ["old"] };
 
     [Fact]
-    public void A_delete_without_a_barrier_identifies_the_old_TypeScript_rules()
+    public void A_set_delete_without_the_delete_wins_flag_identifies_the_rules_of_the_old_TypeScript_version()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers), Newest);
         Assert.Equal(RuleSet.Newest, replica.Replica.Rules);
@@ -29,7 +29,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_delete_without_a_barrier_in_a_nested_set_identifies_the_old_TypeScript_rules()
+    public void A_delete_without_the_delete_wins_flag_in_a_nested_set_identifies_the_rules_of_the_old_TypeScript_version()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new() { Seed = "outer", ContentType = SetType.Id }), Newest);
         var child = replica.Append(SetPayloads.Add(SetPayloads.Create(WithBarriers)));
@@ -77,7 +77,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_barrier_set_under_the_newest_TypeScript_rules_refuses_a_delete_without_a_barrier()
+    public void Under_the_newest_TypeScript_rules_a_set_in_which_deletes_win_refuses_a_delete_without_the_delete_wins_flag()
     {
         var replica = Chosen(SetPayloads.Create(WithBarriers));
         var delete = SetPayloads.Delete(CanonicalJson.Hash("old"));
@@ -88,7 +88,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void CreateDelete_uses_a_barrier_until_the_old_TypeScript_rules_are_detected()
+    public void Set_deletes_carry_the_delete_wins_flag_until_the_rules_of_the_old_TypeScript_version_are_detected()
     {
         var old = CanonicalJson.Hash("old");
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
@@ -98,7 +98,7 @@ public sealed class SetRulesTests
     }
 
     [Fact]
-    public void A_delete_without_a_barrier_cannot_override_explicitly_configured_TypeScript_rules()
+    public void A_set_delete_without_the_delete_wins_flag_cannot_override_explicitly_configured_TypeScript_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
         replica.Replica.Assume(RuleSet.Newest, isExplicit: true);

@@ -220,7 +220,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void A_delete_names_at_most_1024_entries_and_64_ranges_of_each()
+    public void A_text_deletion_refers_to_at_most_1024_inserts_and_64_character_ranges_of_each()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var text = (ReplicatedText)replica.Replica.Object!;
@@ -241,7 +241,7 @@ public sealed class TextTests : ReplicatedTypeContract
     }
 
     [Fact]
-    public void Thousands_of_concurrent_inserts_at_one_position_are_ordered_by_hash()
+    public void Thousands_of_concurrent_text_inserts_at_one_position_are_ordered_by_hash()
     {
         var replica = MemoryReplica.Of(TextPayloads.Create("t"));
         var root = replica.Log.Frontier;

@@ -40,7 +40,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Fetching_replaces_no_file_and_makes_no_copies_when_repeated()
+    public async Task Fetching_attachments_replaces_no_file_and_makes_no_copies_when_repeated()
     {
         string first = Photo("fern.jpg", 100);
         await Do(_ann, "create", "log", "album", "--private");
@@ -127,7 +127,7 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Join_transfers_small_attachments_both_ways_and_fetch_downloads_the_large_ones()
+    public async Task The_join_command_transfers_small_attachments_both_ways_and_the_fetch_command_downloads_the_large_ones()
     {
         string id = await _ann.CreateSetAsync("album"), config = _bob.Write("small.conf", $$"""
             hhs.attachments { fetch-max = 100000, free-min = 0 }   # the machine's disk may be nearly full

@@ -35,7 +35,7 @@ public sealed class BackupAttachmentTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_backup_without_the_identity_file_succeeds_and_warns_that_it_may_lack_attachments_of_private_objects()
+    public async Task A_backup_without_the_identity_file_succeeds_and_warns_that_it_may_lack_attachments_of_encrypted_objects()
     {
         await Do(_laptop, "create", "log", "album", "--private");
         await Do(_laptop, "add", "album", "--file", _laptop.Write("fern.jpg", "green"));

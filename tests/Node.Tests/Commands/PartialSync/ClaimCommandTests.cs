@@ -50,7 +50,7 @@ public sealed class ClaimCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Set_aside_changes_are_listed_by_log_and_deleted_with_their_object()
+    public async Task Changes_that_a_partial_copy_set_aside_are_listed_by_the_log_command_and_deleted_with_their_object()
     {
         using DataFolder alice = new();
         string id = await PartCommandTests.CreateLogAsync(alice, 1);

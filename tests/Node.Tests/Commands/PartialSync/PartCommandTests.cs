@@ -52,7 +52,7 @@ public sealed class PartCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Join_with_state_first_opens_a_snapshot_and_ends_with_the_full_history()
+    public async Task Joining_with_the_state_first_option_opens_a_snapshot_and_ends_with_the_full_history()
     {
         using DataFolder alice = new(), bob = new();
         string id = await CreateLogAsync(alice, 50);
@@ -209,7 +209,7 @@ public sealed class PartCommandTests
     [InlineData("--trust is for --part", "--trust", Somebody)]
     [InlineData("'me' is not a key id", "--part", "all", "--trust", "me")]
     [InlineData("'nonsense' is not a key id", "--part", "all", "--trust", "nonsense")]
-    public async Task Invalid_part_or_trust_options_are_refused_before_a_store_is_created(string message, params string[] options)
+    public async Task Invalid_partial_copy_or_trust_options_of_the_join_command_are_refused_before_a_store_is_created(string message, params string[] options)
     {
         using var data = new DataFolder();
         var outcome = await data.HhsAsync(["join", Somebody, "--peer", $"{Somebody}@ws://127.0.0.1:1", .. options]);

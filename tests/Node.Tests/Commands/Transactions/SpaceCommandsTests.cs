@@ -50,7 +50,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Objects_of_several_types_are_added_to_a_space_written_by_text_operations_and_shown()
+    public async Task Commands_add_objects_of_several_types_to_a_transaction_space_write_to_them_and_show_them()
     {
         using var data = new DataFolder();
         await Do(data, "create", "space", "all");
@@ -87,7 +87,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Enroll_and_grant_give_a_permission_of_a_space_that_transactions_then_require()
+    public async Task The_enroll_and_grant_commands_give_a_permission_that_transactions_then_require()
     {
         using DataFolder alice = new(), bob = new();
         string id = await Theatre(alice, "--capability", "sell", "--capability", "help=sell", "--requires", "transact=sell");
@@ -102,7 +102,7 @@ public sealed class SpaceCommandsTests
     }
 
     [Fact]
-    public async Task Invalid_space_commands_are_explained()
+    public async Task Invalid_transaction_commands_are_explained()
     {
         using var data = new DataFolder();
         await Fails(data, ExitCode.BadInput, "needs a --capability", "create", "space", "s", "--requires", "transact=buy");

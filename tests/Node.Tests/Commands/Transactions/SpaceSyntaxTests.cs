@@ -22,7 +22,7 @@ public sealed class SpaceSyntaxTests
     ];
 
     [Fact]
-    public void A_condition_refers_to_the_object_with_the_longest_matching_name()
+    public void A_transaction_condition_on_the_command_line_refers_to_the_object_with_the_longest_matching_name()
     {
         var syntax = new SpaceSyntax(Members, isJson: false);
         Assert.Equal(new RecordMember(Id("r2"), "").IsAbsent(3), syntax.Condition("seats upstairs absent 3"));
@@ -45,7 +45,7 @@ public sealed class SpaceSyntaxTests
     [InlineData("capabilities holds bob", ExitCode.BadInput, "expected capabilities holds KEYID=PERMISSION")]
     [InlineData("capabilities holds bob=write", ExitCode.BadInput, "'bob' is not a key id")]
     [InlineData("{\"atLeast\":\"1\"}", ExitCode.BadInput, "must name its \"member\"")]
-    public void An_invalid_condition_is_refused_with_an_explanation(string text, int code, string says) =>
+    public void An_invalid_transaction_condition_on_the_command_line_is_refused_with_an_explanation(string text, int code, string says) =>
         Refused(code, says, syntax => syntax.Condition(text));
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class SpaceSyntaxTests
     [InlineData("text insert -2=x", ExitCode.BadInput, "'-2' is not an index")]
     [InlineData("else set x", ExitCode.BadInput, "or its payload as JSON")]
     [InlineData("", ExitCode.NotFound, "no object ''")]
-    public void An_invalid_operation_is_refused_with_an_explanation(string text, int code, string says) =>
+    public void An_invalid_transaction_operation_on_the_command_line_is_refused_with_an_explanation(string text, int code, string says) =>
         Refused(code, says, syntax => syntax.Operation(text, new Transaction()));
 
     private static void Refused(int code, string says, Action<SpaceSyntax> read)
@@ -70,7 +70,7 @@ public sealed class SpaceSyntaxTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Random_conditions_and_operations_are_parsed_or_refused_with_a_message(int seed)
+    public void Random_transaction_conditions_and_operations_on_the_command_line_are_parsed_or_refused_with_a_message(int seed)
     {
         var random = new Random(seed);
         int understood = 0;

@@ -9,7 +9,7 @@ public sealed class SpaceTablesTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task When_two_nodes_sell_one_seat_by_SQL_the_losing_node_finds_the_winner_in_hhs_refused()
+    public async Task When_two_nodes_sell_one_seat_by_SQL_the_losing_node_finds_the_winner_in_the_table_of_refused_edits()
     {
         using var ann = new DataFolder();
         using var bob = new DataFolder();

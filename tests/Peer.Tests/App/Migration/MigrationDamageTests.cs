@@ -34,7 +34,7 @@ public sealed class MigrationDamageTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Migration_warns_of_a_lost_device_key_and_keeps_a_copy_of_the_damaged_store()
+    public async Task Store_migration_warns_of_a_lost_device_key_and_keeps_a_copy_of_the_damaged_store()
     {
         var files = WriteOld("ann");
         Damage(files.Marker, bytes => bytes.AsSpan().IndexOf("identity"u8));

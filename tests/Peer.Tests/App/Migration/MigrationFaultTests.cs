@@ -8,7 +8,7 @@ namespace Hhs.Peer.Tests.App.Migration;
 public sealed class MigrationFaultTests : OldFolders
 {
     [Fact]
-    public void An_error_at_any_step_loses_nothing()
+    public void An_IO_error_at_any_step_of_a_store_migration_loses_no_data()
     {
         for (int step = 0, steps = CountSteps(); step < steps; step++)
         {
@@ -21,7 +21,7 @@ public sealed class MigrationFaultTests : OldFolders
     }
 
     [Fact]
-    public void Cancelling_before_the_commit_leaves_even_a_torn_store_unchanged()
+    public void Cancelling_a_store_migration_before_its_commit_leaves_the_old_files_unchanged_even_with_a_half_written_record()
     {
         var files = WriteOld("ann");
         string[] expected = ReadOld(files);
@@ -38,7 +38,7 @@ public sealed class MigrationFaultTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Disposing_of_the_peer_cancels_the_migration()
+    public async Task Disposing_of_the_peer_cancels_the_store_migration()
     {
         var files = WriteOld("ann");
         string[] before = HashesOf(files);
@@ -51,7 +51,7 @@ public sealed class MigrationFaultTests : OldFolders
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    public async Task A_kill_at_any_step_loses_nothing()
+    public async Task Killing_the_app_at_any_step_of_a_store_migration_loses_no_data()
     {
         for (int step = 0, steps = CountSteps(); step < steps; step++)
         {
@@ -68,7 +68,7 @@ public sealed class MigrationFaultTests : OldFolders
     }
 
     [Fact]
-    public void A_store_that_another_program_touches_during_the_migration_is_not_erased()
+    public void A_store_that_another_program_touches_during_the_store_migration_is_not_erased()
     {
         Platform.NeedsUnix("locks that other programs can ignore");
         var files = WriteOld("ann");

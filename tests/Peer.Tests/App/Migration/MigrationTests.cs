@@ -12,7 +12,7 @@ public sealed class MigrationTests : OldFolders
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Migration_copies_all_data_except_deleted_data(bool hasSecondHeader)
+    public void Store_migration_copies_all_data_except_deleted_data(bool hasSecondHeader)
     {
         var files = WriteOld("ann", old =>
         {
@@ -26,7 +26,7 @@ public sealed class MigrationTests : OldFolders
     }
 
     [Fact]
-    public void Progress_rises_from_0_to_1_also_within_one_large_file_and_a_later_start_reports_none()
+    public void Store_migration_reports_progress_from_0_to_1_also_within_one_large_file_and_none_at_a_later_start()
     {
         var photo = Photo(3, pieces: 100);
         var files = WriteOld("ann", old => old.Append(photo[0].Entry, photo));
@@ -42,7 +42,7 @@ public sealed class MigrationTests : OldFolders
     [Theory]
     [InlineData(3, false)]
     [InlineData(long.MaxValue, true)]
-    public void Migration_discards_an_unfinished_search_for_attachments_and_keeps_a_finished_one(long next, bool isKept)
+    public void Store_migration_discards_an_unfinished_search_for_attachments_and_keeps_a_finished_one(long next, bool isKept)
     {
         var files = WriteOld("ann", old => old.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(next)));
         Migrate(files);
@@ -60,7 +60,7 @@ public sealed class MigrationTests : OldFolders
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Migration_is_refused_while_an_old_release_has_the_folder_open_and_locks_the_folder_while_it_runs()
+    public async Task Store_migration_is_refused_while_an_old_release_has_the_folder_open_and_locks_the_folder_while_it_runs()
     {
         var files = WriteOld("ann");
         using (var old = OpenOld(files))
@@ -113,7 +113,7 @@ public sealed class MigrationTests : OldFolders
     [InlineData("objects")]
     [InlineData("entries")]
     [InlineData("settings")]
-    public void Verification_notices_a_copy_that_differs(string part)
+    public void Store_migration_verification_detects_differing_objects_entries_or_settings_in_the_new_store(string part)
     {
         var files = WriteOld("ann", old => old.Append(Notes, SampleLog.Entry("right")));
         var other = WriteOld("other", old =>

@@ -39,7 +39,7 @@ public sealed class DamageTests
     [Theory]
     [InlineData(0)]   // the transfer has not ended yet, and the peer has heard that all is here
     [InlineData(1000)]
-    public void A_damaged_piece_is_downloaded_again_from_a_peer_without_delay(int millisecondsLater)
+    public void A_damaged_piece_of_an_attachment_is_downloaded_again_from_a_peer_without_delay(int millisecondsLater)
     {
         using var reading = _tab.Attachments.RequestDownload(_photo);
         Until(() => IsWhole);
@@ -49,7 +49,7 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void A_running_read_downloads_a_piece_without_delay_when_verification_finds_it_damaged()
+    public void A_running_attachment_read_downloads_a_piece_again_without_delay_when_verification_finds_it_damaged()
     {
         ReadsAtOnce(midway: () => { });
         Pass(1000);

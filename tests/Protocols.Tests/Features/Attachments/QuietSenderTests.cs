@@ -6,7 +6,7 @@ public sealed class QuietSenderTests
 {
     // Else a transfer that was cancelled never goes on over the same connection.
     [Fact]
-    public void Queued_messages_dropped_with_their_topic_are_reported_as_sent()
+    public void Queued_attachment_messages_that_are_dropped_with_their_transfer_are_reported_to_the_sender_as_sent()
     {
         const int Piece = 65_552;
         string film = SessionPair.Topic(0);

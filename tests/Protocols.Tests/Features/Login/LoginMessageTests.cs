@@ -57,7 +57,7 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void The_proof_of_a_writer_key_is_valid_for_one_device_only()
+    public void The_proof_that_a_device_owns_a_writer_key_in_a_login_message_is_valid_for_that_device_only()
     {
         Assert.True(LoginMessage.TryRead(LoginMessage.Open.By("boards/a", Writer, Device.KeyId).ToBytes(), out var read));
         var open = Assert.IsType<LoginMessage.Open>(read);
@@ -66,12 +66,12 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void Welcome_messages_that_differ_only_in_protocol_version_are_equal() =>
+    public void Login_welcome_messages_that_differ_only_in_protocol_version_are_equal() =>
         Assert.Equal(new LoginMessage.Welcome("u", Device.KeyId), new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 });
 
     [Theory]
     [InlineData(128, 128), InlineData(5000, 0)]
-    public void A_refusal_fits_the_size_limit_with_any_key_and_reason(int keyLength, int sentLength)
+    public void The_message_that_refuses_a_write_fits_the_message_size_limit_with_any_item_key_and_reason(int keyLength, int sentLength)
     {
         var refusal = new LoginMessage.Refused(new('\u20ac', 128), Device.KeyId.Hash, new('\u0001', keyLength), new('\u0001', 5000), More: false);
         Assert.True(LoginMessage.TryRead(refusal.ToBytes(), out var read));
@@ -79,11 +79,11 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void The_largest_schema_fits_the_size_limit() =>
+    public void The_message_with_the_largest_allowed_item_schema_fits_the_message_size_limit() =>
         Assert.True(LoginMessage.TryRead(new LoginMessage.Schema(new('\u20ac', 129), new('"', LoginMessage.Schema.JsonBytesMax)).ToBytes(), out _));
 
     [Fact]
-    public void A_report_of_saved_writes_is_truncated_to_fit_the_size_limit()
+    public void The_server_report_of_saved_writes_is_truncated_to_fit_the_message_size_limit()
     {
         ContentHash[] many = [.. Enumerable.Range(0, 2000).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))];
         Assert.True(LoginMessage.TryRead(new LoginMessage.Saved(new('\u20ac', 128), many, many).ToBytes(), out var read));
@@ -93,7 +93,7 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
-    public void The_largest_receipt_round_trips_and_verifies_only_for_its_server_object_and_heads()
+    public void The_largest_server_receipt_for_saved_writes_round_trips_and_verifies_only_for_its_server_object_and_heads()
     {
         var heads = Position.Of([.. Enumerable.Range(0, LoginMessage.Receipt.HeadsMax).Select(number => ContentHash.Of(BitConverter.GetBytes(number)))]);
         var id = ContentHash.Of("a board"u8);
@@ -122,7 +122,8 @@ public sealed class LoginMessageTests
     public void Parsing_refuses_a_malformed_login_message(string json) => Assert.False(LoginMessage.TryRead(Marked(json), out _));
 
     [Fact]
-    public void Parsing_refuses_an_oversized_open_message() => Assert.False(LoginMessage.TryRead(new LoginMessage.Open(new('a', 4096)).ToBytes(), out _));
+    public void Parsing_refuses_an_oversized_request_to_open_a_server_collection() =>
+        Assert.False(LoginMessage.TryRead(new LoginMessage.Open(new('a', 4096)).ToBytes(), out _));
 
     private static byte[] Marked(string json) => [LoginMessage.Mark, .. Encoding.UTF8.GetBytes(json)];
 }

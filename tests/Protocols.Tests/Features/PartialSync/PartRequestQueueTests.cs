@@ -170,7 +170,7 @@ public sealed class PartRequestQueueTests
     }
 
     [Fact]
-    public void Peers_with_partial_copies_yield_their_sync_slots_in_turn_and_are_resubscribed_on_return()
+    public void Peers_with_partial_copies_take_turns_under_the_peer_limit_and_are_resubscribed_when_their_turn_returns()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 2 });
         host.Write("ours");

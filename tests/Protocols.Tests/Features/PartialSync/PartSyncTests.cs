@@ -182,7 +182,7 @@ public sealed class PartSyncTests
     }
 
     [Fact]
-    public void Untrusted_peers_that_joined_first_yield_a_sync_slot_to_a_trusted_peer()
+    public void At_the_peer_limit_of_a_partial_copy_untrusted_peers_that_joined_first_make_room_for_a_trusted_peer()
     {
         for (int i = 0; i < SyncSettings.Default.PeersMax; i++) Join(new($"stranger {i}"), Other);
         Join(Ann, Key);

@@ -20,7 +20,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void A_new_peer_sees_all_present_users_at_once_and_no_state_is_echoed_to_its_sender()
+    public void With_presence_a_new_peer_sees_all_present_users_at_once_and_no_state_is_echoed_to_its_sender()
     {
         var cy = _net.Person(null);
         _net.Connect(cy, _relay);
@@ -270,7 +270,7 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
-    public void Private_presence_is_encrypted_with_the_newest_key_throttled_and_not_sent_without_a_key()
+    public void Presence_in_an_encrypted_object_uses_the_newest_key_is_throttled_and_is_not_sent_without_a_key()
     {
         PresenceKeys first = Keys("first", 1), second = Keys("second", 3);
         var (relay, ann, bob, removed) = (_net.Person(null), _net.Person("Ann", first), _net.Person(null, first), _net.Person(null, first));

@@ -28,7 +28,7 @@ public sealed class PresenceVectorTests
     }
 
     [Fact]
-    public void Malformed_frames_are_refused()
+    public void Malformed_presence_frames_are_refused()
     {
         foreach (var vector in Vectors.GetProperty("refused").EnumerateArray())
             Assert.False(PresenceFrame.TryRead(vector.Hex("hex").AsMemory(2), out _, out _), vector.Text("name"));

@@ -14,7 +14,7 @@ public sealed class RelayAttachmentsTests
     [InlineData(false, 818, null)]
     [InlineData(false, 820, RelayStop.KeyBytes)]
     [InlineData(true, 1024, null)]
-    public void By_default_a_file_over_819_MiB_is_declined_after_its_first_entry_unless_its_key_is_allowed(bool isAllowed, int mebibytes, RelayStop? stop)
+    public void By_default_a_relay_declines_a_file_over_819_MiB_after_its_first_entry_unless_its_key_is_allowed(bool isAllowed, int mebibytes, RelayStop? stop)
     {
         var book = new RelayBook(isAllowed ? new HashSet<KeyId> { Ann } : null, new());
         Assert.Equal(stop, Begin(book, 0, mebibytes * 16));
@@ -22,11 +22,11 @@ public sealed class RelayAttachmentsTests
     }
 
     [Fact]
-    public void An_explicit_byte_quota_per_key_also_applies_to_allowed_keys() =>
+    public void An_explicit_relay_byte_quota_per_key_also_applies_to_allowed_keys() =>
         Assert.Equal(RelayStop.KeyBytes, Begin(new(new HashSet<KeyId> { Ann }, new() { BytesPerKeyMax = 1L << 30 }), 0, 16_384));
 
     [Fact]
-    public void Small_attachments_count_as_one_piece_use_no_object_quota_and_leave_a_fifth_of_the_space_free()
+    public void On_a_relay_small_attachments_count_as_one_piece_use_no_object_quota_and_leave_a_fifth_of_the_storage_free()
     {
         var book = new RelayBook(null, new() { BytesMax = 10 * Piece, ObjectsMax = 2, ObjectsPerKeyMax = 2 });
         for (int i = 0; i < 8; i++) Assert.Null(Begin(book, i, pieces: 1));

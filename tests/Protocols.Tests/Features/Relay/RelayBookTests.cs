@@ -22,7 +22,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void An_object_counts_against_the_quota_of_its_first_requester_until_the_object_is_dropped()
+    public void An_object_counts_against_the_relay_quota_of_its_first_requester_until_the_object_is_dropped()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(i), Key(1), At(0)));
@@ -77,7 +77,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void Exceeding_a_byte_quota_is_reported_once_and_sync_resumes_when_there_is_room()
+    public void Exceeding_a_relay_byte_quota_is_reported_once_and_sync_resumes_when_there_is_room()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) book.Ask(Id(i), Key(i / 2), At(0));
@@ -97,7 +97,7 @@ public sealed class RelayBookTests
     }
 
     [Fact]
-    public void Objects_restored_after_a_restart_count_against_the_quotas()
+    public void Objects_restored_after_a_restart_count_against_the_relay_quotas()
     {
         var book = new RelayBook(null, Small);
         for (int i = 0; i < 3; i++) book.Restore(new(Id(i), Key(1), At(0)) { Bytes = 60 + (100 * i) });

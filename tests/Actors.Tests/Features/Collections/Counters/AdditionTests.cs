@@ -73,7 +73,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_addition_is_refused_above_125_characters_of_key_and_name_or_31_counters_in_one_operation()
+    public void Adding_to_counters_is_refused_above_125_characters_of_item_key_and_property_name_or_31_counters_at_once()
     {
         _ann.Write(Shops.Adding(1, new('x', 122)), Many(31));
         Assert.Equal(RejectCode.OverLimit, _ann.TryWrite(Shops.Adding(1, new('x', 123))).Refused?.Why.Code);
@@ -137,7 +137,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void A_copy_of_a_map_has_the_total_of_a_counter_and_no_amounts()
+    public void A_copy_of_a_map_has_the_total_of_a_counter_property_but_not_the_individual_additions()
     {
         SellApart(2);
         var copy = _ann.Ask<ObjectCopy>(new ObjectCopy.Get(null));
@@ -148,7 +148,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void An_addition_counts_once_when_there_are_more_heads_than_one_entry_can_reference()
+    public void Adding_to_a_counter_counts_once_even_with_more_concurrent_writes_than_one_entry_can_reference()
     {
         SellApart(7);
         _ann.TipsMax = 2;

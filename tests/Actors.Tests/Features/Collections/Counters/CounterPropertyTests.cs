@@ -58,7 +58,7 @@ public sealed class CounterPropertyTests : TwoNodes
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Concurrent_additions_to_a_counter_merge_with_a_partial_copy_and_in_a_private_map(bool isPrivate)
+    public async Task Concurrent_additions_to_a_counter_merge_with_a_partial_copy_and_in_an_encrypted_map(bool isPrivate)
     {
         var (gent, rome) = (await OpenAsync(), await OpenAsync());
         await gent.PutAsync("pen", new("Pen", 10));

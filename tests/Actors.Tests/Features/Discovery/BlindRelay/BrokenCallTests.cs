@@ -60,7 +60,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_dialled_connection_is_closed_when_its_actor_stops_unless_the_actor_has_taken_it(bool isTaken)
+    public async Task A_connection_dialled_to_a_relay_is_closed_when_the_dialling_actor_stops_unless_that_actor_has_taken_ownership(bool isTaken)
     {
         var transport = new MemoryTransport(new());
         var relay = Inbox.Create(_system);

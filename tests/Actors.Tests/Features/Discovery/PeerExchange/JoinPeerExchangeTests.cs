@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.PeerExchange;
 public sealed class JoinPeerExchangeTests
 {
     [Fact]
-    public void A_join_waits_for_the_peer_exchange_of_each_peer_and_times_out_for_a_silent_peer()
+    public void Joining_waits_for_each_peer_to_send_its_known_peer_addresses_and_times_out_for_a_silent_peer()
     {
         var words = new PendingIntroductions();
         words.Expect(new("silent"), TimeSpan.Zero);

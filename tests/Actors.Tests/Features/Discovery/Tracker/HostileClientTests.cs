@@ -36,7 +36,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_refuses_an_announcement_for_the_key_of_another_peer()
+    public async Task The_discovery_tracker_refuses_an_announcement_for_the_key_of_another_peer()
     {
         var victim = SecretKey.Generate(SystemRandom.Instance);
         Assert.Equal("{\"type\":\"error\",\"message\":\"peer keyId does not match authenticated identity\"}", await AskAsync(Announce(victim.KeyId, "t")));
@@ -58,15 +58,15 @@ public sealed class HostileClientTests : IAsyncLifetime
     [InlineData("{\"type\":\"nope\"}")]
     [InlineData("{\"type\":\"announce\"}")]
     [InlineData("{\"type\":\"query\",\"topics\":[{}]}")]
-    public async Task The_tracker_answers_a_malformed_request_with_an_error(string text) =>
+    public async Task The_discovery_tracker_answers_a_malformed_request_with_an_error(string text) =>
         Assert.Equal("{\"type\":\"error\",\"message\":\"invalid request\"}", await AskAsync(text));
 
     [Fact]
-    public async Task The_tracker_answers_an_oversized_request_with_an_error() =>
+    public async Task The_discovery_tracker_answers_an_oversized_request_with_an_error() =>
         Assert.Equal("{\"type\":\"error\",\"message\":\"invalid request\"}", await AskAsync(new string('[', 300_000)));
 
     [Fact]
-    public async Task The_tracker_answers_one_request_per_connection_and_then_closes_it()
+    public async Task The_discovery_tracker_answers_one_request_per_connection_and_then_closes_it()
     {
         await using var peer = await SecuredAsync();
         await peer.SendSealedAsync("{\"type\":\"leave\",\"topics\":[]}"u8);
@@ -76,7 +76,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_limits_the_number_of_requests_per_key()
+    public async Task The_discovery_tracker_limits_the_number_of_requests_per_key()
     {
         var key = SecretKey.Generate(SystemRandom.Instance);
         var answers = new List<string?>();
@@ -85,7 +85,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_limits_the_number_of_topics_per_key()
+    public async Task The_discovery_tracker_refuses_a_peer_that_announces_more_objects_than_its_limit()
     {
         var key = SecretKey.Generate(SystemRandom.Instance);
         Assert.Contains("too many topics", await AskAsync(Announce(key.KeyId, [.. Enumerable.Range(0, 11).Select(i => $"t{i}")]), key), StringComparison.Ordinal);
@@ -93,7 +93,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_limits_the_connections_per_address_in_a_time_window()
+    public async Task The_discovery_tracker_limits_the_connections_per_address_in_a_time_window()
     {
         const string Counter = "hhs.tracker.connections_refused too many requests of one address";
         long before = _bench.Metrics[Counter];
@@ -104,7 +104,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_limits_silent_connections_per_address_and_closes_them_after_the_handshake_timeout()
+    public async Task The_discovery_tracker_limits_silent_connections_per_address_and_closes_them_after_the_handshake_timeout()
     {
         _tracker = await TrackAsync(TimeSpan.FromSeconds(10));   // 20 are connected before the first is closed
         const string Counter = "hhs.tracker.connections_refused too many connections of one address";
@@ -121,7 +121,7 @@ public sealed class HostileClientTests : IAsyncLifetime
 
     /// <summary>Its address has places enough: as if silent ones came from many.</summary>
     [Fact]
-    public async Task A_full_tracker_closes_silent_connections_to_serve_a_client_with_a_request()
+    public async Task A_full_discovery_tracker_closes_silent_connections_to_serve_a_client_with_a_request()
     {
         var tracker = await _bench.TrackAsync(settings: new() { ConnectionsMax = 10, ConnectionsPerAddressMax = 100 });
         var silent = new List<RawPeer>();
@@ -144,7 +144,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_closes_a_connection_that_replays_a_recorded_handshake()
+    public async Task The_discovery_tracker_closes_a_connection_that_replays_a_recorded_handshake()
     {
         await using var victim = await SecuredAsync();
         await using var replay = await RawPeer.ConnectAsync(_tracker.Address);
@@ -159,7 +159,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_closes_a_connection_that_sends_garbage_before_during_or_after_the_handshake()
+    public async Task The_discovery_tracker_closes_a_connection_that_sends_garbage_before_during_or_after_the_handshake()
     {
         await using (var before = await RawPeer.ConnectAsync(_tracker.Address)) await before.UntilClosedAsync(() => before.SendAsync(new byte[200]));
         await using (var during = await RawPeer.ConnectAsync(_tracker.Address))

@@ -15,7 +15,7 @@ public sealed class NamedAddressesTests
     [InlineData("ws://[fe80::1]:80")]
     [InlineData("ws://localhost:80")]
     [InlineData("tcp://169.254.169.254:80")]
-    public void Loopback_and_link_local_addresses_from_a_tracker_are_allowed_only_if_the_tracker_is_on_loopback(string address)
+    public void Loopback_and_link_local_addresses_from_a_discovery_tracker_are_allowed_only_if_the_tracker_is_on_loopback(string address)
     {
         Assert.False(TrackerAddressFilter.MayDial(new("wss://tracker.example:443"), address));
         Assert.False(TrackerAddressFilter.MayDial(new("ws://192.168.1.5:4010"), address));
@@ -28,7 +28,7 @@ public sealed class NamedAddressesTests
     [InlineData("ws://[fd00::7]:4000")]
     [InlineData("ws://laptop.example:4000")]
     [InlineData("wss://node.example/hhs")]
-    public void Private_network_addresses_and_host_names_from_a_local_or_remote_tracker_are_allowed(string address)
+    public void Private_network_addresses_and_host_names_from_a_local_or_remote_discovery_tracker_are_allowed(string address)
     {
         Assert.True(TrackerAddressFilter.MayDial(new("ws://192.168.1.5:4010"), address));
         Assert.True(TrackerAddressFilter.MayDial(new("wss://tracker.example"), address));

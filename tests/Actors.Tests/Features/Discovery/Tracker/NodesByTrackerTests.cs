@@ -9,7 +9,7 @@ namespace Hhs.Actors.Tests.Tracker;
 public sealed class NodesByTrackerTests
 {
     [Fact]
-    public async Task Nodes_that_know_only_a_tracker_find_each_other_by_the_id_of_an_object()
+    public async Task Nodes_that_know_only_a_discovery_tracker_find_each_other_by_the_id_of_an_object()
     {
         await using var bench = new TrackerBench();
         var tracker = await bench.TrackAsync();
@@ -25,7 +25,7 @@ public sealed class NodesByTrackerTests
 
     /// <summary>Who made the object is not at the tracker, and may be gone: what a relay hosts is found at the relay.</summary>
     [Fact]
-    public async Task An_object_that_a_relay_hosts_is_found_through_the_tracker()
+    public async Task An_object_that_a_relay_hosts_is_found_through_the_discovery_tracker()
     {
         await using var bench = new TrackerBench();
         var tracker = await bench.TrackAsync();

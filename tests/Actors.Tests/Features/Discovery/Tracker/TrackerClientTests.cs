@@ -23,7 +23,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     [Theory]
     [InlineData("ws://127.0.0.1:0")]
     [InlineData("mem://tracker")]
-    public async Task An_announced_topic_is_found_by_other_clients_until_it_is_withdrawn(string listen)
+    public async Task An_object_announced_to_a_discovery_tracker_is_found_by_other_clients_until_it_is_withdrawn(string listen)
     {
         var tracker = await _bench.TrackAsync(listen);
         var one = _bench.Connect(tracker.Pinned);
@@ -41,7 +41,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_clients_with_one_key_are_both_found_and_both_announcements_survive_a_tracker_restart()
+    public async Task Two_clients_with_one_key_are_both_found_and_both_announcements_survive_a_discovery_tracker_restart()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName;
         var tracker = await _bench.TrackAsync("mem://one", data);
@@ -74,7 +74,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Many_parallel_lookups_are_answered_with_few_tracker_requests()
+    public async Task Many_parallel_lookups_are_answered_with_few_discovery_tracker_requests()
     {
         var tracker = await _bench.TrackAsync();
         var one = _bench.Connect(tracker.Pinned);
@@ -90,7 +90,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_announcement_survives_a_tracker_restart_and_expires_at_its_original_time()
+    public async Task An_announcement_survives_a_discovery_tracker_restart_and_expires_at_its_original_time()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName;
         var identity = SecretKey.Generate(SystemRandom.Instance);
@@ -112,7 +112,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tracker_skips_damaged_lines_of_its_snapshot_file()
+    public async Task The_discovery_tracker_skips_damaged_lines_of_its_snapshot_file()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName, file = Path.Combine(data, TrackerStore.Name);
         var tracker = await _bench.TrackAsync("mem://one", data);
@@ -134,7 +134,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_snapshot_with_a_wrong_header_is_closed_after_reading()
+    public void A_discovery_tracker_loads_nothing_from_a_snapshot_file_with_a_wrong_header_and_closes_the_file()
     {
         string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName, file = Path.Combine(data, TrackerStore.Name);
         File.WriteAllLines(file, ["something", "else"]);
@@ -145,7 +145,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_announces_new_topics_after_its_tracker_is_back()
+    public async Task A_client_announces_new_objects_once_its_discovery_tracker_is_reachable_again()
     {
         var identity = SecretKey.Generate(SystemRandom.Instance);
         var tracker = await _bench.TrackAsync("mem://away", identity: identity);
@@ -163,7 +163,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_pins_the_first_key_of_a_tracker_and_refuses_another_key()
+    public async Task A_client_pins_the_first_key_of_a_discovery_tracker_and_refuses_another_key()
     {
         using var journal = new MemoryJournal();
         var first = await _bench.TrackAsync("mem://trusted");
@@ -184,7 +184,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_announces_nothing_to_a_tracker_whose_key_differs_from_the_pinned_key()
+    public async Task A_client_announces_nothing_to_a_discovery_tracker_whose_key_differs_from_the_pinned_key()
     {
         var tracker = await _bench.TrackAsync();
         var one = _bench.Connect(tracker.Pinned with { KeyId = new KeyId(Topic) });
@@ -194,7 +194,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_tracker_address_with_an_unsupported_scheme_is_reported_in_the_log()
+    public async Task A_discovery_tracker_address_with_an_unsupported_scheme_is_reported_in_the_log()
     {
         var one = _bench.Connect(new(null, new Uri("http://127.0.0.1:1")));
         one.Carry(Topic);

@@ -122,7 +122,7 @@ public sealed class ContainerPatchTests
     }
 
     [Fact]
-    public void Undo_in_a_private_object_restores_more_data_than_fits_in_one_operation()
+    public void Undo_in_an_encrypted_object_restores_more_data_than_fits_in_one_operation()
     {
         var (record, list) = (Device.Of(RecordPayloads.Create("r"), isPrivate: true), Device.Of(SequencePayloads.Create("l"), isPrivate: true));
         Literal[] values = [.. Enumerable.Range(0, 1_100).Select(i => (Literal)new string('x', i < 12 ? 60_000 : 1))];

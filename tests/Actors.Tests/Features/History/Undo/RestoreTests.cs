@@ -74,7 +74,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_write_inside_Writer_DoAsync_keeps_the_prefix_and_mark_of_its_byline()
+    public async Task A_write_inside_Writer_DoAsync_is_stamped_with_the_writers_name_and_keeps_the_Prefix_and_Mark_of_its_Byline()
     {
         var text = (await _node.Objects.CreateAsync<TextHandle>()).Object;
         await new Writer("Ann").DoAsync(() => text.ApplyAsync(new TextMessages.Insert(0, "x"), new Byline(Mark: "AAAAAAAB") { Prefix = "line1" }), Cancel);

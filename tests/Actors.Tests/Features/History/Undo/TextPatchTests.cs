@@ -67,7 +67,7 @@ public sealed class TextPatchTests
     }
 
     [Fact]
-    public void Undoing_a_step_that_deleted_its_own_insertion_writes_nothing_despite_interleaved_writes()
+    public void Undoing_an_edit_that_typed_text_and_deleted_it_again_writes_nothing_despite_interleaved_writes()
     {
         var typed = Insert(_ann, 0, "oops");
         Insert(_ann, 2, "Bob");

@@ -7,7 +7,7 @@ namespace Hhs.Model.Tests.States;
 public sealed class LogStateTests
 {
     [Fact]
-    public void A_log_snapshot_orders_its_records_by_generation_and_entry_hash()
+    public void A_log_snapshot_orders_its_records_by_history_depth_and_entry_hash()
     {
         var replica = MemoryReplica.Of(LogPayloads.Create("l"));
         var at = replica.Log.Frontier;

@@ -23,7 +23,7 @@ public sealed class RandomSpaceStateTests
     [InlineData(0, 30)]
     [InlineData(30, 30)]
     [Trait("Category", "Long")]
-    public void A_snapshot_of_a_space_does_not_depend_on_the_order_in_which_entries_arrived(int first, int histories)
+    public void A_snapshot_of_a_transaction_space_does_not_depend_on_the_order_in_which_entries_arrived(int first, int histories)
     {
         for (int seed = first; seed < first + histories; seed++)
         {
@@ -35,7 +35,7 @@ public sealed class RandomSpaceStateTests
     [Theory]
     [InlineData(0, 15)]
     [InlineData(15, 15)]
-    public void A_snapshot_of_a_space_with_logs_lists_texts_and_nested_sets_does_not_depend_on_the_order_of_arrival(int first, int histories)
+    public void A_snapshot_of_a_transaction_space_with_logs_lists_texts_and_nested_sets_does_not_depend_on_the_order_of_arrival(int first, int histories)
     {
         for (int seed = first; seed < first + histories; seed++) Compare(seed, Replayed(new Random(seed)));
     }

@@ -14,7 +14,7 @@ public sealed class RangeProofTests
     [InlineData(1)]
     [InlineData(40)]
     [InlineData(3_000)]
-    public void A_range_proof_shows_the_items_in_the_range_and_the_size_of_the_collection(int count)
+    public void A_Merkle_proof_of_a_key_range_shows_the_items_in_the_range_and_the_size_of_the_collection(int count)
     {
         var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, count).Select(key => StateTreeTests.Item(2 * key, new('v', key % 100))));
         var random = new Random(count);

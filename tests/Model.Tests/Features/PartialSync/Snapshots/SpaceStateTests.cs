@@ -33,7 +33,7 @@ public sealed class SpaceStateTests
     private static ContentHash NameOf(ContentHash transaction, int operation) => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes($"{{\"entry\":\"{transaction}\",\"op\":{operation}}}"));
 
     [Fact]
-    public void A_space_snapshot_lists_its_objects_in_settled_order_with_their_create_payloads()
+    public void A_snapshot_of_a_transaction_space_lists_its_objects_in_the_agreed_order_with_their_creation_payloads()
     {
         var space = SpaceReplica.Create(Ann);
         var stock = space.AddCounter(Ann, "stock", 5);
@@ -47,7 +47,7 @@ public sealed class SpaceStateTests
     }
 
     [Fact]
-    public void Each_object_in_a_space_snapshot_has_the_collections_of_its_data_type()
+    public void Each_object_in_the_snapshot_of_a_transaction_space_has_the_item_collections_of_its_data_type()
     {
         var space = SpaceReplica.Create(Ann);
         ContentHash stock = space.AddCounter(Ann, "stock", 5), seat = space.AddRegister(Ann, "seat"), log = Add(space, "log", LogPayloads.Create("l"));
@@ -78,7 +78,7 @@ public sealed class SpaceStateTests
     }
 
     [Fact]
-    public void A_space_snapshot_lists_a_rolled_back_transaction_as_open_until_the_transaction_is_resolved()
+    public void A_snapshot_lists_a_rolled_back_transaction_as_open_until_the_transaction_is_resolved()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
@@ -100,7 +100,7 @@ public sealed class SpaceStateTests
     }
 
     [Fact]
-    public void A_space_snapshot_includes_the_permissions_and_omits_the_write_of_a_revoked_author()
+    public void A_snapshot_of_a_transaction_space_includes_the_permissions_and_omits_the_write_of_a_revoked_author()
     {
         var home = SpaceReplica.Create(new SpaceOptions
         {
@@ -125,7 +125,7 @@ public sealed class SpaceStateTests
 
     // Names come as the keys of a map, in which half a character can travel. All of these have one spelling in UTF-8.
     [Fact]
-    public void A_snapshot_omits_names_with_unpaired_surrogates()
+    public void A_snapshot_omits_field_and_permission_names_with_unpaired_surrogates()
     {
         var space = SpaceReplica.Create(Ann);
         var fields = Add(space, "fields", RecordPayloads.Create("r"));
@@ -139,7 +139,7 @@ public sealed class SpaceStateTests
     }
 
     [Fact]
-    public void Updating_a_space_snapshot_reuses_the_trees_of_unchanged_objects_and_most_of_a_changed_tree()
+    public void Updating_the_snapshot_of_a_transaction_space_reuses_the_Merkle_trees_of_unchanged_objects_and_most_of_a_changed_tree()
     {
         var space = SpaceReplica.Create(Ann);
         ContentHash quiet = Add(space, "quiet", GrowSetPayloads.Create("q")), busy = Add(space, "busy", GrowSetPayloads.Create("b")), text = Add(space, "text", TextPayloads.Create("t"));

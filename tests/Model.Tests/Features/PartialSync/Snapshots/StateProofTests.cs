@@ -18,7 +18,7 @@ public sealed class StateProofTests
     public static TheoryData<string> Collections => ["elements", "fields", "items"];
 
     [Theory, MemberData(nameof(Collections))]
-    public void Range_proofs_are_written_and_verified_as_by_the_reference_implementation(string collection)
+    public void Merkle_proofs_of_key_ranges_are_built_and_verified_as_by_the_reference_implementation(string collection)
     {
         var replica = Large(collection);
         var (obj, id, random) = (replica.Replica.Object!, replica.Replica.Id, new Random(5));

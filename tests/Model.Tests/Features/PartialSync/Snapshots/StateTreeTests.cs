@@ -14,7 +14,7 @@ public sealed class StateTreeTests
     [InlineData(1, 10)]
     [InlineData(2, 400)]
     [InlineData(3, 5_000)]
-    public void An_incrementally_updated_tree_has_the_same_root_as_one_built_from_scratch(int seed, int keys)
+    public void An_incrementally_updated_snapshot_Merkle_tree_has_the_same_root_as_one_built_from_scratch(int seed, int keys)
     {
         var random = new Random(seed);
         var held = new SortedDictionary<int, string>();
@@ -36,7 +36,7 @@ public sealed class StateTreeTests
     }
 
     [Fact]
-    public void Changing_one_item_replaces_only_one_node_on_each_level_of_the_tree()
+    public void Changing_one_item_replaces_only_one_node_on_each_level_of_a_snapshot_Merkle_tree()
     {
         var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, 20_000).Select(key => Item(key, "as before")));
         var changed = tree.With([(Key(7_000), Item(7_000, "changed"))]);
@@ -45,7 +45,7 @@ public sealed class StateTreeTests
     }
 
     [Fact]
-    public void Tree_nodes_stay_within_their_size_limit_for_100000_keys()
+    public void The_nodes_of_a_snapshot_Merkle_tree_stay_within_their_size_limit_for_100000_keys()
     {
         var tree = StateTree.Build(Id, isKeyed: true, Enumerable.Range(0, 100_000).Select(key => Item(key, "x")));
         foreach (var level in tree.Levels.ToArray().SkipLast(1)) Assert.InRange(level.Nodes.Max(node => node.Count), 2, StateLimits.NodeRecordsMax);

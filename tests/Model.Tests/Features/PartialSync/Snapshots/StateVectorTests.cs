@@ -50,7 +50,7 @@ public sealed class StateVectorTests
     }
 
     [Fact]
-    public void The_reference_implementation_accepts_the_proof_vectors_and_refuses_altered_proofs()
+    public void The_reference_implementation_accepts_the_test_vectors_of_snapshot_proofs_and_refuses_altered_proofs()
     {
         Assert.Contains(Cases("trees"), t => ((Literal.Array)t["levels"]!).Items.Length > 2);
         foreach (var tree in VectorTree.All())

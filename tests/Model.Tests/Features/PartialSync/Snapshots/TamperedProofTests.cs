@@ -80,7 +80,7 @@ public sealed class TamperedProofTests
     }
 
     [Fact]
-    public void A_valid_proof_for_another_collection_version_or_object_is_refused()
+    public void A_valid_snapshot_proof_for_another_collection_version_or_object_is_refused()
     {
         for (int seed = 0; seed < 30; seed++)
         {
@@ -104,10 +104,10 @@ public sealed class TamperedProofTests
     }
 
     [Fact]
-    public void A_fuzzed_proof_is_either_refused_or_shows_only_true_data() => Fuzz(0, 6_000);
+    public void A_fuzzed_snapshot_proof_is_either_refused_or_shows_only_true_data() => Fuzz(0, 6_000);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void A_fuzzed_proof_is_either_refused_or_shows_only_true_data_in_a_long_run() => Fuzz(1_000, Edition.Of(1_000_000, inCi: 100_000));
+    public void A_fuzzed_snapshot_proof_is_either_refused_or_shows_only_true_data_in_a_long_run() => Fuzz(1_000, Edition.Of(1_000_000, inCi: 100_000));
 
     private static void Fuzz(int first, int count)
     {

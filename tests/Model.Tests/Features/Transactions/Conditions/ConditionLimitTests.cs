@@ -22,7 +22,7 @@ public sealed class ConditionLimitTests
     private static Literal.Map AnyOf(params Literal[] parts) => Literal.Map.Of(("anyOf", new Literal.Array(parts)));
 
     [Fact]
-    public void AllOf_and_anyOf_short_circuit_in_order_and_report_the_observed_values()
+    public void AllOf_and_anyOf_transaction_conditions_short_circuit_in_order_and_report_the_observed_values()
     {
         Holds(All(Has(1), Has(2)), true, true);
         Fails(All(Has(1), Has(3), Has(2)), true, false);
@@ -36,7 +36,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void An_operation_can_falsify_a_composite_condition_if_it_can_falsify_one_of_its_parts()
+    public void An_operation_can_falsify_a_composite_transaction_condition_if_it_can_falsify_one_of_its_parts()
     {
         var condition = ConditionLaws.Read(Set.Replica.Object!, AnyOf(Has(1), All(Literal.Map.Of(("lacks", 7)))), Set.Log.FrontierVersion);
         Assert.True(condition.CanFalsify(GrowSetPayloads.Add(7)));
@@ -44,14 +44,14 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void A_composite_condition_is_refused_unless_it_is_a_nonempty_array_of_conditions()
+    public void A_composite_transaction_condition_is_refused_unless_it_is_a_nonempty_array_of_conditions()
     {
         Refused(RejectCode.Malformed, All(), AnyOf(), All(1), All(Has(1), "x"), true, 1, "allOf", new Literal.Array(Has(1)));
         Refused(RejectCode.InvalidOperation, Literal.Map.Of(("allOf", Has(1))), All(Has(1)).With("anyOf", new Literal.Array(Has(1))), All(Has(1)).With("has", 1));
     }
 
     [Fact]
-    public void A_condition_has_at_most_4_levels_of_nesting()
+    public void A_transaction_condition_has_at_most_4_levels_of_nesting()
     {
         Literal.Map condition = Has(1);
         for (int depth = 0; depth < Limits.ConditionDepthMax; depth++) condition = depth % 2 == 0 ? All(condition) : AnyOf(condition);
@@ -60,7 +60,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void A_condition_has_at_most_64_parts_including_itself()
+    public void A_transaction_condition_has_at_most_64_parts_including_itself()
     {
         Literal[] parts = [.. Enumerable.Range(0, Limits.ConditionPartsMax - 1).Select(Has)];
         Accepted(All(parts));
@@ -68,7 +68,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void A_condition_has_at_most_131072_bytes()
+    public void A_transaction_condition_has_at_most_131072_bytes()
     {
         int framing = CanonicalJson.Write(Literal.Map.Of(("has", ""))).Length;
         Accepted(Literal.Map.Of(("has", new string('x', Limits.ConditionBytesMax - framing))));
@@ -78,7 +78,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void A_failed_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists()
+    public void A_failed_transaction_condition_reports_long_values_by_hash_and_truncates_long_candidate_lists()
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var start = replica.Log.Frontier;
@@ -97,7 +97,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void A_custom_condition_reports_an_oversized_observed_value_by_hash()
+    public void A_custom_transaction_condition_reports_an_oversized_observed_value_by_hash()
     {
         string fits = new('x', Limits.ConditionSeenBytesMax - 2);
         Assert.Equal(new ConditionOutcome.Fails(fits), Looking(fits));
@@ -107,7 +107,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void An_equals_condition_on_a_record_compares_at_most_64_fields()
+    public void A_transaction_condition_of_equality_on_a_record_compares_at_most_64_fields()
     {
         var record = MemoryReplica.Of(RecordPayloads.Create("r"));
         (string, Literal)[] fields = [.. Enumerable.Range(0, RecordPayloads.FieldsMax + 1).Select(i => ($"f{i}", (Literal)1))];
@@ -116,7 +116,7 @@ public sealed class ConditionLimitTests
     }
 
     [Fact]
-    public void The_bound_in_a_counter_condition_has_at_most_40_characters()
+    public void The_bound_in_a_transaction_condition_on_a_counter_has_at_most_40_characters()
     {
         var counter = MemoryReplica.Of(CounterPayloads.Create("c"));
         string longest = "-" + new string('9', CounterPayloads.BoundUnitsMax - 1);

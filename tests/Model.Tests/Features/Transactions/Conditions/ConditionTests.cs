@@ -31,11 +31,11 @@ public sealed class ConditionTests
     [InlineData("""{"atLeast":"7","atMost":"7"}""", null)]
     [InlineData("""{"length":{"min":1}}""", null)]
     [InlineData("""{}""", null)]
-    public void A_counter_evaluates_atLeast_and_atMost_conditions_and_refuses_malformed_ones(string condition, bool? holds) =>
+    public void A_counter_evaluates_atLeast_and_atMost_transaction_conditions_and_refuses_malformed_ones(string condition, bool? holds) =>
         Check(MemoryReplica.Of(CounterPayloads.Create("c", 7)), condition, holds, "7");
 
     [Fact]
-    public void A_counter_condition_compares_beyond_64_bits_and_reports_the_total()
+    public void A_transaction_condition_on_a_counter_compares_beyond_64_bits_and_reports_the_total()
     {
         var replica = MemoryReplica.Of(CounterPayloads.Create("c", long.MaxValue));
         replica.Append(CounterPayloads.Add(long.MaxValue));
@@ -52,7 +52,7 @@ public sealed class ConditionTests
     [InlineData("""{"absent":true}""", false, false, false)]
     [InlineData("""{"present":false}""", null, null, null)]
     [InlineData("""{"absent":"a"}""", null, null, null)]
-    public void A_register_condition_holds_only_if_it_holds_for_all_concurrent_values(string condition, bool? alone, bool? twice, bool? torn)
+    public void A_transaction_condition_on_a_register_holds_only_if_it_holds_for_all_concurrent_values(string condition, bool? alone, bool? twice, bool? torn)
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var start = replica.Log.Frontier;
@@ -92,7 +92,7 @@ public sealed class ConditionTests
     [InlineData("""{"equals":{}}""", null)]
     [InlineData("""{"equals":"ann"}""", null)]
     [InlineData("""{"inside":{"object":"x","atLeast":"1"}}""", null)]
-    public void A_record_evaluates_equals_present_and_absent_conditions_and_refuses_malformed_ones(string condition, bool? holds)
+    public void A_record_evaluates_equals_present_and_absent_transaction_conditions_and_refuses_malformed_ones(string condition, bool? holds)
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r", Literal.Map.Of(("name", "ann"))));
         replica.Append(RecordPayloads.Set(("age", 3), ("gone", true)));
@@ -104,7 +104,8 @@ public sealed class ConditionTests
     [InlineData("""{"equals":{"age":4,"name":"ann"}}""", false, """{"age":[{"value":3}]}""")]
     [InlineData("""{"equals":{"age":3,"name":"ann"}}""", true, """{"age":[{"value":3}],"name":[{"value":"ann"}]}""")]
     [InlineData("""{"absent":"gone"}""", true, """{"gone":[{}]}""")]
-    public void A_record_condition_reports_the_first_differing_field_on_failure_and_all_compared_fields_on_success(string condition, bool holds, string seen)
+    public void A_transaction_condition_on_a_record_reports_the_first_differing_field_on_failure_and_all_compared_fields_on_success(
+        string condition, bool holds, string seen)
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r", Literal.Map.Of(("name", "ann"), ("age", 3), ("gone", 1))));
         replica.Append(RecordPayloads.Remove("gone"));
@@ -112,7 +113,7 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public void An_inside_condition_checks_an_object_nested_in_a_record_and_is_refused_before_that_object_exists()
+    public void A_transaction_condition_can_check_an_object_nested_in_a_record_and_is_refused_before_that_object_exists()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("r"));
         var before = replica.Log.Frontier;
@@ -130,7 +131,7 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public void A_set_of_objects_evaluates_has_lacks_and_inside_conditions_by_object_id()
+    public void A_set_of_objects_evaluates_has_lacks_and_inside_transaction_conditions_by_object_id()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", ContentType = RegisterType.Id }));
         var id = replica.Append(SetPayloads.Add(RegisterPayloads.Create("r", "free")));
@@ -150,7 +151,7 @@ public sealed class ConditionTests
     [InlineData("""{"has":"b"}""", false)]
     [InlineData("""{"lacks":"a"}""", false)]
     [InlineData("""{"lacks":{"any":["thing"]}}""", true)]
-    public void Sets_and_grow_only_sets_evaluate_has_and_lacks_conditions(string condition, bool holds)
+    public void Sets_and_grow_only_sets_evaluate_has_and_lacks_transaction_conditions(string condition, bool holds)
     {
         Check(MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["a"] })), condition, holds);
         Check(MemoryReplica.Of(GrowSetPayloads.Create("g", "a")), condition, holds);
@@ -167,7 +168,7 @@ public sealed class ConditionTests
     [InlineData("""{"length":{"min":0.5}}""", null)]
     [InlineData("""{"length":{"min":1,"step":1}}""", null)]
     [InlineData("""{"length":3}""", null)]
-    public void Logs_lists_and_texts_evaluate_length_conditions_and_refuse_malformed_ones(string condition, bool? holds)
+    public void Logs_lists_and_texts_evaluate_length_transaction_conditions_and_refuse_malformed_ones(string condition, bool? holds)
     {
         var (log, list, text) = (MemoryReplica.Of(LogPayloads.Create("l")), Sequence(), Text());
         foreach (int value in (int[])[1, 2, 3]) log.Append(LogPayloads.Append(value));
@@ -181,7 +182,7 @@ public sealed class ConditionTests
     [InlineData("""{"elementAt":{"index":-1,"value":"c"}}""", null, null)]
     [InlineData("""{"elementAt":{"index":1}}""", null, null)]
     [InlineData("""{"elementAt":["c"]}""", null, null)]
-    public void Lists_and_texts_evaluate_elementAt_conditions_and_refuse_malformed_ones(string condition, bool? holds, string? seen)
+    public void Lists_and_texts_evaluate_elementAt_transaction_conditions_and_refuse_malformed_ones(string condition, bool? holds, string? seen)
     {
         Check(Sequence(), condition, holds, seen is null ? null : Parse(seen));
         Check(Text(), condition, holds, seen is null ? null : Parse(seen));
@@ -193,10 +194,11 @@ public sealed class ConditionTests
     [InlineData("""{"elementAt":{"index":1,"value":"bcd"}}""", false)]
     [InlineData("""{"elementAt":{"index":1,"value":""}}""", null)]
     [InlineData("""{"elementAt":{"index":1,"value":1}}""", null)]
-    public void An_elementAt_condition_on_a_text_compares_a_substring_of_the_given_length(string condition, bool? holds) => Check(Text(), condition, holds);
+    public void An_elementAt_transaction_condition_on_a_text_compares_a_substring_of_the_given_length(string condition, bool? holds) =>
+        Check(Text(), condition, holds);
 
     [Fact]
-    public void An_object_of_an_unknown_type_refuses_every_condition()
+    public void An_object_of_an_unknown_type_refuses_every_transaction_condition()
     {
         var replica = MemoryReplica.Of(Literal.Map.Of(("action", "create"), ("type", "else/where_v1")));
         foreach (string condition in (string[])["""{"has":1}""", """{"open":true}""", """{"allOf":[{"length":{"min":0}}]}"""])

@@ -20,7 +20,7 @@ public sealed class HoldsConditionTests
     private static Literal.Map Holds(string keyId, string capability) => Literal.Map.Of(("holds", Literal.Map.Of(("keyId", keyId), ("capability", capability))));
 
     [Theory, MemberData(nameof(Histories))]
-    public void Holds_conditions_on_permissions_are_deterministic_predict_falsification_and_survive_fuzzing(int seed, bool isOurs)
+    public void Transaction_conditions_on_permissions_are_deterministic_predict_which_writes_break_them_and_survive_fuzzing(int seed, bool isOurs)
     {
         var random = new Random(seed);
         var history = new RandomCapabilities(random, isOurs ? CapabilityType.Ours : CapabilityType.Original, 40);
@@ -65,7 +65,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void A_holds_condition_can_be_falsified_by_a_revoke_but_not_for_a_creator_or_by_an_enrolment()
+    public void A_condition_that_a_user_holds_a_permission_can_be_broken_by_a_revocation_but_not_for_a_creator_or_by_an_enrolment()
     {
         var caps = new CapabilityScript(CapabilityType.Ours, "s", Bob);
         var grant = caps.Grant(Bob, "write");
@@ -88,7 +88,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void A_holds_condition_uses_the_referenced_permissions_version_and_waits_while_that_version_is_missing()
+    public void A_condition_that_a_user_holds_a_permission_uses_the_referenced_permissions_version_and_waits_while_it_is_missing()
     {
         var people = new CapabilityScript(CapabilityType.Ours, "people", Bob);
         people.Write(Creator, people.Grant(Bob, "write"));
@@ -123,7 +123,7 @@ public sealed class HoldsConditionTests
     }
 
     [Fact]
-    public void Conditions_fail_on_an_object_whose_permissions_reference_is_not_a_permissions_object()
+    public void Transaction_conditions_fail_on_an_object_whose_permissions_reference_is_not_a_permissions_object()
     {
         var counter = MemoryReplica.Of(CounterPayloads.Create("not caps"));
         var rules = new AuthorityRules(counter.Replica.Id.ToString(), new Dictionary<string, string>(), [], true);

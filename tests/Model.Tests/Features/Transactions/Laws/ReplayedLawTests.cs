@@ -20,7 +20,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
     private protected override IReadOnlyList<SpaceLawHistory> Histories => All.Value;
 
     [Fact]
-    public void An_operation_that_depends_on_a_rolled_back_entry_is_inapplicable_and_can_be_revived()
+    public void A_write_that_depends_on_a_rolled_back_entry_is_not_applied_and_can_take_effect_again_later()
     {
         var (inapplicable, revived) = (0, 0);
         foreach (var history in Histories)
@@ -45,7 +45,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
 
     // Three on one version, in the order of their ranks: the gate is shut; the last one is sold while the gate is open; the last one is sold, and a link made.
     [Fact]
-    public void An_operation_that_depends_on_a_losing_transaction_is_revived_when_the_winner_is_rolled_back()
+    public void An_operation_that_depends_on_a_losing_transaction_takes_effect_again_when_the_winner_is_rolled_back()
     {
         SecretKey ann = SpaceWriter.Person(0), bob = SpaceWriter.Person(1);
         var writer = new SpaceWriter(SpaceWriter.CreatePayload("revived", [ann]));
@@ -93,7 +93,7 @@ public sealed class ReplayedLawTests : SpaceLawContract
     }
 
     [Fact]
-    public void A_log_in_a_space_orders_its_live_appends_by_generation_and_then_by_hash()
+    public void A_log_in_a_transaction_space_orders_its_effective_appends_by_history_depth_and_then_by_hash()
     {
         int records = 0;
         foreach (var history in Histories)

@@ -15,7 +15,7 @@ namespace Hhs.Model.Tests.Types.Space.Laws;
 public sealed class SpaceAtomicTests
 {
     [Fact]
-    public void No_version_of_a_space_shows_only_part_of_a_transaction()
+    public void No_version_of_a_transaction_space_shows_only_part_of_a_transaction()
     {
         var (written, notLive) = (0, 0);
         for (int seed = 0; seed < 12; seed++)

@@ -18,7 +18,7 @@ public sealed class SpaceHostileTests
     private static readonly SecretKey Ann = SpaceReplica.Key(1), Bob = SpaceReplica.Key(2), Cyd = SpaceReplica.Key(3);
 
     [Fact]
-    public void A_junior_author_cannot_beat_the_transaction_of_a_senior_author_by_trying_10000_nonces()
+    public void An_author_with_a_later_permission_grant_cannot_beat_the_transaction_of_an_earlier_grantee_by_trying_10000_nonces()
     {
         var home = SpaceReplica.Create(SpaceWriter.CreatePayload("s", [Ann], null, [("buy", ["buy"])], [("transact", "buy")]));
         var seat = home.AddRegister(Ann, "seat");
@@ -39,7 +39,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void An_author_of_equal_seniority_can_win_by_trying_nonces_but_not_against_a_sealed_transaction()
+    public void An_author_of_equal_rank_can_win_a_conflict_by_trying_nonces_but_not_against_a_finalized_transaction()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
@@ -61,7 +61,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void Concurrent_seals_are_reported_as_equivocation_and_only_their_common_history_is_final()
+    public void Concurrent_finalizations_of_transactions_are_reported_as_contradictory_and_only_their_common_history_is_final()
     {
         var home = SpaceReplica.Create(Ann);
         var seat = home.AddRegister(Ann, "seat");
@@ -85,7 +85,7 @@ public sealed class SpaceHostileTests
     }
 
     [Fact]
-    public void A_spam_branch_of_2000_entries_causes_only_bounded_reevaluation_of_concurrent_entries()
+    public void A_spam_branch_of_2000_entries_causes_only_bounded_reevaluation_of_concurrent_transactions()
     {
         var home = SpaceReplica.Create(Ann);
         var stock = home.AddCounter(Ann, "stock", 1_000_000);

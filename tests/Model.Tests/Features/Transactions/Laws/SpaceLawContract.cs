@@ -10,7 +10,7 @@ public abstract class SpaceLawContract
     private protected abstract IReadOnlyList<SpaceLawHistory> Histories { get; }
 
     [Fact]
-    public void Space_replicas_converge_despite_reordering_duplicates_and_partitions()
+    public void Replicas_of_a_transaction_space_converge_despite_reordering_duplicates_and_partitions()
     {
         foreach (var history in Histories)
         {
@@ -42,7 +42,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Settling_a_space_incrementally_equals_settling_it_from_scratch()
+    public void Evaluating_transactions_incrementally_gives_the_same_outcome_as_evaluating_them_from_scratch()
     {
         foreach (var history in Histories)
         {
@@ -57,7 +57,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void In_a_serial_replay_the_conditions_of_live_entries_hold_and_those_of_rolled_back_entries_fail()
+    public void In_a_serial_replay_the_conditions_of_applied_transactions_hold_and_those_of_rolled_back_ones_fail()
     {
         int failing = 0;
         foreach (var history in Histories)
@@ -75,7 +75,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Sealed_entries_keep_their_order_and_verdicts_when_more_entries_arrive()
+    public void Finalized_transactions_keep_their_order_and_outcome_when_more_entries_arrive()
     {
         int compared = 0;
         foreach (var history in Histories)
@@ -99,7 +99,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Every_entry_is_live_when_settled_without_concurrent_entries()
+    public void Every_entry_of_a_transaction_space_takes_effect_when_evaluated_without_concurrent_entries()
     {
         foreach (var history in Histories)
         {
@@ -111,7 +111,7 @@ public abstract class SpaceLawContract
     }
 
     [Fact]
-    public void Rolled_back_entries_can_be_revived_and_no_transaction_is_applied_twice()
+    public void Rolled_back_entries_can_take_effect_again_and_no_transaction_is_applied_twice()
     {
         int revived = 0;
         foreach (var history in Histories)

@@ -13,7 +13,7 @@ public sealed class SpaceLawTests : SpaceLawContract
     private protected override IReadOnlyList<SpaceLawHistory> Histories => All.Value;
 
     [Fact]
-    public void Contradicting_seals_are_reported_also_in_deltas_until_all_seals_are_final()
+    public void Contradicting_finalizations_of_transactions_are_reported_also_in_deltas_until_all_finalizations_are_final()
     {
         int contradictions = 0, ended = 0;
         foreach (var history in Histories)

@@ -22,7 +22,7 @@ public class FoldedStateTests
 
     [Theory]
     [MemberData(nameof(Types))]
-    public void Folded_and_replayed_states_evaluate_every_condition_alike(string typeId)
+    public void Incrementally_computed_and_replayed_object_states_evaluate_every_transaction_condition_alike(string typeId)
     {
         for (int seed = 0; seed < 60; seed++)
         {
@@ -65,7 +65,7 @@ public class FoldedStateTests
 
     [Theory]
     [MemberData(nameof(Types))]
-    public void Folded_and_replayed_states_refuse_the_same_malformed_conditions(string typeId)
+    public void Incrementally_computed_and_replayed_object_states_refuse_the_same_malformed_transaction_conditions(string typeId)
     {
         TypeRegistry.BuiltIn.TryGet(typeId, out var type);
         var create = Create(typeId, new Random(1));

@@ -9,7 +9,7 @@ namespace Hhs.Model.Tests.Settling;
 public class SettlerTests
 {
     [Fact]
-    public void Incremental_settling_and_settling_from_scratch_both_match_the_specification()
+    public void Ordering_transactions_incrementally_and_from_scratch_both_match_the_specification()
     {
         for (int seed = 0; seed < 40; seed++)
         {
@@ -35,7 +35,7 @@ public class SettlerTests
 
     // Without rights and seals: the verdicts found anew are of the entry itself and of what is concurrent with it; of a batch, with some of it.
     [Fact]
-    public void Settling_a_new_entry_reevaluates_at_most_the_entries_concurrent_with_it()
+    public void Adding_an_entry_to_the_transaction_order_reevaluates_at_most_the_entries_concurrent_with_it()
     {
         int most = 0;
         for (int seed = 0; seed < 40; seed++)
@@ -56,7 +56,7 @@ public class SettlerTests
     }
 
     [Fact]
-    public void A_branch_of_10000_entries_is_settled_once_and_a_later_merge_settles_only_one_entry()
+    public void In_the_transaction_order_a_branch_of_10000_entries_is_evaluated_once_and_a_later_merge_evaluates_only_one_entry()
     {
         var spam = new History(3, mayHaveSealsAndRights: false) { IsLine = true, KeepsAll = false };
         const int Count = 10_000, Fork = 100;
@@ -78,7 +78,7 @@ public class SettlerTests
 
     // The states of a long line are not all kept: those far back are made again, and are the same.
     [Fact]
-    public void An_evicted_early_state_is_rebuilt_on_request_at_bounded_cost()
+    public void An_evicted_early_state_of_a_transaction_space_is_rebuilt_on_request_at_bounded_cost()
     {
         var line = new History(1) { IsLine = true };
         for (int entry = 0; entry < 2_500; entry++) line.Append(entry);
@@ -95,7 +95,7 @@ public class SettlerTests
     }
 
     [Fact]
-    public void Entries_are_ranked_by_seniority_first_and_by_hash_second()
+    public void Concurrent_transactions_are_ordered_by_the_seniority_of_their_authors_first_and_by_hash_second()
     {
         ContentHash space = ContentHash.Of("space"u8), one = ContentHash.Of("one"u8), other = ContentHash.Of("other"u8);
         Assert.NotEqual(Rank.Of(5, space, one), Rank.Of(5, space, other));

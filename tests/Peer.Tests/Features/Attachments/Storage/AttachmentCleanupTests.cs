@@ -96,7 +96,7 @@ public sealed class AttachmentCleanupTests : IDisposable
     }
 
     [Fact]
-    public void A_losing_transaction_keeps_its_attachment_until_it_is_dismissed()
+    public void A_rolled_back_transaction_keeps_its_attachment_until_it_is_dismissed()
     {
         var photo = _bench.Add();
         var create = SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] });
@@ -121,7 +121,7 @@ public sealed class AttachmentCleanupTests : IDisposable
     }
 
     [Fact]
-    public void Attachments_are_not_deleted_while_the_private_object_that_refers_to_them_cannot_be_read()
+    public void Attachments_are_not_deleted_while_the_encrypted_object_that_refers_to_them_cannot_be_read()
     {
         var (photo, unseen) = (_bench.Add(), _bench.Add());
         var map = _bench.NewMap(isPrivate: true);
@@ -234,7 +234,8 @@ public sealed class AttachmentCleanupTests : IDisposable
     [Theory]
     [InlineData("Listening", "Listening", false, false), InlineData("Listening", "Listening", true, true)]
     [InlineData("Listening", "Relay", false, true), InlineData("Listening", "Dialling", true, false)]
-    public void Of_two_full_devices_only_the_one_with_the_lower_rank_or_key_evicts_its_copy(string own, string others, bool isOthersKeyHigher, bool givesWay)
+    public void Of_two_devices_with_full_disks_only_the_one_with_the_lower_rank_or_key_evicts_its_copy_of_an_attachment(
+        string own, string others, bool isOthersKeyHigher, bool givesWay)
     {
         var (map, photo) = (_bench.NewMap(), _bench.Add());
         _bench.Put(map, "fern", photo);

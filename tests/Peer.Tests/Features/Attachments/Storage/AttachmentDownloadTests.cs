@@ -42,7 +42,7 @@ public sealed class AttachmentDownloadTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_large_file_is_downloaded_through_a_hub_when_it_is_opened()
+    public async Task Opening_a_large_attachment_downloads_it_through_a_node_to_which_both_devices_are_connected()
     {
         var settings = new HhsSettings
         {

@@ -22,7 +22,7 @@ public sealed class AttachmentHubTests
     }
 
     [Fact]
-    public void A_hub_fetches_a_large_file_only_when_a_peer_requests_it_twice_in_a_short_time()
+    public void A_listening_node_fetches_a_large_attachment_for_a_peer_only_if_the_peer_requests_it_twice_in_a_short_time()
     {
         Ask(_bob, _film, times: 1);
         _hub.Pass(seconds: 60);
@@ -44,7 +44,7 @@ public sealed class AttachmentHubTests
     }
 
     [Fact]
-    public void A_hub_ignores_file_requests_from_a_peer_that_does_not_sync_the_referring_object()
+    public void A_listening_node_ignores_attachment_requests_from_a_peer_that_does_not_sync_the_referring_object()
     {
         _bob.TakesPart = false;
         Ask(_bob, _film);
@@ -52,7 +52,7 @@ public sealed class AttachmentHubTests
     }
 
     [Fact]
-    public void A_device_that_only_dials_fetches_nothing_for_others()
+    public void A_device_that_accepts_no_connections_does_not_fetch_attachments_on_behalf_of_its_peers()
     {
         _hub.Rank = CopyRank.Dialling;
         _hub.Start();
@@ -71,7 +71,7 @@ public sealed class AttachmentHubTests
     }
 
     [Fact]
-    public void A_hub_stops_fetching_an_unavailable_file_until_it_is_requested_again()
+    public void A_listening_node_stops_fetching_an_unavailable_attachment_for_a_peer_until_it_is_requested_again()
     {
         _ann.Has.Clear();
         Ask(_bob, _film);
@@ -99,7 +99,7 @@ public sealed class AttachmentHubTests
     }
 
     [Fact]
-    public void A_hub_does_not_fetch_a_large_file_that_would_use_the_reserved_disk_space()
+    public void A_listening_node_does_not_fetch_a_large_attachment_for_a_peer_if_that_would_use_the_reserved_disk_space()
     {
         _hub.FreeBytes = () => _hub.Settings.FreeMin + _film.Size - 1;
         Ask(_bob, _film);

@@ -43,7 +43,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void An_attachment_id_assembled_by_two_edits_in_the_text_of_a_space_keeps_its_file()
+    public void An_attachment_is_kept_if_two_transactions_together_type_its_id_into_a_text()
     {
         var (id, space) = (Add().Id.ToString(), NewSpace(_bench.Peer));
         var text = _bench.Run(space.AddTextAsync("notes"));
@@ -98,7 +98,7 @@ public sealed class ReferencePlaceTests : IDisposable
     }
 
     [Fact]
-    public void A_space_keeps_only_the_attachments_of_its_current_values()
+    public void A_transaction_space_keeps_only_the_attachments_that_its_current_values_refer_to()
     {
         var (space, removed, kept, inField, initial) = (NewSpace(_bench.Peer), Add(), Add(), Add(), Add());
         var articles = _bench.Run(space.AddMapAsync<Article>("articles"));

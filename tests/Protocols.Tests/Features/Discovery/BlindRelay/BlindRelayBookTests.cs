@@ -12,7 +12,7 @@ public class BlindRelayBookTests
     private sealed record Node(string Name);
 
     [Fact]
-    public void A_relayed_call_can_be_answered_only_once_and_only_with_its_ticket()
+    public void A_relayed_connection_request_can_be_answered_only_once_and_only_with_its_ticket()
     {
         var book = Book(new());
         var ann = new Node("ann");
@@ -42,7 +42,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void Calls_go_to_the_device_that_registered_last_at_a_relay_address()
+    public void Relayed_connection_requests_go_to_the_device_that_registered_last_at_a_relay_address()
     {
         var book = Book(new() { NodesPerKeyMax = 1 });
         Node phone = new("phone"), laptop = new("laptop");
@@ -67,7 +67,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void Rate_limited_calls_to_unregistered_addresses_do_not_block_calls_to_a_registered_node()
+    public void Rate_limited_connection_requests_to_unregistered_relay_addresses_do_not_block_requests_to_a_registered_node()
     {
         var book = Book(new() { CallsPerMinuteMax = 2 });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
@@ -80,7 +80,7 @@ public class BlindRelayBookTests
     }
 
     [Fact]
-    public void Waiting_calls_call_rates_and_relayed_connections_per_node_are_limited()
+    public void A_relay_limits_the_waiting_connection_requests_their_rate_and_the_relayed_connections_per_node()
     {
         var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 5, PassedPerNodeMax = 2 });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
@@ -103,7 +103,7 @@ public class BlindRelayBookTests
     [Theory]
     [InlineData(3, 64)]
     [InlineData(1024, 3)]
-    public void Answering_many_waiting_calls_does_not_exceed_the_connection_limits(int inAll, int perNode)
+    public void Answering_many_waiting_connection_requests_does_not_exceed_the_connection_limits_of_a_relay(int inAll, int perNode)
     {
         var book = Book(new() { PassedMax = inAll, PassedPerNodeMax = perNode });
         Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));

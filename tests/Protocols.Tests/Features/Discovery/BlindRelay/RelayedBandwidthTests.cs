@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Tests.BlindRelay;
 public class RelayedBandwidthTests
 {
     [Fact]
-    public void Busy_connections_share_the_bandwidth_limit_fairly_without_delaying_quiet_connections()
+    public void Busy_relayed_connections_share_the_bandwidth_limit_fairly_without_delaying_quiet_connections()
     {
         var pace = new RelayedBandwidth(1_000_000);
         TokenBucket busy = pace.AddConnection(), alsoBusy = pace.AddConnection();
@@ -28,7 +28,7 @@ public class RelayedBandwidthTests
     }
 
     [Fact]
-    public void A_single_connection_gets_the_whole_bandwidth()
+    public void A_single_relayed_connection_gets_the_whole_bandwidth_of_the_relay()
     {
         var pace = new RelayedBandwidth(1_000_000);
         var gone = pace.AddConnection();

@@ -76,7 +76,7 @@ public class LanDiscoveryTests
     }
 
     [Fact]
-    public void The_least_recently_used_known_key_is_evicted_first()
+    public void LAN_discovery_evicts_the_least_recently_used_peer_key_first()
     {
         var known = new KnownKeys(2);
         known.Add(Ann, Shopping);
@@ -87,7 +87,7 @@ public class LanDiscoveryTests
     }
 
     [Fact]
-    public void A_node_announces_itself_every_30_seconds_and_on_request_but_at_most_every_two_seconds()
+    public void A_node_announces_itself_on_the_LAN_every_30_seconds_and_on_request_but_at_most_every_two_seconds()
     {
         var announcer = new Announcer(Ann, 7, new TestRandom(1));
         announcer.StartQuery(default);
@@ -99,7 +99,7 @@ public class LanDiscoveryTests
     }
 
     [Fact]
-    public void An_announced_dial_token_stays_valid_for_one_nonce_renewal_and_then_expires()
+    public void A_connection_token_announced_on_the_LAN_stays_valid_for_one_nonce_renewal_and_then_expires()
     {
         var announcer = new Announcer(Ann, 7, new TestRandom(1));
         var first = announcer.Next(default)!;
@@ -117,7 +117,7 @@ public class LanDiscoveryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_introduced_key_is_recognized_only_for_its_objects_and_only_until_it_is_withdrawn(bool isHeardFirst)
+    public void LAN_discovery_recognizes_a_key_introduced_by_another_peer_only_for_its_objects_and_only_until_it_is_withdrawn(bool isHeardFirst)
     {
         var here = new LocalPeers(Ann);
         var said = Announcement.Create(Bob, Nonce, 7, isQuery: false);
@@ -131,7 +131,7 @@ public class LanDiscoveryTests
     }
 
     [Fact]
-    public void Introduced_keys_do_not_evict_known_keys()
+    public void In_LAN_discovery_keys_introduced_by_other_peers_do_not_evict_the_keys_of_known_peers()
     {
         var here = new LocalPeers(Ann);
         here.Learn(Bob, Shopping);

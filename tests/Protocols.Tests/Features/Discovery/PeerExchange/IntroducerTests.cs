@@ -34,7 +34,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Introductions_are_sent_only_on_changes_and_after_a_burst_at_most_once_a_minute()
+    public void Introductions_of_peers_to_each_other_are_sent_only_on_changes_and_after_a_burst_at_most_once_a_minute()
     {
         var ann = New(Ann, Shopping);
         ann.SetOwnAddresses([AtBob], default);
@@ -78,7 +78,7 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void Only_members_of_a_private_object_are_introduced_and_only_to_members()
+    public void Only_members_of_an_encrypted_object_are_introduced_and_only_to_members()
     {
         var ann = New(Ann, Diary);
         ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
@@ -204,7 +204,7 @@ public class IntroducerTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void False_introductions_cause_few_dials_and_evict_no_known_peer()
+    public void False_peer_introductions_cause_few_dials_and_evict_no_known_peer()
     {
         var cid = New(Cid, Shopping);
         Join(cid, "friend", 7);

@@ -15,7 +15,7 @@ public class IntroductionTests
     private static readonly ContentHash Shopping = ContentHash.Of("shopping"u8);
 
     [Fact]
-    public void An_introduction_has_the_documented_byte_format()
+    public void A_peer_introduction_has_the_documented_byte_format()
     {
         byte[] bytes = new Introduction(Bob, ["ws://192.0.2.7:4000"], [Shopping]).Write();
         byte[] expected = [.. Bob.Hash.ToBytes(), 1, 19, .. Encoding.ASCII.GetBytes("ws://192.0.2.7:4000"), 1, .. Shopping.ToBytes()];
@@ -25,7 +25,7 @@ public class IntroductionTests
     }
 
     [Fact]
-    public void Parsing_refuses_a_truncated_introduction_and_invalid_or_too_many_addresses()
+    public void Parsing_refuses_a_truncated_peer_introduction_and_invalid_or_too_many_addresses()
     {
         byte[] bytes = new Introduction(Bob, ["ws://192.0.2.7:4000", "wss://relay.example/to/0123456789abcdefghijkl"], [Shopping, Bob.Hash]).Write();
         for (int length = 0; length < bytes.Length; length++) Assert.Equal(RejectCode.Malformed, WhyNot(bytes[..length]));

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Swarm;
 public class TopicSwarmTests
 {
     [Fact]
-    public void A_swarm_runs_discovery_on_activation_and_again_while_it_lacks_peers()
+    public void Peer_discovery_for_an_object_runs_on_activation_and_again_while_the_object_lacks_peers()
     {
         var swarm = Swarm();
         var effects = swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -17,7 +17,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_dials_three_candidates_at_a_time_until_it_has_enough_peers()
+    public void A_node_dials_three_discovered_peers_of_an_object_at_a_time_until_it_has_enough_peers()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -57,7 +57,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_failed_candidate_is_redialled_with_exponential_backoff()
+    public void A_discovered_peer_that_could_not_be_reached_is_redialled_with_exponential_backoff()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -72,7 +72,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_connection_that_closes_at_once_increases_the_backoff_and_a_lasting_connection_resets_it()
+    public void A_connection_that_closes_at_once_increases_the_redial_backoff_and_a_lasting_connection_resets_it()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -128,7 +128,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_with_enough_peers_periodically_tries_other_candidates_in_turn()
+    public void A_node_with_enough_peers_for_an_object_periodically_tries_other_discovered_peers_in_turn()
     {
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 2, DialsMax = 2 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -144,7 +144,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_full_swarm_leaves_an_exploratory_peer_after_a_short_time()
+    public void A_node_at_its_peer_limit_for_an_object_leaves_a_peer_that_it_only_tried_out_after_a_short_time()
     {
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 1, PeersMax = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -158,7 +158,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_with_enough_peers_eventually_dials_across_a_healed_partition()
+    public void A_node_with_enough_peers_for_an_object_eventually_dials_across_a_healed_partition()
     {
         // Each half has found enough peers of its own. What the others do when they are dialled is left out: one dial across is enough.
         var swarm = Swarm(SwarmSettings.Default with { TargetPeers = 3 });
@@ -171,7 +171,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_dials_another_candidate_when_it_loses_a_peer()
+    public void A_node_dials_another_discovered_peer_of_an_object_when_it_loses_a_peer()
     {
         var swarm = Swarm(Minutely with { TargetPeers = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -181,7 +181,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_swarm_dials_neither_its_own_key_nor_a_connected_key()
+    public void A_node_looking_for_peers_of_an_object_dials_neither_itself_nor_a_connected_peer()
     {
         var swarm = Swarm();
         swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -190,7 +190,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void An_inactive_swarm_dials_no_candidates()
+    public void A_node_dials_no_discovered_peers_for_an_inactive_object()
     {
         var swarm = Swarm();
         Assert.Empty(swarm.Advance(new SwarmInput.CandidatesFound([Candidate(1)], At(0))));
@@ -201,7 +201,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void Discovery_backs_off_while_it_finds_no_new_candidates()
+    public void Peer_discovery_backs_off_while_it_finds_no_new_peers()
     {
         var swarm = Swarm(Minutely with { DiscoverMax = TimeSpan.FromSeconds(200) });
         var effects = swarm.Advance(new SwarmInput.Activated(At(0)));
@@ -219,7 +219,7 @@ public class TopicSwarmTests
     }
 
     [Fact]
-    public void A_full_candidate_list_replaces_failed_candidates_with_new_ones()
+    public void A_full_list_of_discovered_peers_replaces_unreachable_peers_with_new_ones()
     {
         var swarm = Swarm(Minutely with { CandidatesMax = 2, DialsMax = 1 });
         swarm.Advance(new SwarmInput.Activated(At(0)));

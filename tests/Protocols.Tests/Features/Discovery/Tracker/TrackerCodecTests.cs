@@ -76,7 +76,7 @@ public sealed class TrackerCodecTests
     [InlineData("\"x\"", true)]
     [InlineData("\"64\"", true)]
     [InlineData("\"65\"", false)]
-    public void An_instance_id_that_is_not_a_string_of_1_to_64_characters_gets_an_error_response(string json, bool isOne)
+    public void A_tracker_instance_id_that_is_not_a_string_of_1_to_64_characters_gets_an_error_response(string json, bool isOne)
     {
         json = json is "\"64\"" or "\"65\"" ? $"\"{new string('x', int.Parse(json.Trim('"'), CultureInfo.InvariantCulture))}\"" : json;
         foreach (string request in (string[])[$"{{\"type\":\"leave\",\"topics\":[\"t\"],\"instance\":{json}}}", $"{{\"type\":\"announce\",\"entries\":[],\"peer\":{{\"keyId\":\"{Key}\",\"addresses\":[]}},\"instance\":{json}}}"])
@@ -91,7 +91,7 @@ public sealed class TrackerCodecTests
     }
 
     [Fact]
-    public void A_new_instance_id_is_eight_random_bytes_in_URL_safe_Base64()
+    public void A_new_tracker_instance_id_is_eight_random_bytes_in_URL_safe_Base64()
     {
         string instance = TrackerRequest.NewInstance(new TestRandom(1));
         Assert.Matches("^[A-Za-z0-9_-]{11}$", instance);

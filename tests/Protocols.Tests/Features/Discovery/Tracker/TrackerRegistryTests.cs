@@ -50,7 +50,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_peer_cannot_announce_or_leave_for_another_key()
+    public void A_peer_cannot_announce_or_leave_at_a_tracker_for_another_key()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         Announce(registry, Key(1), "a", TimeSpan.Zero, ("t", 180));
@@ -63,7 +63,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_later_announcement_replaces_the_earlier_one_and_an_empty_address_list_removes_it()
+    public void A_later_tracker_announcement_replaces_the_earlier_one_and_an_empty_address_list_removes_it()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         Announce(registry, Key(1), "a", TimeSpan.Zero, ("t", 60));
@@ -75,7 +75,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void Instances_that_share_a_key_announce_and_leave_independently()
+    public void Devices_that_share_a_key_announce_and_leave_at_a_tracker_independently()
     {
         var registry = new TrackerRegistry(new(), new TestRandom(1));
         foreach (string? instance in (string?[])["one", "two", null]) Say(instance, $"ws://{instance ?? "none"}:1");
@@ -97,7 +97,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void One_key_cannot_fill_a_topic_by_announcing_many_instances()
+    public void One_key_cannot_fill_the_tracker_list_of_an_object_by_announcing_many_instances()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(1));
         Announce(registry, Key(2), "a", TimeSpan.Zero, ("t", 600));
@@ -112,7 +112,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_flood_of_keys_does_not_evict_peers_of_networks_below_their_fair_share()
+    public void A_flood_of_keys_at_a_tracker_does_not_evict_peers_of_networks_below_their_fair_share()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(2));
         // Three in one network, and five alone in theirs.
@@ -130,7 +130,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_flood_from_several_networks_leaves_an_honest_network_its_fair_share()
+    public void A_flood_of_a_tracker_from_several_networks_leaves_an_honest_network_its_fair_share()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(3));
         for (int i = 0; i < 12; i++) Announce(registry, Key(i), "campus", TimeSpan.Zero, ("t", 600));
@@ -154,7 +154,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void One_key_can_announce_only_a_limited_number_of_topics()
+    public void One_key_can_announce_only_a_limited_number_of_objects_to_a_tracker()
     {
         var registry = new TrackerRegistry(Small, new TestRandom(5));
         Announce(registry, Key(1), "a", TimeSpan.Zero, [.. Enumerable.Range(0, 8).Select(i => ($"t{i}", 60.0))]);
@@ -167,7 +167,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_query_response_has_a_limited_number_of_peers_and_includes_every_network()
+    public void A_tracker_query_response_has_a_limited_number_of_peers_and_includes_every_network()
     {
         var registry = new TrackerRegistry(new TrackerSettings { PeersPerAnswerMax = 4, PeersPerResponseMax = 6 }, new TestRandom(6));
         for (int i = 0; i < 100; i++) Announce(registry, Key(i), "flood", TimeSpan.Zero, ("t", 600), ("u", 600));
@@ -182,7 +182,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void A_query_response_is_truncated_to_its_byte_limit()
+    public void A_tracker_query_response_is_truncated_to_its_byte_limit()
     {
         var registry = new TrackerRegistry(new TrackerSettings { ResponseBytesMax = 5_000 }, new TestRandom(7));
         string[] addresses = [.. Enumerable.Range(0, 8).Select(i => $"ws://{new string('h', 250)}{i}")];
@@ -193,7 +193,7 @@ public sealed class TrackerRegistryTests
     }
 
     [Fact]
-    public void Only_unexpired_announcements_are_restored_after_a_restart_with_a_clamped_TTL()
+    public void Only_unexpired_tracker_announcements_are_restored_after_a_restart_with_a_clamped_TTL()
     {
         var before = new TrackerRegistry(Small, new TestRandom(8));
         Announce(before, Key(1), "a", TimeSpan.Zero, ("t", 60), ("u", 600));

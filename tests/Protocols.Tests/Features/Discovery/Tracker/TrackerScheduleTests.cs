@@ -37,7 +37,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Topics_are_announced_and_renewed_in_batches_of_at_most_256()
+    public void Objects_are_announced_to_a_tracker_and_renewed_in_batches_of_at_most_256()
     {
         string[] topics = [.. Enumerable.Range(0, 300).Select(i => $"{i:000}")];
         Assert.Equal(256, Announce(Carry(topics)).Entries.Count);
@@ -48,7 +48,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Tracker_queries_are_batched_and_their_results_exclude_the_own_key_and_unrequested_topics()
+    public void Tracker_queries_are_batched_and_their_results_exclude_the_own_key_and_unrequested_objects()
     {
         Announce(Carry("a"));
         Assert.Empty(Do(new TrackerScheduleInput.Find("x", ["ws"], _now)));
@@ -70,7 +70,7 @@ public sealed class TrackerScheduleTests
     /// <summary>A node of very many objects starts: each is asked for and announced, and the tracker is not flooded.</summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Forty_thousand_topics_are_all_queried_and_announced_within_the_rate_limit()
+    public void Forty_thousand_objects_are_all_queried_and_announced_at_a_tracker_within_its_rate_limit()
     {
         string[] topics = [.. Enumerable.Range(0, 40_000).Select(i => $"{i:000000}")];
         foreach (string topic in topics) Do(new TrackerScheduleInput.Find(topic, ["ws"], _now));
@@ -104,7 +104,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void An_oversized_query_response_is_cut_to_a_random_sample_of_candidates()
+    public void An_oversized_tracker_response_is_cut_to_a_random_sample_of_peers()
     {
         Do(new TrackerScheduleInput.Find("x", ["ws"], _now));
         NextTimer();
@@ -115,7 +115,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void A_tracker_client_sends_a_leave_for_dropped_topics_and_for_the_rest_at_shutdown()
+    public void A_tracker_client_withdraws_dropped_objects_and_withdraws_the_rest_at_shutdown()
     {
         Announce(Carry("a", "b"));
         Answer(new TrackerResponse.AnnounceAck([180, 180]));
@@ -125,7 +125,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void A_topic_dropped_or_added_during_a_pending_request_is_left_or_announced_afterwards()
+    public void An_object_dropped_or_added_during_a_pending_tracker_request_is_withdrawn_or_announced_afterwards()
     {
         Announce(Carry("a"));
         Assert.Empty(Carry());
@@ -195,7 +195,7 @@ public sealed class TrackerScheduleTests
     }
 
     [Fact]
-    public void Changed_addresses_are_announced_as_soon_as_the_pending_request_ends()
+    public void Changed_addresses_are_announced_to_the_tracker_as_soon_as_the_pending_request_ends()
     {
         Announce(Carry("a", "b"));
         Assert.Empty(Do(new TrackerScheduleInput.Addresses(["ws://me.example:1", "ws://me.example:2"], _now)));   // one request is out
