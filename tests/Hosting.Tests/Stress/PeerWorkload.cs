@@ -35,7 +35,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Of(() => app.CloseCollectionAsync("boards/unused")),
         Of(() => app.Maps("boards", WorkloadJson.Default.Card)["a"].CountAsync()),
         Of(() => app.Map<Card>(BoardName).CountAsync()),
-        Of(() => app.List<Card>("list", isPrivate: true).CountAsync()),
+        Of(() => app.List<Card>("list", isPrivate: true).ToListAsync()),
         Of(() => app.Log<Card>("log", isPrivate: true).CountAsync()),
         Of(() => app.RejectedAsync(BoardName, WorkloadJson.Default.Card)),
         Of(() => app.DismissRejectedAsync(BoardName)),
