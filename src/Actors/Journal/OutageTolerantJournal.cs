@@ -52,6 +52,12 @@ internal sealed class OutageTolerantJournal : IJournal
         return true;
     });
 
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes) => RetryDuringOutage(() =>
+    {
+        _store.PutSettings(changes);
+        return true;
+    });
+
     public Epoch Acquire(ContentHash objectId) => _store.Acquire(objectId);
 
     public void Append(IReadOnlyList<ObjectBatch> batches) => _store.Append(batches);

@@ -109,6 +109,12 @@ public interface IJournal : IDisposable
     /// <summary>Writes a setting durably. A null value removes the setting.</summary>
     void PutSetting(string name, ReadOnlyMemory<byte>? value);
 
+    /// <summary>Writes settings durably and in order, in one commit where the store can. A crash may leave the first of them written.</summary>
+    void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
+    {
+        foreach (var (name, value) in changes) PutSetting(name, value);
+    }
+
     /// <summary>Returns the settings whose names start with a prefix, in ordinal order of their names.</summary>
     IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix);
 }

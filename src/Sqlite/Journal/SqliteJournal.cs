@@ -396,14 +396,21 @@ public sealed class SqliteJournal
     }
 
     /// <inheritdoc/>
-    public void PutSetting(string name, ReadOnlyMemory<byte>? value)
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => PutSettings([new(name, value)]);
+
+    /// <inheritdoc/>
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
     {
+        if (changes.Count == 0) return;
         lock (_writeLock)
         {
             BeginWriting();
             // A call that changes nothing must not fail on a full disk.
-            if (_options.IsDevice && _settings.HasValue(_connections.Writer, name, value)) return;
-            Write(() => _connections.Commit(() => PutSettingRow(name, value)));
+            if (_options.IsDevice && changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
+            Write(() => _connections.Commit(() =>
+            {
+                foreach (var (name, value) in changes) PutSettingRow(name, value);
+            }));
             EndWriting();
         }
     }

@@ -61,6 +61,8 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
 
     public void PutSetting(string name, ReadOnlyMemory<byte>? value) => Use(() => _database.PutSetting(name, value));
 
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes) => Use(() => _database.PutSettings(changes));
+
     public void Scrub() => Erase(((IReplacingJournal)_database).Scrub);
 
     public void EraseOldValues() => Erase(((IRecoveryPhraseStore)_database).EraseOldValues);

@@ -202,8 +202,8 @@ internal abstract record LoginMessage
     /// <summary>The protocol version of a peer that names none.</summary>
     public const int FirstVersion = 1;
 
-    /// <summary>The protocol version of this release. Version 2 has added checks, generations and kept collections, and 3 held writes.</summary>
-    public const int CurrentVersion = 3;
+    /// <summary>The protocol version of this release. docs/protocol/login.md says what each version has added.</summary>
+    public const int CurrentVersion = 4;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;
