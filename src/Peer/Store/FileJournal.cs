@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -184,6 +185,13 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
     {
         lock (_lock) return _pieces.VerifyPieces(_memory.VerifyAll(progress));
+    }
+
+    /// <inheritdoc/>
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        lock (_lock) summary = _memory.TryGetSummary(objectId, out var stored) ? WithPieces(stored) : null;
+        return summary is not null;
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>The durable store of a node or peer. It holds the validated entries of many objects, and small named settings.</summary>
@@ -32,6 +34,13 @@ public interface IJournal : IDisposable
     /// Each commit stores the object's entry count and heads, so reading this property does not scan records. Stored heads that are damaged are recomputed.
     /// </remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
+
+    /// <summary>Reads the summary of one object, without listing the others. Returns false if the object has no usable entries.</summary>
+    bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        summary = Objects.FirstOrDefault(stored => stored.ObjectId == objectId && stored.EntryCount > 0);
+        return summary is not null;
+    }
 
     /// <summary>
     /// Lists the objects in the order of their sequence numbers, starting at <paramref name="number"/>. Objects without usable entries are left out.

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>An in-memory store, for tests and for nodes that need no persistence.</summary>
@@ -29,9 +31,18 @@ namespace Hhs.Actors.Journal;
     {
         get
         {
-            lock (_lock) return [.. _inOrder.Select(o => new ObjectSummary(o.Id, o.Entries.Count, FrontierCodec.Bounded(o.Tips)))];
+            lock (_lock) return [.. _inOrder.Select(SummaryOf)];
         }
     }
+
+    /// <inheritdoc/>
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        lock (_lock) summary = _objects.TryGetValue(objectId, out var o) && o.Entries.Count > 0 ? SummaryOf(o) : null;
+        return summary is not null;
+    }
+
+    private static ObjectSummary SummaryOf(StoredObject o) => new(o.Id, o.Entries.Count, FrontierCodec.Bounded(o.Tips));
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number)

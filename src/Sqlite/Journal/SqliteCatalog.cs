@@ -5,91 +5,136 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The objects of a SQLite store with their counts, heads and sizes: the table <c>object</c> and its copy in memory.</summary>
+/// <summary>The objects of a SQLite store with their counts, heads and sizes: the table <c>object</c> and its cache in memory.</summary>
 /// <remarks>
-/// Any thread may read the copy. Changes need the journal's write lock.
-/// The methods that write rows leave the copy unchanged, so that the caller can <see cref="Put"/> the object after the commit.
+/// Any thread may read. Changes need the journal's write lock.
+/// The methods that write rows leave the cache unchanged, so that the caller can <see cref="Put"/> the object after the commit.
+/// A large store opens with only some of its objects in the cache, and the others are read when they are first used.
 /// </remarks>
 internal sealed class SqliteCatalog(SqliteConnections connections)
 {
     private readonly ConcurrentDictionary<ContentHash, SqliteObject> _objects = [];
+
+    // Keeps a thread that has read a row from caching it after the object was dropped.
+    private readonly Lock _readLock = new();
     private long _lastObjectNumber;
+    private volatile bool _isComplete;
 
     private SqliteSession Writer => connections.Writer;
 
-    /// <summary>A snapshot of all objects, in no particular order.</summary>
-    internal ICollection<SqliteObject> All => _objects.Values;
+    /// <summary>Whether all objects are in the cache.</summary>
+    internal bool IsComplete => _isComplete;
+
+    /// <summary>A snapshot of the cached objects, in no particular order.</summary>
+    internal ICollection<SqliteObject> Cached => _objects.Values;
 
     /// <summary>
-    /// Enumerates all objects without taking the dictionary's locks, so the result is not a snapshot.
+    /// Enumerates the cached objects without taking the dictionary's locks, so the result is not a snapshot.
     /// Use it at start-up, where taking those locks would make .NET set up its diagnostic events for locks.
     /// </summary>
-    internal IEnumerable<KeyValuePair<ContentHash, SqliteObject>> AllWithoutLocking => _objects;
+    internal IEnumerable<KeyValuePair<ContentHash, SqliteObject>> CachedWithoutLocking => _objects;
 
     internal SqliteObject this[ContentHash objectId] => _objects[objectId];
 
-    internal bool TryGet(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o) => _objects.TryGetValue(objectId, out o);
+    internal bool TryGet(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o)
+    {
+        // The flag is read first, because another thread may complete the cache between the two reads.
+        bool isComplete = _isComplete;
+        if (_objects.TryGetValue(objectId, out o)) return true;
+        o = isComplete ? null : ReadIntoCache(objectId);
+        return o is not null;
+    }
 
     /// <summary>Adds or replaces the object in memory, where readers see it.</summary>
     internal void Put(SqliteObject o) => _objects[o.Hash] = o;
 
     /// <summary>Removes the object from memory. Returns false if it is unknown.</summary>
-    internal bool TryRemove(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o) => _objects.TryRemove(objectId, out o);
-
-    /// <summary>Reads all objects into memory, without their sizes.</summary>
-    /// <param name="backlogMax">The most uncompacted entries that an object has in normal operation.</param>
-    /// <returns>The objects whose stored heads are missing or damaged, and the objects that must be compacted at opening.</returns>
-    internal (List<SqliteObject> Untrusted, List<ContentHash> Uncompacted) Load(long backlogMax)
+    internal bool TryRemove(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o)
     {
-        var (untrusted, uncompacted) = (new List<SqliteObject>(), new List<ContentHash>());
-        var rows = Writer["SELECT id, hash, entries, next, frontier, folded FROM object ORDER BY id"];
+        lock (_readLock) return _objects.TryRemove(objectId, out o);
+    }
+
+    /// <summary>Lists the objects that have entries, from a number on.</summary>
+    internal List<NumberedObject> ListFrom(long number)
+    {
+        List<NumberedObject> found = [];
+        using var reader = connections.Rent();
+        var rows = reader.Session["SELECT id, hash FROM object WHERE id >= ? AND entries > 0 ORDER BY id"].Bind(number);
+        while (rows.Step())
+        {
+            if (rows.Blob(1) is { Length: ContentHash.SizeBytes } hash) found.Add(new(rows.Integer(0), ContentHash.FromDigest(hash)));
+        }
+        return found;
+    }
+
+    /// <summary>Reads the newest objects into the cache, and all that need maintenance.</summary>
+    /// <param name="newest">How many object numbers to read, counted from the highest.</param>
+    /// <param name="blockEntries">The number of uncompacted entries that fill a block.</param>
+    /// <param name="backlogMax">The most uncompacted entries that an object has in normal operation.</param>
+    internal Findings Load(long newest, long blockEntries, long backlogMax)
+    {
+        long highest = Writer.QueryNumber("SELECT COALESCE(MAX(id), 0) FROM object");
+        _lastObjectNumber = Math.Max(_lastObjectNumber, highest);
+        if (Writer.IsDeviceStore) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
+
+        var found = new Findings([], [], []);
+        var rows = Writer[$"{Select} WHERE id > ? OR frontier IS NULL OR bytes IS NULL OR folded IS NULL OR next - folded >= ? ORDER BY id"]
+            .Bind(highest - newest).Bind(blockEntries);
         while (rows.Step())
         {
             // Skip an object whose stored id is damaged, because no caller could request it. Its records stay in the file for manual recovery.
-            if (rows.Blob(1) is not { Length: ContentHash.SizeBytes } hash) continue;
-            var id = ContentHash.FromDigest(hash);
-            bool trusted = FrontierCodec.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
-            var o = new SqliteObject(rows.Integer(0), id, rows.Integer(2), rows.Integer(3), frontier) { CompactedBelow = rows.Integer(5) };
+            if (ReadRow(rows, out bool areHeadsIntact) is not { } o) continue;
             Put(o);
-            if (!trusted) untrusted.Add(o);
+            if (!areHeadsIntact) found.Untrusted.Add(o);
             // Compact the object at opening if it was written by a release that had no compaction (column 5 is null), or if an interrupted
             // compaction left a large backlog.
-            if (rows.IsNull(5) || o.Uncompacted > backlogMax) uncompacted.Add(id);
+            if (rows.IsNull(5) || o.Uncompacted > backlogMax) found.Uncompacted.Add(o.Hash);
+            if (rows.IsNull(6)) found.Unmeasured.Add(o.Hash);
         }
-        return (untrusted, uncompacted);
+        if (highest <= newest) _isComplete = true;
+        return found;
     }
 
-    /// <summary>Reads the sizes of the loaded objects. Older releases stored no sizes, so those are measured once and saved.</summary>
-    internal void LoadSizes()
+    /// <summary>Measures and saves the sizes of objects, which older releases did not store.</summary>
+    internal void StoreSizes(List<ContentHash> unmeasured)
     {
-        _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT COALESCE(MAX(id), 0) FROM object"));
-        if (Writer.IsDeviceStore) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
-        var sizes = new Dictionary<long, long?>();
-        var rows = Writer["SELECT id, bytes FROM object"];
-        while (rows.Step()) sizes[rows.Integer(0)] = rows.IsNull(1) ? null : rows.Integer(1);
-        var unmeasured = new List<SqliteObject>();
-        foreach (var (_, o) in _objects)
-        {
-            if (sizes[o.Id] is { } bytes) Put(o with { Bytes = bytes });
-            else unmeasured.Add(o);
-        }
         if (unmeasured.Count == 0) return;
         Writer.InTransaction(() =>
         {
-            foreach (var o in unmeasured)
+            foreach (var id in unmeasured)
             {
-                var measured = o with { Bytes = Measure(o.Id) };
+                var measured = _objects[id] with { Bytes = Measure(_objects[id].Id) };
                 WriteSize(measured);
                 Put(measured);
             }
         });
     }
 
+    // Damaged heads count as unknown here. They are recomputed when all objects are listed or verified.
+    private SqliteObject? ReadIntoCache(ContentHash objectId)
+    {
+        using var locked = _readLock.EnterScope();
+        using var reader = connections.Rent();
+        var row = reader.Session[$"{Select} WHERE hash = ?"].Bind(objectId.ToBytes());
+        var o = row.Step() ? ReadRow(row, out _) : null;
+        row.Reset();
+        return o is null ? null : _objects.GetOrAdd(objectId, o);
+    }
+
+    private static SqliteObject? ReadRow(SqliteStatement row, out bool areHeadsIntact)
+    {
+        areHeadsIntact = false;
+        if (row.Blob(1) is not { Length: ContentHash.SizeBytes } hash) return null;
+        var id = ContentHash.FromDigest(hash);
+        areHeadsIntact = FrontierCodec.TryRead(id, row.Integer(2), row.Blob(4), out var frontier);
+        return new(row.Integer(0), id, row.Integer(2), row.Integer(3), frontier) { CompactedBelow = row.Integer(5), Bytes = row.Integer(6) };
+    }
+
     /// <summary>
     /// Checks, when the store is reopened, that the database behind <paramref name="session"/> still contains every entry that this journal has committed.
     /// </summary>
     /// <remarks>
-    /// Only each object's entry count and heads are checked.
+    /// Only the entry count and heads of each cached object are checked.
     /// An entry is stored only after its predecessors, so a store that has the heads has the whole object.
     /// For an object with too many heads to record, only the count is checked.
     /// </remarks>
@@ -171,4 +216,12 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         }
         return bytes;
     }
+
+    private const string Select = "SELECT id, hash, entries, next, frontier, folded, bytes FROM object";
+
+    /// <summary>The objects that need maintenance.</summary>
+    /// <param name="Untrusted">Their stored heads are missing or damaged.</param>
+    /// <param name="Uncompacted">They must be compacted at opening.</param>
+    /// <param name="Unmeasured">They have no stored size.</param>
+    internal sealed record Findings(List<SqliteObject> Untrusted, List<ContentHash> Uncompacted, List<ContentHash> Unmeasured);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -45,6 +46,7 @@ public sealed class SqliteJournal
     private readonly SqlitePayloadReader _payloads;
     private readonly SqliteDiskSpace _diskSpace;
     private readonly SqliteSettings _settings;
+    private readonly SettingWrites _settingWrites;
     private readonly SqliteReplacer _replacer;
     private readonly DiskReserve? _reserve;
     private readonly DeviceEraser? _eraser;
@@ -60,13 +62,14 @@ public sealed class SqliteJournal
         _payloads = new(connections, _locator, _blockCache, Repair);
         _diskSpace = new(connections, options);
         _settings = new(connections.Writer);
+        _settingWrites = new(_writeLock, CommitSettings);
         _replacer = new(connections, _catalog, _locator, _payloads);
         _reserve = options.KeepsReserve ? new(connections) : null;
         _eraser = connections.Writer.IsDeviceStore ? new(connections, commit => Write(commit)) : null;
 
-        var uncompacted = LoadObjects();
+        var uncompacted = LoadObjects(options.PreloadedObjects);
         if (!connections.IsReadOnly) ReclaimSpace(uncompacted);
-        foreach (var (_, o) in _catalog.AllWithoutLocking) _compactor.Schedule(o);
+        foreach (var (_, o) in _catalog.CachedWithoutLocking) _compactor.Schedule(o);
         Opening = new(SqliteSchema.Version, migratedFrom, _repair.LoadQuarantine()) { LogSetAside = logSetAside };
         connections.MarkOpened();
     }
@@ -103,12 +106,28 @@ public sealed class SqliteJournal
     // The following members list, measure and delete objects.
 
     /// <inheritdoc/>
-    public IReadOnlyList<ObjectSummary> Objects =>
-        [.. _catalog.All.OrderBy(o => o.Id).Select(o => new ObjectSummary(o.Hash, o.Entries, o.Frontier))];
+    public IReadOnlyList<ObjectSummary> Objects => [.. AllObjects().OrderBy(o => o.Id).Select(SummaryOf)];
 
     /// <inheritdoc/>
-    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) =>
-        [.. _catalog.All.Where(o => o.Id >= number && o.Entries > 0).OrderBy(o => o.Id).Select(o => new NumberedObject(o.Id, o.Hash))];
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        summary = _catalog.TryGet(objectId, out var o) && o.Entries > 0 ? SummaryOf(o) : null;
+        return summary is not null;
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => _catalog.ListFrom(number);
+
+    private static ObjectSummary SummaryOf(SqliteObject o) => new(o.Hash, o.Entries, o.Frontier);
+
+    private ICollection<SqliteObject> AllObjects()
+    {
+        if (_catalog.IsComplete) return _catalog.Cached;
+        using var locked = _writeLock.EnterScope();
+        BeginWriting();
+        if (!_catalog.IsComplete) LoadObjects(AllNumbers);
+        return _catalog.Cached;
+    }
 
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId) => _catalog.TryGet(objectId, out var o) ? o.Bytes : 0;
@@ -295,7 +314,7 @@ public sealed class SqliteJournal
     {
         long entries = 0, bytes = 0, seen = 0;
         var quarantined = new List<QuarantinedRecord>();
-        foreach (var o in _catalog.All.OrderBy(o => o.Id))
+        foreach (var o in AllObjects().OrderBy(o => o.Id))
         {
             var damaged = new Dictionary<long, string>();
             bool needsRepair;
@@ -318,7 +337,7 @@ public sealed class SqliteJournal
             quarantined.AddRange(Repair(o, damaged));
         }
         if (_settings.HasChecksums) quarantined.AddRange(ReadSettings("").Quarantined);
-        foreach (var o in _catalog.All) entries += o.Entries;
+        foreach (var o in _catalog.Cached) entries += o.Entries;
         progress?.Report(seen);
         return new(entries, bytes, quarantined);
     }
@@ -401,18 +420,19 @@ public sealed class SqliteJournal
     /// <inheritdoc/>
     public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
     {
-        if (changes.Count == 0) return;
-        lock (_writeLock)
+        if (changes.Count > 0) _settingWrites.Write(changes);
+    }
+
+    private void CommitSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
+    {
+        BeginWriting();
+        // A call that changes nothing must not fail on a full disk.
+        if (_options.IsDevice && changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
+        Write(() => _connections.Commit(() =>
         {
-            BeginWriting();
-            // A call that changes nothing must not fail on a full disk.
-            if (_options.IsDevice && changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
-            Write(() => _connections.Commit(() =>
-            {
-                foreach (var (name, value) in changes) PutSettingRow(name, value);
-            }));
-            EndWriting();
-        }
+            foreach (var (name, value) in changes) PutSettingRow(name, value);
+        }));
+        EndWriting();
     }
 
     IKeyFile? IRecoveryPhraseStore.RecoveryKey
@@ -490,12 +510,12 @@ public sealed class SqliteJournal
     }
 
     // Loads the catalog, and returns the objects that have too many uncompacted rows.
-    private List<ContentHash> LoadObjects()
+    private List<ContentHash> LoadObjects(long newest)
     {
-        var (untrusted, uncompacted) = _catalog.Load(_compactor.BacklogMax);
-        _repair.RecomputeHeads(untrusted);
-        _catalog.LoadSizes();
-        return uncompacted;
+        var found = _catalog.Load(newest, _options.BlockEntries, _compactor.BacklogMax);
+        _repair.RecomputeHeads(found.Untrusted);
+        _catalog.StoreSizes(found.Unmeasured);
+        return found.Uncompacted;
     }
 
     // Compacts old rows and shrinks the file. If the disk is too full for that, the store opens as it is.
@@ -557,8 +577,8 @@ public sealed class SqliteJournal
         _connections.Reopen(_catalog.IsContainedIn, _options.BytesMax);
         _locator.Reset();
         _blockCache.Clear();
-        LoadObjects();
-        foreach (var o in _catalog.All) _compactor.Schedule(o);
+        LoadObjects(AllNumbers);
+        foreach (var o in _catalog.Cached) _compactor.Schedule(o);
         _connections.MarkOpened();
     }
 
@@ -588,6 +608,7 @@ public sealed class SqliteJournal
         _repair.RemoveSettingFromQuarantine(name);
     }
 
+    private const long AllNumbers = long.MaxValue;
     private const int ReadAttemptsMax = 3;
     private const string ProbeSetting = "journal/trial";
 }

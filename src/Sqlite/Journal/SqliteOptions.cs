@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 internal sealed record SqliteOptions
 {
     /// <summary>The options for an app's store. Its blocks are large, so that many versions of a long text are compressed together.</summary>
-    internal static SqliteOptions Device { get; } = new() { IsDevice = true, BlockBytes = 1 << 20 };
+    internal static SqliteOptions Device { get; } = new() { IsDevice = true, BlockBytes = 1 << 20, PreloadedObjects = long.MaxValue };
 
     /// <summary>Whether an app uses the store. A new store then gets the tables for devices, and the journal compacts as it appends.</summary>
     internal bool IsDevice { get; private init; }
@@ -17,6 +17,9 @@ internal sealed record SqliteOptions
 
     /// <summary>The size limit of the file in bytes, or null for no limit.</summary>
     internal long? BytesMax { get; init; }
+
+    /// <summary>How many of the newest objects are read at opening. The others are read when they are first used.</summary>
+    internal long PreloadedObjects { get; init; } = 4096;
 
     /// <summary>The number of entries in a full block.</summary>
     internal int BlockEntries { get; init; } = 256;

@@ -31,6 +31,27 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
+    public void The_summary_of_one_object_equals_its_row_in_the_list_until_it_is_dropped()
+    {
+        Assert.False(Journal.TryGetSummary(ObjectId(1), out _));
+        Journal.Append(ObjectId(1), [.. Chain(3)]);
+        Assert.True(Journal.TryGetSummary(ObjectId(1), out var summary));
+        Assert.Equal(Assert.Single(Journal.Objects), summary);
+        Journal.Drop(ObjectId(1));
+        Assert.False(Journal.TryGetSummary(ObjectId(1), out _));
+    }
+
+    [Fact]
+    public void A_batch_of_settings_is_written_in_order()
+    {
+        Journal.PutSetting("name/gone", "0"u8.ToArray());
+        Journal.PutSettings([new("name/a", "1"u8.ToArray()), new("name/gone", null), new("name/a", "2"u8.ToArray())]);
+        var (name, value) = Assert.Single(Journal.Settings("name/"));
+        Assert.Equal("name/a", name);
+        Assert.Equal("2"u8.ToArray(), value.ToArray());
+    }
+
+    [Fact]
     public void A_new_store_is_empty()
     {
         Assert.Empty(Journal.Objects);

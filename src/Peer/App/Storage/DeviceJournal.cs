@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
@@ -67,7 +68,9 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
 
     public void EraseOldValues() => Erase(((IRecoveryPhraseStore)_database).EraseOldValues);
 
-    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => _database.ObjectsFrom(number);
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => Use(() => _database.ObjectsFrom(number));
+
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary) => _database.TryGetSummary(objectId, out summary);
 
     public long BytesOf(ContentHash objectId) => _database.BytesOf(objectId);
 
