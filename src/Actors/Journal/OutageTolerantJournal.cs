@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Model.Hashing;
 
@@ -11,7 +12,7 @@ namespace Hhs.Actors.Journal;
 /// It is for actors, such as the relay, that call the store in the middle of updating their own state. An exception would leave that update half done.
 /// Calls that change or scan an object's log are not retried, because they cannot simply be repeated.
 /// </remarks>
-internal sealed class OutageTolerantJournal : IJournal
+internal sealed class OutageTolerantJournal : IBatchJournal
 {
     private readonly IServerStore _store;
 
@@ -33,6 +34,14 @@ internal sealed class OutageTolerantJournal : IJournal
     public long BytesOf(ContentHash objectId) => RetryDuringOutage(() => _store.BytesOf(objectId));
 
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => RetryDuringOutage(() => _store.Settings(prefix));
+
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary) =>
+        GetSummaries([objectId]).TryGetValue(objectId, out summary);
+
+    public Dictionary<ContentHash, ObjectSummary> GetSummaries(IReadOnlyCollection<ContentHash> objectIds) =>
+        RetryDuringOutage(() => _store.GetSummaries(objectIds));
+
+    public Dictionary<string, ReadOnlyMemory<byte>> GetSettings(IReadOnlyCollection<string> names) => RetryDuringOutage(() => _store.GetSettings(names));
 
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
@@ -180,6 +181,14 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     }
 
     /// <inheritdoc/>
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        var head = HeadOf(objectId);
+        summary = head.Entries > 0 ? new(objectId, head.Entries, head.Frontier) : null;
+        return summary is not null;
+    }
+
+    /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry) => CurrentState(objectId).TryFind(entry, out _, out _);
 
     /// <inheritdoc/>
@@ -266,6 +275,9 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     /// <inheritdoc/>
     public void PutSetting(string name, ReadOnlyMemory<byte>? value) => _tableSettings.Put(name, value);
+
+    /// <inheritdoc/>
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes) => _tableSettings.Put(changes);
 
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _tableSettings.List(prefix);

@@ -15,6 +15,13 @@ internal sealed class TableSettings(SharedTable table, StreamCommitter committer
     /// <summary>Stores a setting. A null value removes the setting.</summary>
     internal void Put(string name, ReadOnlyMemory<byte>? value) => committer.Put(SettingPrefix + name, value?.ToArray());
 
+    /// <summary>Stores and removes settings in one commit.</summary>
+    internal void Put(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
+    {
+        SharedTable.Change[] rows = [.. changes.Select(change => new SharedTable.Change(SettingPrefix + change.Key, change.Value?.ToArray()))];
+        if (rows.Length > 0) committer.Put(rows);
+    }
+
     /// <summary>Returns the current settings whose names start with a prefix.</summary>
     internal IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> List(string prefix)
     {

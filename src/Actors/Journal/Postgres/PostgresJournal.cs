@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -18,7 +19,8 @@ namespace Hhs.Actors.Journal.Postgres;
 /// The other errors are those of <see cref="IJournal"/>.</para>
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
+[EditorBrowsable(Never)] public sealed class PostgresJournal
+    : IJournal, IServerStore, IBatchJournal, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
 {
     private readonly PostgresConnections _connections;
     private readonly Lock _writeLock = new();
@@ -141,15 +143,14 @@ namespace Hhs.Actors.Journal.Postgres;
     // The following members read objects and their entries.
 
     /// <inheritdoc/>
-    public IReadOnlyList<ObjectSummary> Objects
-    {
-        get
-        {
-            var objects = ReadObjects();
-            foreach (var (number, summary, isTrusted) in objects) if (!isTrusted) Repair(summary.ObjectId, number, NoKnownDamage);
-            return [.. (objects.All(o => o.IsTrusted) ? objects : ReadObjects()).Select(o => o.Summary)];
-        }
-    }
+    public IReadOnlyList<ObjectSummary> Objects => ReadSummaries(only: null);
+
+    /// <inheritdoc/>
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary) =>
+        this.GetSummaries([objectId]).TryGetValue(objectId, out summary);
+
+    Dictionary<ContentHash, ObjectSummary> IBatchJournal.GetSummaries(IReadOnlyCollection<ContentHash> objectIds) =>
+        objectIds.Count == 0 ? [] : ReadSummaries(objectIds).Where(summary => summary.EntryCount > 0).ToDictionary(summary => summary.ObjectId);
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => Read(connection =>
@@ -235,7 +236,7 @@ namespace Hhs.Actors.Journal.Postgres;
             }
             if (needsRepair) quarantined.AddRange(Repair(o.ObjectId, number, damaged));
         }
-        foreach (var o in ReadObjects()) entries += o.Summary.EntryCount;
+        foreach (var o in ReadObjects(only: null)) entries += o.Summary.EntryCount;
         progress?.Report(seen);
         return new(entries, bytes, quarantined);
     }
@@ -269,34 +270,30 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
     {
-        byte[]? bytes = Read(connection => (byte[]?)connection.Scalar("SELECT value FROM setting WHERE name = $1", name));
+        byte[]? bytes = Read(connection => SettingRows.Get(connection, name));
         value = bytes;
         return bytes is not null;
     }
 
-    /// <inheritdoc/>
-    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => Read(connection => value is { } bytes
-        ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = $2", name, bytes.ToArray())
-        : connection.Execute("DELETE FROM setting WHERE name = $1", name));
+    Dictionary<string, ReadOnlyMemory<byte>> IBatchJournal.GetSettings(IReadOnlyCollection<string> names) =>
+        names.Count == 0 ? [] : Read(connection => SettingRows.Get(connection, names.ToArray()));
 
     /// <inheritdoc/>
-    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => Read(connection =>
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => PutSettings([new(name, value)]);
+
+    /// <inheritdoc/>
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
     {
-        var settings = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
-        // A prepared statement cannot derive an upper bound from starts_with, and would read the index to its end.
-        using var command = prefix is [.. var start, < '~' and var last]
-            ? connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND name < $2", prefix, start + (char)(last + 1))
-            : connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND starts_with(name, $1)", prefix);
-        using var rows = command.ExecuteReader();
-        while (rows.Read()) settings[rows.GetString(0)] = rows.GetFieldValue<byte[]>(1);
-        return settings.ToArray();
-    });
+        if (changes.Count > 0) Read(connection => SettingRows.Put(connection, changes));
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => Read(connection => SettingRows.List(connection, prefix));
 
     IKeyFile? IRecoveryPhraseStore.RecoveryKey { get; set; }
 
-    bool IRecoveryPhraseStore.TryReplaceSetting(string name, byte[]? before, byte[] value) => Read(connection => before is null
-        ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
-        : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
+    bool IRecoveryPhraseStore.TryReplaceSetting(string name, byte[]? before, byte[] value) =>
+        Read(connection => SettingRows.TryReplace(connection, name, before, value));
 
     // Rewrites the settings table to erase old copies of the recovery phrase.
     // The server's write-ahead log still contains them until the server reuses its log files.
@@ -465,10 +462,20 @@ namespace Hhs.Actors.Journal.Postgres;
 
     // The following helpers read from the database.
 
-    private List<(long Number, ObjectSummary Summary, bool IsTrusted)> ReadObjects() => Read(connection =>
+    private ObjectSummary[] ReadSummaries(IReadOnlyCollection<ContentHash>? only)
+    {
+        var objects = ReadObjects(only);
+        foreach (var (number, summary, isTrusted) in objects) if (!isTrusted) Repair(summary.ObjectId, number, NoKnownDamage);
+        return [.. (objects.All(o => o.IsTrusted) ? objects : ReadObjects(only)).Select(o => o.Summary)];
+    }
+
+    private List<(long Number, ObjectSummary Summary, bool IsTrusted)> ReadObjects(IReadOnlyCollection<ContentHash>? only) => Read(connection =>
     {
         var objects = new List<(long, ObjectSummary, bool)>();
-        using var command = connection.Command("SELECT id, hash, entries, next, frontier FROM object WHERE next > 0 ORDER BY id");
+        const string Sql = "SELECT id, hash, entries, next, frontier FROM object WHERE next > 0";
+        using var command = only is null
+            ? connection.Command($"{Sql} ORDER BY id")
+            : connection.Command($"{Sql} AND hash = ANY ($1)", [only.Select(id => id.ToBytes()).ToArray()]);
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {

@@ -1,0 +1,39 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>A journal for which each call is a round trip to a server, and that therefore answers many reads in one call.</summary>
+internal interface IBatchJournal : IJournal
+{
+    /// <summary>Reads settings by their names. Those that do not exist are left out.</summary>
+    Dictionary<string, ReadOnlyMemory<byte>> GetSettings(IReadOnlyCollection<string> names);
+
+    /// <summary>Reads the summaries of objects. Objects without entries are left out.</summary>
+    Dictionary<ContentHash, ObjectSummary> GetSummaries(IReadOnlyCollection<ContentHash> objectIds);
+}
+
+/// <summary>Extension methods that offer the members of <see cref="IBatchJournal"/> on every journal.</summary>
+internal static class BatchJournal
+{
+    /// <inheritdoc cref="IBatchJournal.GetSettings"/>
+    public static Dictionary<string, ReadOnlyMemory<byte>> GetSettings(this IJournal journal, IReadOnlyCollection<string> names)
+    {
+        if (journal is IBatchJournal batches) return batches.GetSettings(names);
+        var found = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
+        foreach (string name in names)
+        {
+            if (journal.TryGetSetting(name, out var value)) found[name] = value;
+        }
+        return found;
+    }
+
+    /// <inheritdoc cref="IBatchJournal.GetSummaries"/>
+    public static Dictionary<ContentHash, ObjectSummary> GetSummaries(this IJournal journal, IReadOnlyCollection<ContentHash> objectIds)
+    {
+        if (journal is IBatchJournal batches) return batches.GetSummaries(objectIds);
+        var found = new Dictionary<ContentHash, ObjectSummary>();
+        foreach (var id in objectIds)
+        {
+            if (journal.TryGetSummary(id, out var summary)) found[id] = summary;
+        }
+        return found;
+    }
+}
