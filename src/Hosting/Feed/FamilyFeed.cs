@@ -51,6 +51,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         try
         {
             if (queue.UntilScan == TimeSpan.Zero) queue.Scan(node.Journal);
+            queue.FindNewCollections(node.Journal);
             name = queue.Dequeue();
             if (name is null) return null;
             var (batch, hasMore) = await ReadBatchAsync(node, name, queue.CursorOf(name), end).ConfigureAwait(false);

@@ -151,6 +151,20 @@ public sealed class FeedCursorTests : IDisposable
         Assert.False(await untilStop);
     }
 
+    [Fact]
+    public async Task A_new_collection_is_queued_for_the_feed_without_a_scan()
+    {
+        await using var server = await StartAsync(_folder);
+        var queue = new FeedQueue("boards", _copy.Cursors);
+        queue.Scan(server.Node.Journal);
+        await server.Boards["new"].AddAsync(Last);
+
+        queue.Add([.. server.Node.Journal.Objects.Select(stored => stored.ObjectId)], mayHaveMissed: false);
+        queue.FindNewCollections(server.Node.Journal);
+        Assert.Equal("boards/new", queue.Dequeue());
+        Assert.True(queue.IsEmpty);
+    }
+
     private async Task RestartAsync(int collections)
     {
         await using (var first = await StartAsync(_folder))
