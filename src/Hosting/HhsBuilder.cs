@@ -123,7 +123,7 @@ public sealed class HhsBuilder
     /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
         ItemsNamed(family, "map", isFamily: true, type),
-        (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers a family of lists, which is any number of lists whose names share a prefix. It is injected as <see cref="IReplicatedLists{T}"/>.
@@ -131,7 +131,7 @@ public sealed class HhsBuilder
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
         ItemsNamed(family, "list", isFamily: true, type),
-        (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers a family of logs, which is any number of logs whose names share a prefix. It is injected as <see cref="IReplicatedLogs{T}"/>.
@@ -139,7 +139,7 @@ public sealed class HhsBuilder
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
         ItemsNamed(family, "log", isFamily: true, type),
-        (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, ItemSerializer<T>.ForWeb(type))));
 
     /// <summary>
     /// Registers any number of shared texts whose names start with the prefix <paramref name="family"/>.

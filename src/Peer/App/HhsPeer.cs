@@ -358,7 +358,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         new(name, ServerCollections.Find(name, "log", isPrivate) ?? Objects, CreateSerializer(type, isPrivate), isPrivate);
 
     private ItemSerializer<T> CreateSerializer<T>(JsonTypeInfo<T>? type, bool isPrivate) where T : notnull =>
-        new(Server is not null && !isPrivate ? ItemOptions.ForWeb(type) : type);
+        Server is not null && !isPrivate ? ItemSerializer<T>.ForWeb(type) : new(type);
 
     private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
@@ -19,6 +20,7 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal sealed class ItemSerializer<T> where T : notnull
 {
+    private static readonly ConditionalWeakTable<object, ItemSerializer<T>> WebSerializers = [];
     private readonly JsonTypeInfo<T> _type;
     private readonly VersionProperty? _version;
     private readonly ConcurrentDictionary<string, QueryProperty?> _queryProperties = new(StringComparer.Ordinal);
@@ -46,6 +48,10 @@ internal sealed class ItemSerializer<T> where T : notnull
                 _notStored.Add(property.Name);
         }
     }
+
+    /// <summary>Returns the serializer with camelCase names. All collections of a type share it, because building one takes milliseconds.</summary>
+    public static ItemSerializer<T> ForWeb(JsonTypeInfo<T>? known) =>
+        WebSerializers.GetValue((object?)known ?? typeof(T), _ => new(ItemOptions.ForWeb(known)));
 
     // The following members describe the type and its properties.
 

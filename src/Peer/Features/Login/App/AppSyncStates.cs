@@ -35,7 +35,7 @@ internal sealed class AppSyncStates(HhsPeer app)
         var peer = await app.Lifetime.OpenForUserAsync(cancel);
         var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
         var writes = await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
-        var serializer = new ItemSerializer<T>(ItemOptions.ForWeb(type));
+        var serializer = ItemSerializer<T>.ForWeb(type);
         return [.. writes.Select(write => write.Read(serializer))];
     }
 

@@ -21,7 +21,7 @@ public sealed class KeptMaps<T> where T : notnull
     private readonly string _family;
     private readonly ItemSerializer<T> _serializer;
 
-    internal KeptMaps(HhsPeer app, string family, JsonTypeInfo<T> type) => (_app, _family, _serializer) = (app, family, new(ItemOptions.ForWeb(type)));
+    internal KeptMaps(HhsPeer app, string family, JsonTypeInfo<T> type) => (_app, _family, _serializer) = (app, family, ItemSerializer<T>.ForWeb(type));
 
     /// <summary>Returns the map <c>FAMILY/KEY</c>, as <c>HhsPeer.Map</c> does.</summary>
     /// <remarks>Reuse the returned instance, because calls keep their order only within one instance.</remarks>
