@@ -1,6 +1,7 @@
 using Hhs.Bench;
 using Hhs.Bench.BlindRelay;
 using Hhs.Bench.Cluster;
+using Hhs.Bench.Company;
 using Hhs.Bench.Devices;
 using Hhs.Bench.Fuzz;
 using Hhs.Bench.Load;
@@ -36,6 +37,17 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => FindScenario.RunAsync(output, a.Int("ITEMS"))),
         new("collections COUNT=200 ROUNDS=3 RUNTIME...", "A page opens many collections of a server.",
             a => CollectionsScenario.RunAsync(output, a.Int("COUNT"), a.Int("ROUNDS"), a.Rest)),
+    ],
+    ["A company's server (bench/README.md has the options)"] =
+    [
+        new("rush DEVICES=100 COLLECTIONS=22 IDLE-SECONDS=0 OPTION...", "All devices connect at once, beside Hocuspocus.", a => Company(a,
+            options => RushScenario.RunAsync(output, a.Int("DEVICES"), a.Int("COLLECTIONS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options))),
+        new("writes DEVICES=50 OWN=100 SHARED=20 OPTION...", "Each device makes so many checked writes, beside Hocuspocus.",
+            a => Company(a, options => SustainedWritesScenario.RunAsync(output, a.Int("DEVICES"), a.Int("OWN"), a.Int("SHARED"), options))),
+        new("backlog WRITES=1000 OPTION...", "Offline writes, of which the check refuses some.",
+            a => Company(a, options => BacklogScenario.RunAsync(output, a.Int("WRITES"), options))),
+        new("many COLLECTIONS=100000 STARTS=3 OPTION...", "Creating collections, and the server's start and feed with them.",
+            a => Company(a, options => ManyCollectionsScenario.RunAsync(output, a.Int("COLLECTIONS"), a.Int("STARTS"), options))),
     ],
     ["A server with a login"] =
     [
@@ -166,6 +178,8 @@ Scenario[] helpers =
 ];
 
 return await new ScenarioRunner(scenarios, helpers).RunAsync(args);
+
+Task<int> Company(Arguments arguments, Func<CompanyOptions, Task> scenario) => CompanyOptions.RunAsync(output, arguments.Rest, scenario);
 
 async Task MeasureBlindRelayAsync(int seconds)
 {

@@ -11,6 +11,16 @@ namespace Hhs.Bench.Runner;
 /// <summary>Prints the conditions of a measurement: the commit, the hardware, the runtime's settings and the machine's load.</summary>
 internal static class Conditions
 {
+    /// <summary>The names of the environment variables that change how the runtime compiles, collects garbage or runs threads.</summary>
+    public static IEnumerable<string> RuntimeVariables => Environment.GetEnvironmentVariables().Keys.Cast<string>()
+        .Where(name => VariablePrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));
+
+    public static bool IsReadyToRun(string assemblyPath)
+    {
+        using var reader = new PEReader(File.OpenRead(assemblyPath));
+        return reader.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
+    }
+
     public static void PrintSetup(TextWriter output)
     {
         var program = typeof(Conditions).Assembly;
@@ -20,7 +30,7 @@ internal static class Conditions
         output.WriteLine($"hardware: {ProcessorName()}, {Environment.ProcessorCount} logical processors, {gibibytes:0} GiB");
         output.WriteLine($"disk:     a flush in {Path.GetTempPath()} takes {FlushMilliseconds():0.00} ms");
         output.WriteLine($"system:   {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}");
-        output.WriteLine($"build:    {configuration}, {(IsReadyToRun(program) ? "ReadyToRun" : "not compiled ahead")}");
+        output.WriteLine($"build:    {configuration}, {(IsReadyToRun(program.Location) ? "ReadyToRun" : "not compiled ahead")}");
         output.WriteLine($"settings: {(GCSettings.IsServerGC ? "server" : "workstation")} GC, {string.Join(", ", RuntimeSettings())}");
     }
 
@@ -85,19 +95,8 @@ internal static class Conditions
         return times.Median;
     }
 
-    private static bool IsReadyToRun(Assembly assembly)
-    {
-        using var reader = new PEReader(File.OpenRead(assembly.Location));
-        return reader.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
-    }
-
-    private static IEnumerable<string> RuntimeSettings()
-    {
-        var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>()
-            .Where(name => VariablePrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));
-        return Switches.Select(name => $"{name.Split('.')[^1]}={AppContext.GetData(name)}")
-            .Concat(variables.Order().Select(name => $"{name}={Environment.GetEnvironmentVariable(name)}"));
-    }
+    private static IEnumerable<string> RuntimeSettings() => Switches.Select(name => $"{name.Split('.')[^1]}={AppContext.GetData(name)}")
+        .Concat(RuntimeVariables.Order().Select(name => $"{name}={Environment.GetEnvironmentVariable(name)}"));
 
     private const int BusyPercent = 20;
     private static readonly TimeSpan LoadSample = TimeSpan.FromMilliseconds(200);

@@ -3,10 +3,22 @@ namespace Hhs.Bench.Runner;
 /// <summary>Scenarios that one command runs in a row, each with its sizes and a timeout.</summary>
 internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
 {
+    private static readonly Step[] CompanySteps =
+    [
+        new("rush 100 22 0"),
+        new("rush 1000 3 0", TimeoutMinutes: 5),
+        new("rush 1000 22 60 --alone", TimeoutMinutes: 15),
+        new("writes", TimeoutMinutes: 5),
+        new("backlog", TimeoutMinutes: 5),
+        new("many", TimeoutMinutes: 15),
+    ];
+
     public static readonly Suite[] All =
     [
+        new("company", "The figures of a company's server on SQLite.", CompanySteps),
         new("figures", "Every figure of docs/performance.md, or those of some scenarios.",
         [
+            .. CompanySteps,
             new("device", TimeoutMinutes: 5),
             new("tab 10000 20"),
             new("tab-writes"),
@@ -34,6 +46,10 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("maps 100", TimeoutMinutes: 10),
             new("login 2 1 0.05", TimeoutMinutes: 10),
             new("login-names 2 3", TimeoutMinutes: 10),
+            new("rush 2 3 0 --alone", TimeoutMinutes: 10),
+            new("writes 2 2 2 --alone", TimeoutMinutes: 10),
+            new("backlog 10 --no-tenth", TimeoutMinutes: 10),
+            new("many 5 1", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),
     ];

@@ -42,6 +42,7 @@ internal sealed class Supervisor : IDisposable
             child.Kill(entireProcessTree: true);
             await child.WaitForExitAsync();
             await DeleteAsync(folder);
+            if (RamDisk.CounterpartOf(folder) is { Exists: true } inMemory) await DeleteAsync(inMemory);
         }
     }
 

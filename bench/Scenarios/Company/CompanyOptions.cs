@@ -1,0 +1,58 @@
+using Hhs.Bench.Peers;
+using Hhs.Node.Demo.Clusters;
+
+namespace Hhs.Bench.Company;
+
+/// <summary>The options that follow a scenario's sizes. bench/README.md describes them.</summary>
+internal sealed class CompanyOptions(string[] words)
+{
+    /// <summary>The number of instances of the server.</summary>
+    public int Instances => words.Contains(Cluster) ? 3 : 1;
+
+    public bool UsesPostgres => words.Contains(Postgres) || words.Contains(Cluster);
+
+    /// <summary>Settings for the server, such as <c>--Hhs:mesh:sessions-max=5000</c>.</summary>
+    public IEnumerable<string> ServerSettings => words.Where(IsSetting);
+
+    /// <summary>Checks the options, prints the conditions and the table's head, and runs a scenario. Returns the exit code.</summary>
+    public static async Task<int> RunAsync(TextWriter output, string[] words, Func<CompanyOptions, Task> scenario)
+    {
+        var options = new CompanyOptions(words);
+        if (options.Error is { } error)
+        {
+            await Console.Error.WriteLineAsync(error);
+            return 2;
+        }
+        output.WriteLine($"server: {ServerInstance.Description}, {options.Instances} on {(options.UsesPostgres ? "PostgreSQL" : "SQLite")}");
+        Comparison.PrintTo(output, []);
+        await scenario(options);
+        return 0;
+    }
+
+    /// <summary>Returns a tenth of a size, and then the size.</summary>
+    public int[] Sizes(int size) => words.Contains(NoTenth) || size < 10 ? [size] : [size / 10, size];
+
+    /// <summary>Installs Hocuspocus if it is wanted. Returns false if this library is measured alone.</summary>
+    public async Task<bool> InstallHocuspocusAsync()
+    {
+        if (words.Contains(Alone)) return false;
+        string? failure = await Library.InstallAsync(Console.Error);
+        if (failure is not null) await Console.Error.WriteLineAsync($"Hocuspocus is left out: {failure}");
+        return failure is null;
+    }
+
+    private string? Error
+    {
+        get
+        {
+            string? unknown = words.Except(Switches).FirstOrDefault(word => !IsSetting(word));
+            if (unknown is not null) return $"unknown option '{unknown}': use {string.Join(", ", Switches)}, or --SETTING=VALUE";
+            return UsesPostgres ? PostgresServer.Missing : null;
+        }
+    }
+
+    private static bool IsSetting(string word) => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal);
+
+    private const string Alone = "--alone", NoTenth = "--no-tenth", Postgres = "--postgres", Cluster = "--cluster";
+    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster];
+}
