@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal;
@@ -66,6 +67,7 @@ namespace Hhs.Actors.Journal;
         Receive<JournalProtocol.Drain>(drain =>
         {
             while (_failed is null && _pending.Count > 0) CommitNext();
+            (_journal as IServerStore)?.Release(drain.ObjectId);
             Sender.Tell(new JournalProtocol.Drained(drain.ObjectId));
         });
         Receive<JournalProtocol.WatchSizes>(_ => _watcher = Sender);

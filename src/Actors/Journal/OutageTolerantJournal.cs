@@ -12,7 +12,7 @@ namespace Hhs.Actors.Journal;
 /// It is for actors, such as the relay, that call the store in the middle of updating their own state. An exception would leave that update half done.
 /// Calls that change or scan an object's log are not retried, because they cannot simply be repeated.
 /// </remarks>
-internal sealed class OutageTolerantJournal : IBatchJournal
+internal sealed class OutageTolerantJournal : IJournal
 {
     private readonly IServerStore _store;
 
@@ -35,13 +35,11 @@ internal sealed class OutageTolerantJournal : IBatchJournal
 
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => RetryDuringOutage(() => _store.Settings(prefix));
 
-    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary) =>
-        GetSummaries([objectId]).TryGetValue(objectId, out summary);
-
-    public Dictionary<ContentHash, ObjectSummary> GetSummaries(IReadOnlyCollection<ContentHash> objectIds) =>
-        RetryDuringOutage(() => _store.GetSummaries(objectIds));
-
-    public Dictionary<string, ReadOnlyMemory<byte>> GetSettings(IReadOnlyCollection<string> names) => RetryDuringOutage(() => _store.GetSettings(names));
+    public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
+    {
+        summary = RetryDuringOutage(() => _store.TryGetSummary(objectId, out var read) ? read : null);
+        return summary is not null;
+    }
 
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
@@ -34,7 +35,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private bool _hasJoinedTopic, _isFault;
     private Reject? _closeReason;
 
-    public static Props Props(SessionSetup setup) => Akka.Actor.Props.Create(() => new PeerSessionActor(setup));
+    public static Props Props(SessionSetup setup) => Akka.Actor.Props.Create(() => new PeerSessionActor(setup)).OnStoreThreads(setup.Journal);
 
     public PeerSessionActor(SessionSetup setup)
     {

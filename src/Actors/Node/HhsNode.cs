@@ -84,6 +84,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     private HhsNode(NodeClient link, NodeProtocol.Ready ready, HhsSettings settings, Device? borrowed = null)
     {
         (_client, _ready, _settings, _borrowed) = (link, ready, settings, borrowed is not null);
+        Scheduler = new(link.System, ready.Journal);
         Device = borrowed ?? NewDevice();
         link.Facade ??= this;
     }
@@ -233,6 +234,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     /// <summary>The node's store. Use it only to read, and to store settings.</summary>
     public IJournal Journal => _ready.Journal;
+
+    /// <summary>Runs work that calls the store.</summary>
+    internal StoreScheduler Scheduler { get; }
 
     /// <summary>The actor system that the node runs in.</summary>
     public ActorSystem System => _client.System;
@@ -772,8 +776,13 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     private void QueueAttachmentWork(Action work)
     {
-        lock (_attachmentWorkLock) _lastAttachmentWork = _lastAttachmentWork.ContinueWith(_ =>
-            work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        lock (_attachmentWorkLock) _lastAttachmentWork = RunAfterAsync(_lastAttachmentWork);
+
+        async Task RunAfterAsync(Task earlier)
+        {
+            await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Scheduler.CallAsync(work).ConfigureAwait(false);
+        }
     }
 
     // The following members handle partial copies and signed snapshots of objects. Source: docs/peer-to-peer/partial-sync.md.
@@ -863,8 +872,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     void IDeviceHost.ThrowIfStopped() => ThrowIfStopped();
 
-    // Runs the work on a pool thread, because a call to the store can block.
-    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Task.Run(work, cancel);
+    Task<T> IPersonHost.EnterStoreAsync<T>(Func<Task<T>> work) => Scheduler.EnterAsync(work);
+
+    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Scheduler.CallAsync(work, cancel);
 
     async Task<ObjectHandle> IDeviceHost.CreateAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)

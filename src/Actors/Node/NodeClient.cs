@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka;
 using Akka.Actor;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
@@ -132,7 +133,8 @@ internal sealed class NodeClient : IObjectHost
             // Attach the deadline to the request, so that the object can skip it once the caller has given up.
             // Otherwise a slow node would work through expired requests and their retries, and never catch up.
             object request = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, timeout) } : message;
-            return Expect<T>(message, await AskWithRetryAsync(request, timeout, linked?.Token ?? _stopped.Token).ConfigureAwait(false));
+            var answer = StoreScheduler.ResumeAsync(AskWithRetryAsync(request, timeout, linked?.Token ?? _stopped.Token));
+            return Expect<T>(message, await answer.ConfigureAwait(false));
         }
         // An encrypted object refuses access with a generic "not a member" error.
         // If the real cause is a failed invitation, throw an error that explains that instead.

@@ -92,8 +92,7 @@ public sealed class NodeObjects
     {
         ArgumentNullException.ThrowIfNull(name);
         _node.ThrowIfStopped();
-        // A call to the store can block.
-        return Task.Run(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);
+        return _node.Scheduler.CallAsync(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);
     }
 
     /// <summary>Deletes an object from this node, with its entries, its names and its allow list. Peers keep their copies.</summary>

@@ -8,12 +8,12 @@ internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator
 {
     private readonly Dispatcher _dispatcher;
 
-    public SharedThreadsDispatcher(Config config, IDispatcherPrerequisites prerequisites) : base(config, prerequisites)
+    public SharedThreadsDispatcher(Config config, IDispatcherPrerequisites prerequisites) : this(config, prerequisites, ScaledSizeOf(config))
     {
-        int threads = ThreadPoolConfig.ScaledPoolSize(
-            config.GetInt("fork-join-executor.parallelism-min"),
-            config.GetDouble("fork-join-executor.parallelism-factor"),
-            config.GetInt("fork-join-executor.parallelism-max"));
+    }
+
+    internal SharedThreadsDispatcher(Config config, IDispatcherPrerequisites prerequisites, int threads) : base(config, prerequisites)
+    {
         _dispatcher = new(
             this,
             config.GetString("id"),
@@ -24,4 +24,9 @@ internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator
     }
 
     public override MessageDispatcher Dispatcher() => _dispatcher;
+
+    private static int ScaledSizeOf(Config config) => ThreadPoolConfig.ScaledPoolSize(
+        config.GetInt("fork-join-executor.parallelism-min"),
+        config.GetDouble("fork-join-executor.parallelism-factor"),
+        config.GetInt("fork-join-executor.parallelism-max"));
 }

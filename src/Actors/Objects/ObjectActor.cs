@@ -72,7 +72,7 @@ namespace Hhs.Actors.Objects;
 
     /// <summary>Returns the props of the actor for the object with the given id.</summary>
     public static Props Props(ContentHash id, ObjectServices services) =>
-        Akka.Actor.Props.Create(() => new ObjectActor(id, services));
+        Akka.Actor.Props.Create(() => new ObjectActor(id, services)).OnStoreThreads(services.Journal);
 
     /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public ObjectActor(ContentHash id, ObjectServices services)
@@ -239,7 +239,7 @@ namespace Hhs.Actors.Objects;
         };
         _seals = new(local);
         Become(_note.Enter(Open));
-        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip), "gossip");
+        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip).OnStoreThreads(_services.Journal), "gossip");
         if (_observed.Ids.Count > 0) StartFollowing();
         Stash.UnstashAll();
         if (_machine.MayNeedUpkeep) Self.Tell(CheckUpkeep.Instance);

@@ -40,7 +40,7 @@ namespace Hhs.Actors.Objects;
     private ObjectServices _services;
 
     /// <summary>Returns the props of the actor that manages a node's objects.</summary>
-    public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectsActor(services));
+    public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectsActor(services)).OnStoreThreads(services.Journal);
 
     /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public ObjectsActor(ObjectServices services)

@@ -56,7 +56,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private readonly HeldMessages _held;
     private readonly WakeBudget _budget;
 
-    public static Props Props(PassivationSetup setup) => Akka.Actor.Props.Create(() => new PassivationActor(setup));
+    public static Props Props(PassivationSetup setup) => Akka.Actor.Props.Create(() => new PassivationActor(setup)).OnStoreThreads(setup.Journal);
 
     public PassivationActor(PassivationSetup setup)
     {

@@ -104,6 +104,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return acquired;
     }
 
+    void IServerStore.Release(ContentHash objectId) => _ownedEpochs.TryRemove(objectId, out _);
+
     bool IServerStore.IsLatest(ContentHash objectId, Epoch epoch) => ReadStoredHead(objectId).Head.Epoch == epoch.Number;
 
     /// <inheritdoc/>
@@ -183,7 +185,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     /// <inheritdoc/>
     public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
     {
-        var head = HeadOf(objectId);
+        var head = ReadStoredHead(objectId).Head;
         summary = head.Entries > 0 ? new(objectId, head.Entries, head.Frontier) : null;
         return summary is not null;
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Event;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Remoting;
@@ -24,7 +25,7 @@ namespace Hhs.Cluster.Placement;
 /// </remarks>
 internal sealed class ClusterObjectsActor : ReceiveActor
 {
-    public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ClusterObjectsActor(services));
+    public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ClusterObjectsActor(services)).OnStoreThreads(services.Journal);
 
     public ClusterObjectsActor(ObjectServices services)
     {

@@ -34,7 +34,7 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
 
     public IObjectHost Objects => node.ObjectHost;
 
-    public Task WithStoreAsync(Action work) => Task.Run(work);
+    public Task WithStoreAsync(Action work) => node.Scheduler.CallAsync(work);
 
     public IReadOnlyList<Literal.Map> PayloadsOf(string name, long origin, long generation)
     {
@@ -82,7 +82,7 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
     {
         // The node's public DropAsync would first search all other objects for references to this one.
         await ((IDeviceHost)node).DeleteAsync(id).ConfigureAwait(false);
-        await node.Kept.FreeOfAsync(id, []).ConfigureAwait(false);
+        await StoreScheduler.ResumeAsync(node.Kept.FreeOfAsync(id, [])).ConfigureAwait(false);
         ObjectSettingsCleanup.DeleteBeforeEntries(Journal, id);   // A node of a cluster skips these settings when it drops an object.
         ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);
         _records.DeleteRecordsOf(id);

@@ -19,8 +19,8 @@ internal sealed partial class PendingStepsService(HostedNode host, ServedObjects
     private async Task FinishAllAsync(CancellationToken stop)
     {
         var node = await host.NodeAsync(stop).ConfigureAwait(false);
-        foreach (string name in new GenerationStore(node.Journal).PendingNames)
-            await LogFailureAsync(served.FindAsync(name).WaitAsync(stop), stop).ConfigureAwait(false);
+        var names = await node.Scheduler.CallAsync(() => new GenerationStore(node.Journal).PendingNames, stop).WaitAsync(stop).ConfigureAwait(false);
+        foreach (string name in names) await LogFailureAsync(served.FindAsync(name).WaitAsync(stop), stop).ConfigureAwait(false);
     }
 
     // An exception must not escape, because a failed background service stops the whole app.

@@ -20,6 +20,7 @@ namespace Hhs.Hosting;
 internal sealed partial class CollectionCheck(string name, ContentHash id, CheckRule rule, LoginRecords records, IServiceProvider services) : IObjectCheck
 {
     private readonly HhsUsers _users = services.GetRequiredService<HhsUsers>();
+    private readonly HostedNode _host = services.GetRequiredService<HostedNode>();
     private readonly ILogger _log = services.GetRequiredService<ILogger<HhsUsers>>();
     // The devices that were told of a failure, by the keys that signed their writes.
     private readonly ConcurrentDictionary<KeyId, KeyId> _waitingDevices = new();
@@ -52,7 +53,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
     {
         var cancel = timeout.Token;
-        var login = FindLogin(author);
+        var login = await FindLoginAsync(author).ConfigureAwait(false);
         var refusals = new List<ItemRefusal>();
         var approved = new OrderedDictionary<string, object>(StringComparer.Ordinal);
         foreach (var proposed in changes)
@@ -73,12 +74,14 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     // Returns the latest login of the device that writes with a key. A backlog has many writes by one key, so the result is cached.
     // A new login at this instance ends the cache at once. The time limit covers logins at other instances.
-    private LoginDevice FindLogin(KeyId key)
+    private async ValueTask<LoginDevice> FindLoginAsync(KeyId key)
     {
         long loginCount = _users.LoginCount;
         if (_lastAuthor is { } last && last.Key == key && last.LoginCount == loginCount && Stopwatch.GetElapsedTime(last.ReadAt) < CacheLifetime)
             return last.Login;
-        var login = ReadLogin(key) ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
+        var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        var login = await node.Scheduler.EnterAsync(() => Task.FromResult(ReadLogin(key))).ConfigureAwait(false)
+            ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
         _lastAuthor = new(key, login, loginCount, Stopwatch.GetTimestamp());
         return login;
     }

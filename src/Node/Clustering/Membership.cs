@@ -22,18 +22,7 @@ internal static class Membership
         // Load the identity file, and fail if it is missing. All nodes of a cluster must share one identity, so this node must not generate its own.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
             settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
-        RaiseMinThreads();
         return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
-    }
-
-    // Prevents thread pool starvation. When this node takes over the objects of a dead node, hundreds of database reads block pool threads
-    // at once. The pool grows by only about one thread a second.
-    // Akka's heartbeats would then be late, and the nodes would declare each other dead.
-    // Even the reads would stall, because Npgsql needs a free pool thread to continue a batch.
-    private static void RaiseMinThreads()
-    {
-        ThreadPool.GetMinThreads(out int workers, out int ports);
-        ThreadPool.SetMinThreads(Math.Max(workers, ThreadsMin), ports);
     }
 
     /// <summary>Returns the cluster's status, both as the JSON of /cluster/members and as table rows.</summary>
@@ -144,6 +133,4 @@ internal static class Membership
     }
 
     private static string Text(int? number) => number is { } known ? known.ToString(CultureInfo.InvariantCulture) : "?";
-
-    private const int ThreadsMin = 256;
 }

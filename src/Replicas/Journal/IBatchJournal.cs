@@ -8,6 +8,17 @@ internal interface IBatchJournal : IJournal
 
     /// <summary>Reads the summaries of objects. Objects without entries are left out.</summary>
     Dictionary<ContentHash, ObjectSummary> GetSummaries(IReadOnlyCollection<ContentHash> objectIds);
+
+    /// <summary>Reads the sizes of objects, as <see cref="IJournal.BytesOf"/> counts them. Unknown objects are left out.</summary>
+    Dictionary<ContentHash, long> GetSizes(IReadOnlyCollection<ContentHash> objectIds);
+
+    /// <summary>Reads the whole logs of objects, with their payloads. Objects that are unknown, too large or damaged are left out.</summary>
+    Dictionary<ContentHash, List<JournalEntry>> ReadLogs(IReadOnlyCollection<ContentHash> objectIds, long objectBytesMax);
+
+    /// <summary>Reads an entry's payload, and the small payloads in its block of <see cref="BlockEntries"/> entries. Damaged ones are left out.</summary>
+    List<(ContentHash Entry, ReadOnlyMemory<byte> Payload)> ReadPayloadsAround(ContentHash objectId, ContentHash entry, int payloadBytesMax);
+
+    const int BlockEntries = 64;
 }
 
 /// <summary>Extension methods that offer the members of <see cref="IBatchJournal"/> on every journal.</summary>

@@ -336,7 +336,7 @@ internal sealed class Device : INamedObjects
         try
         {
             await before.WaitAsync(cancel).ConfigureAwait(false);
-            return await work().ConfigureAwait(false);
+            return await _host.EnterStoreAsync(work).ConfigureAwait(false);
         }
         finally
         {

@@ -18,6 +18,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private readonly Dictionary<ContentHash, LinkedListNode<(ContentHash Entry, ReadOnlyMemory<byte> Json)>> _cached = [];
     private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _lru = [];
     private int _cachedBytes;
+    private int _lastBlock;   // The block of the last payload that was read from a database server.
 
     /// <summary>The journal that holds the stored payloads.</summary>
     public IJournal Journal => journal;
@@ -67,7 +68,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     /// <param name="number">The entry's index in the log.</param>
     /// <param name="json">The payload.</param>
     public bool TryReadUncached(ContentHash entry, int number, out ReadOnlyMemory<byte> json) =>
-        TryReadFromMemory(entry, out json) || journal.TryReadPayload(objectId, entry, number, out json);
+        TryReadFromMemory(entry, out json) || TryReadStored(entry, number, out json);
 
     private bool TryReadFromMemory(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
@@ -84,8 +85,26 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
 
     private bool TryReadStored(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
-        if (Log is { } log && log.TryIndex(entry, out int number)) return journal.TryReadPayload(objectId, entry, number, out json);
+        if (Log is { } log && log.TryIndex(entry, out int number)) return TryReadStored(entry, number, out json);
         return journal.TryReadPayload(objectId, entry, out json);
+    }
+
+    private bool TryReadStored(ContentHash entry, int number, out ReadOnlyMemory<byte> json) =>
+        TryReadAhead(entry, number, out json) || journal.TryReadPayload(objectId, entry, number, out json);
+
+    // A database server costs a round trip for each read. So reads that move through the log, or begin at its start, fetch whole blocks.
+    private bool TryReadAhead(ContentHash entry, int number, out ReadOnlyMemory<byte> json)
+    {
+        json = default;
+        if (journal is not IBatchJournal server) return false;
+        int block = number / IBatchJournal.BlockEntries;
+        if (Math.Abs(block - Interlocked.Exchange(ref _lastBlock, block)) > 1) return false;
+        foreach (var (hash, payload) in server.ReadPayloadsAround(objectId, entry, payloadBytesMax: cachedBytesMax / IBatchJournal.BlockEntries / 8))
+        {
+            Cache(hash, payload);
+            if (hash == entry) json = payload;
+        }
+        return !json.IsEmpty;
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Tests.Contracts;
@@ -77,6 +78,18 @@ public abstract class SharedDatabaseContract : DatabaseContract
         Assert.Equal((ObjectId(1), 3L, chain[2].Entry), (summary.ObjectId, summary.EntryCount, summary.Frontier!.Single()));
         Assert.True(Journal.TryGetSummary(ObjectId(2), out _));
         Assert.False(Journal.TryGetSummary(ObjectId(3), out _));
+    }
+
+    [Fact]
+    public void After_releasing_an_object_a_node_sees_what_the_next_owner_writes()
+    {
+        using var other = Open();
+        var chain = Chain(2);
+        Journal.Append(ObjectId(1), chain[0]);
+        ((IServerStore)Journal).Release(ObjectId(1));
+        other.Append(ObjectId(1), chain[1]);
+        Assert.Equal(other.BytesOf(ObjectId(1)), Journal.BytesOf(ObjectId(1)));
+        Assert.True(Journal.Contains(ObjectId(1), chain[1].Entry));
     }
 
     private static KeyValuePair<string, ReadOnlyMemory<byte>?> Change(string name, byte? value) =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Gossip;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Telemetry;
@@ -38,7 +39,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private IActorRef? _fullCopy;
     private bool _isSnapshotVerified, _hasReportedFalseSnapshot;
 
-    public static Props Props(ContentHash id, PartTerms terms, ObjectServices services) => Akka.Actor.Props.Create(() => new PartActor(id, terms, services));
+    public static Props Props(ContentHash id, PartTerms terms, ObjectServices services) =>
+        Akka.Actor.Props.Create(() => new PartActor(id, terms, services)).OnStoreThreads(services.Journal);
 
     public PartActor(ContentHash id, PartTerms terms, ObjectServices services)
     {

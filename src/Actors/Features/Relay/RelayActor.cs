@@ -53,7 +53,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private (int Objects, long Bytes) _reportedTotals;
     private long _changeNumber;
 
-    public static Props Props(RelaySetup setup, IActorRef objects) => Akka.Actor.Props.Create(() => new RelayActor(setup, objects));
+    public static Props Props(RelaySetup setup, IActorRef objects) =>
+        Akka.Actor.Props.Create(() => new RelayActor(setup, objects)).OnStoreThreads(setup.Journal);
 
     public RelayActor(RelaySetup setup, IActorRef objects)
     {

@@ -37,7 +37,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private long _incarnation, _lastChangeNumber;
     private TimeSpan _usersReportedAt;
 
-    public static Props Props(RelaySetup setup) => Akka.Actor.Props.Create(() => new RelayDeskActor(setup));
+    public static Props Props(RelaySetup setup) => Akka.Actor.Props.Create(() => new RelayDeskActor(setup)).OnStoreThreads(setup.Journal);
 
     public RelayDeskActor(RelaySetup setup)
     {

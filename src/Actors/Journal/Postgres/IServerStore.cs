@@ -11,6 +11,9 @@ internal interface IServerStore : IMonitoredJournal
     /// <summary>Tracks whether the server is unreachable.</summary>
     Outage Outage { get; }
 
+    /// <summary>Forgets what was cached of an acquired object, because another node will write it. Later reads ask the server.</summary>
+    void Release(ContentHash objectId);
+
     /// <summary>Asks the server whether an epoch is still the object's latest, so that no other writer has acquired the object since.</summary>
     bool IsLatest(ContentHash objectId, Epoch epoch);
 

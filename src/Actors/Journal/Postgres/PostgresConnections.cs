@@ -20,6 +20,8 @@ internal sealed class PostgresConnections : IDisposable
     private TimeSpan _retryTimeout;
     private NpgsqlConnection? _writer;
     private bool _connectedBefore;
+    // The failure that ended a call while the node was stopping. Thousands of calls can be queued, and must not each wait for a timeout.
+    private volatile Exception? _finalFailure;
 
     internal PostgresConnections(PostgresSettings settings)
     {
@@ -171,6 +173,7 @@ internal sealed class PostgresConnections : IDisposable
         for (var pause = RetryDelayMin; ; pause = Backoff.Next(pause, RetryDelayMax))
         {
             ObjectDisposedException.ThrowIf(_closing.IsSet, this);
+            if (_finalFailure is { } final) throw PostgresFaults.From(final, StoreName);
             try
             {
                 return work();
@@ -180,7 +183,8 @@ internal sealed class PostgresConnections : IDisposable
                 bool isTimedOut = Stopwatch.GetElapsedTime(started) + pause > _retryTimeout;
                 // The first failure is not reported as an outage, because it may come from a stale connection after a server restart.
                 if ((isTimedOut || pause > RetryDelayMin) && !PostgresFaults.IsBusy(e)) Outage.Begin(e);
-                if (isTimedOut || Outage is { IsStopping: true, Reason: not null }) throw PostgresFaults.From(e, StoreName);
+                if (Outage is { IsStopping: true, Reason: not null }) _finalFailure = e;
+                if (isTimedOut || _finalFailure is not null) throw PostgresFaults.From(e, StoreName);
             }
             catch (Exception e) when (e is NpgsqlException and not PostgresException)
             {

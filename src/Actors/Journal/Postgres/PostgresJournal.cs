@@ -99,6 +99,8 @@ namespace Hhs.Actors.Journal.Postgres;
         return acquired.Epoch;
     }
 
+    void IServerStore.Release(ContentHash objectId) => _acquired.TryRemove(objectId, out _);
+
     bool IServerStore.IsLatest(ContentHash objectId, Epoch epoch) =>
         Read(connection => connection.Scalar("SELECT epoch FROM object WHERE hash = $1", objectId.ToBytes())) is long latest && latest == epoch.Number;
 
@@ -169,6 +171,21 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId) => _acquired.TryGetValue(objectId, out var acquired) ? acquired.Bytes
         : _connections.Read(connection => connection.Scalar("SELECT bytes FROM object WHERE hash = $1", objectId.ToBytes())) as long? ?? 0;
+
+    Dictionary<ContentHash, long> IBatchJournal.GetSizes(IReadOnlyCollection<ContentHash> objectIds) => objectIds.Count == 0 ? [] : Read(connection =>
+    {
+        var sizes = new Dictionary<ContentHash, long>();
+        using var command = connection.Command("SELECT hash, bytes FROM object WHERE hash = ANY ($1)", [ToBytes(objectIds)]);
+        using var rows = command.ExecuteReader();
+        while (rows.Read()) sizes[ContentHash.FromDigest(rows.GetFieldValue<byte[]>(0))] = rows.GetInt64(1);
+        return sizes;
+    });
+
+    Dictionary<ContentHash, List<JournalEntry>> IBatchJournal.ReadLogs(IReadOnlyCollection<ContentHash> objectIds, long objectBytesMax) =>
+        objectIds.Count == 0 ? [] : Read(connection => PayloadRows.ReadLogs(connection, ToBytes(objectIds), objectBytesMax));
+
+    List<(ContentHash Entry, ReadOnlyMemory<byte> Payload)> IBatchJournal.ReadPayloadsAround(ContentHash objectId, ContentHash entry, int payloadBytesMax) =>
+        Read(connection => PayloadRows.ReadAround(connection, objectId, entry, payloadBytesMax));
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
@@ -475,7 +492,7 @@ namespace Hhs.Actors.Journal.Postgres;
         const string Sql = "SELECT id, hash, entries, next, frontier FROM object WHERE next > 0";
         using var command = only is null
             ? connection.Command($"{Sql} ORDER BY id")
-            : connection.Command($"{Sql} AND hash = ANY ($1)", [only.Select(id => id.ToBytes()).ToArray()]);
+            : connection.Command($"{Sql} AND hash = ANY ($1)", [ToBytes(only)]);
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
@@ -520,6 +537,8 @@ namespace Hhs.Actors.Journal.Postgres;
             return quarantined;
         }
     }
+
+    private static byte[][] ToBytes(IEnumerable<ContentHash> ids) => [.. ids.Select(id => id.ToBytes())];
 
     private T Read<T>(Func<NpgsqlConnection, T> work)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net.WebSockets;
 using Akka.Actor;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Transport;
@@ -40,13 +41,15 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
         await _login.WelcomeAsync().ConfigureAwait(false);
         _node.Accept(this);
         var interval = _host.Options.CheckEvery;
-        using var checks = _host.Time.CreateTimer(state => _ = _login.Session.RecheckAsync(haveRightsChanged: false), null, interval, interval);
+        using var checks = _host.Time.CreateTimer(state => _ = _node.Scheduler.EnterAsync(CheckAsync), null, interval, interval);
         await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _login.End("the login has expired, or the server stops");
 
         // This wait has a timeout, because the connection never reports its end if the node has already stopped.
         await Ended.WaitAsync(EndTimeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _login.OnEnded();
+        await _node.Scheduler.CallAsync(_login.OnEnded, CancellationToken.None).ConfigureAwait(false);
+
+        Task CheckAsync() => _login.Session.RecheckAsync(haveRightsChanged: false);
     }
 
     public void Identified(PublicKey key, IActorRef session)
@@ -72,7 +75,7 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     async Task<bool> ILoginTransport.TrySendAsync(LoginMessage message)
     {
         using var timeout = new CancellationTokenSource(_node.Limits.RequestTimeout);
-        var sent = WriteAsync(message.ToBytes(), timeout.Token).AsTask();
+        var sent = StoreScheduler.ResumeAsync(WriteAsync(message.ToBytes(), timeout.Token).AsTask());
         await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return sent.IsCompletedSuccessfully;
     }

@@ -34,20 +34,24 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     public bool IsServed(string name) => RegistrationOf(name) is not null;
 
     /// <summary>Returns the objects of a registered name, after finishing any deletion or forgetting of that name.</summary>
-    public async Task<ServedCollection> FindAsync(string name) => await (await StepsAsync().ConfigureAwait(false)).FindAsync(name).ConfigureAwait(false);
+    public Task<ServedCollection> FindAsync(string name) => WithStepsAsync(steps => steps.FindAsync(name));
 
     /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name stays deleted.</summary>
-    public async Task<ServedCollection> CreateForDeviceAsync(string name) =>
-        await (await StepsAsync().ConfigureAwait(false)).OpenAsync(name, mayReuse: false).ConfigureAwait(false);
+    public Task<ServedCollection> CreateForDeviceAsync(string name) => WithStepsAsync(steps => steps.OpenAsync(name, mayReuse: false));
 
-    public async Task DeleteAsync(string name) => await (await StepsAsync().ConfigureAwait(false)).DeleteAsync(name).ConfigureAwait(false);
+    public async Task DeleteAsync(string name)
+    {
+        var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        await node.Scheduler.EnterAsync(() => StepsOn(node).DeleteAsync(name)).ConfigureAwait(false);
+    }
 
     public async Task ForgetHistoryAsync(string name)
     {
-        await (await StepsAsync().ConfigureAwait(false)).ForgetAsync(name).ConfigureAwait(false);
+        var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        await node.Scheduler.EnterAsync(() => StepsOn(node).ForgetAsync(name)).ConfigureAwait(false);
         if (!_routers.TryGetValue(name, out var router)) return;
         // Update the binding now, so that the next handle shows the new object's id.
-        await TryBindAsync(await host.NodeAsync(CancellationToken.None).ConfigureAwait(false), name, Task.CompletedTask).ConfigureAwait(false);
+        await TryBindAsync(node, name, Task.CompletedTask).ConfigureAwait(false);
         router.UpdateBinding();
     }
 
@@ -79,9 +83,9 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
 
     public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
 
-    private async Task<NameBinding> OpenForAppAsync(HhsNode node, string name, ServedName served)
+    private Task<NameBinding> OpenForAppAsync(HhsNode node, string name, ServedName served) => node.Scheduler.EnterAsync(async () =>
     {
-        var steps = await StepsAsync().ConfigureAwait(false);
+        var steps = StepsOn(node);
         while (true)
         {
             var found = await steps.OpenAsync(name, mayReuse: true).ConfigureAwait(false);
@@ -89,7 +93,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
             var completed = found.Generation.Number > 0 ? served.CompleteAsync(new(node.ObjectHost, found.Id!.Value)) : Task.CompletedTask;
             if (await TryBindAsync(node, name, completed).ConfigureAwait(false) is { } binding) return binding;
         }
-    }
+    });
 
     // Returns null if another deletion or forgetting has begun meanwhile.
     private static async Task<NameBinding?> TryBindAsync(HhsNode node, string name, Task completed)
@@ -105,11 +109,14 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         }
     }
 
-    private async Task<GenerationSteps> StepsAsync()
+    private async Task<ServedCollection> WithStepsAsync(Func<GenerationSteps, Task<ServedCollection>> work)
     {
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        return LazyInitializer.EnsureInitialized(ref _steps, () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name))));
+        return await node.Scheduler.EnterAsync(() => work(StepsOn(node))).ConfigureAwait(false);
     }
+
+    private GenerationSteps StepsOn(HhsNode node) =>
+        LazyInitializer.EnsureInitialized(ref _steps, () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name))));
 
     // A single collection without a check is served only if the app has called MapHhs.
     private ServedName? RegistrationOf(string name) =>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -11,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>Runs a <see cref="LoginServer"/> on a node, with the thread pool and the app's services.</summary>
+/// <summary>Runs a <see cref="LoginServer"/> on a node, with its <see cref="StoreScheduler"/> and the app's services.</summary>
 internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : NodeObjects(node), ILoginHost
 {
     private readonly ServedObjects _served = services.GetRequiredService<ServedObjects>();
@@ -29,9 +30,9 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_created);
 
-    public Task RunAsync(Func<Task> work) => Task.Run(work);
+    public Task RunAsync(Func<Task> work) => Node.Scheduler.RunAsync(work);
 
-    public Task DelayAsync(TimeSpan delay, CancellationToken cancel) => Task.Delay(delay, cancel);
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancel) => StoreScheduler.ResumeAsync(Task.Delay(delay, cancel));
 
     public ServedName? RegistrationOf(string name) => _served.Find(name);
 
@@ -42,16 +43,17 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
 
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>
-        Node.Kept.FetchFromAsync(device, collection, file.Id, file.Size, cancel);
+        StoreScheduler.ResumeAsync(Node.Kept.FetchFromAsync(device, collection, file.Id, file.Size, cancel));
 
     public void NotifyOtherInstances(ContentHash user) => Node.NotifyOtherNodes(new UserChanged(user));
 
     private sealed class AppScope(CallbackScope scope, AccessCallback access, int namesMax) : IAppScope
     {
-        public Task<Access> GetAccessAsync(ClaimsPrincipal user, string name) => access.GetAccessAsync(user, name, scope);
+        public Task<Access> GetAccessAsync(ClaimsPrincipal user, string name) => StoreScheduler.RunOutsideAsync(() => access.GetAccessAsync(user, name, scope));
 
-        public Task<List<string>> GetKeptNamesAsync(ClaimsPrincipal user, ServedName family) => family.Keep!.GetNamesAsync(scope, user, namesMax);
+        public Task<List<string>> GetKeptNamesAsync(ClaimsPrincipal user, ServedName family) =>
+            StoreScheduler.RunOutsideAsync(() => family.Keep!.GetNamesAsync(scope, user, namesMax));
 
-        public ValueTask DisposeAsync() => scope.DisposeAsync();
+        public ValueTask DisposeAsync() => new(StoreScheduler.RunOutsideAsync(() => scope.DisposeAsync().AsTask()));
     }
 }

@@ -73,8 +73,8 @@ public sealed class HhsUsers
     {
         var user = HashOf(userId);
         RequireCallback();
-        var server = ServerOn(await _host.NodeAsync(cancel).ConfigureAwait(false));
-        return await Task.Run(() => new DeviceReport(server, user).BuildAsync(), cancel).WaitAsync(cancel).ConfigureAwait(false);
+        var node = await _host.NodeAsync(cancel).ConfigureAwait(false);
+        return await node.Scheduler.RunAsync(() => new DeviceReport(ServerOn(node), user).BuildAsync()).WaitAsync(cancel).ConfigureAwait(false);
     }
 
     internal static ContentHash HashOf(string userId) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/user {ArgumentChecks.NotNull(userId)}"));
@@ -108,7 +108,8 @@ public sealed class HhsUsers
     private async Task ChangeAsync(ContentHash user, Func<LoginServer, ContentHash, Task> change)
     {
         RequireCallback();
-        await change(ServerOn(await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)), user).ConfigureAwait(false);
+        var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        await node.Scheduler.EnterAsync(() => change(ServerOn(node), user)).ConfigureAwait(false);
     }
 
     private void RequireCallback()

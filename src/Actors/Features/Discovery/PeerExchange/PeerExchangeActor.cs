@@ -32,7 +32,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private TimeSpan _nextPollAt = TimeSpan.MaxValue;
     private bool _isSaving;
 
-    public static Props Props(PeerExchangeSetup setup) => Akka.Actor.Props.Create(() => new PeerExchangeActor(setup));
+    public static Props Props(PeerExchangeSetup setup) => Akka.Actor.Props.Create(() => new PeerExchangeActor(setup)).OnStoreThreads(setup.Journal);
 
     public PeerExchangeActor(PeerExchangeSetup setup)
     {

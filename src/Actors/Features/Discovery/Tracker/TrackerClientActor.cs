@@ -30,7 +30,7 @@ namespace Hhs.Actors.Tracker;
     private string? _lastError;
 
     /// <summary>Returns the props that start a tracker client.</summary>
-    public static Props Props(TrackerClientSetup setup) => Akka.Actor.Props.Create(() => new TrackerClientActor(setup));
+    public static Props Props(TrackerClientSetup setup) => Akka.Actor.Props.Create(() => new TrackerClientActor(setup)).OnStoreThreads(setup.Journal);
 
     /// <summary>Creates the actor. Start it through <see cref="Props"/> instead of calling this constructor.</summary>
     public TrackerClientActor(TrackerClientSetup setup)

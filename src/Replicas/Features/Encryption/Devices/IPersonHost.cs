@@ -11,6 +11,9 @@ internal interface IPersonHost
     /// <summary>The store.</summary>
     IJournal Journal { get; }
 
+    /// <summary>Runs work that calls the store. It leaves the caller's thread only if such a call can wait for a database server.</summary>
+    Task<T> EnterStoreAsync<T>(Func<Task<T>> work) => work();
+
     /// <summary>The device's key.</summary>
     SecretKey Identity { get; }
 

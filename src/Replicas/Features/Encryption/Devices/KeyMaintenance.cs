@@ -97,12 +97,13 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         {
             try
             {
-                var (next, isDone) = (wakeUp?.Next, true);
-                if (host.Journal.TryGetSetting(StoreKeys.Person, out _))   // A device without a user identity is not a member of any object.
+                var next = wakeUp?.Next;
+                bool isDone = await host.EnterStoreAsync(async () =>
                 {
+                    if (!host.Journal.TryGetSetting(StoreKeys.Person, out _)) return true;   // A device without a user identity is not a member of any object.
                     if (--roundsUntilMaintenance < 0 && await MaintainAsync(end).ConfigureAwait(false)) roundsUntilMaintenance = RoundsBetweenMaintenance;
-                    isDone = await CloseLinksAsync(PeerTimeout, end).ConfigureAwait(false) && roundsUntilMaintenance >= 0;
-                }
+                    return await CloseLinksAsync(PeerTimeout, end).ConfigureAwait(false) && roundsUntilMaintenance >= 0;
+                }).ConfigureAwait(false);
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
             }
             catch (Exception failure) when (!end.IsCancellationRequested)   // After any failure, the next round tries again.

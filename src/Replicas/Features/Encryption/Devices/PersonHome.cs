@@ -79,7 +79,13 @@ internal sealed class PersonHome(IPersonHost host)
     /// <remarks>If there are no private objects and <see cref="FetchesAll"/> is false, no home object is created.</remarks>
     /// <param name="onlyIfChanged">Whether to skip the work if no private object was added and the home object is unchanged since the last call.</param>
     /// <exception cref="HhsException">The home object could not be written.</exception>
-    public async Task UpdateAsync(bool onlyIfChanged = false)
+    public Task UpdateAsync(bool onlyIfChanged = false) => host.EnterStoreAsync(async () =>
+    {
+        await UpdateInTurnAsync(onlyIfChanged).ConfigureAwait(false);
+        return true;
+    });
+
+    private async Task UpdateInTurnAsync(bool onlyIfChanged)
     {
         await _gate.WaitAsync().ConfigureAwait(false);
         try
