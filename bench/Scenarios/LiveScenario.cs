@@ -14,7 +14,6 @@ internal static class LiveScenario
 {
     public static async Task RunAsync(TextWriter output, int count)
     {
-        ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         string root = Directory.CreateTempSubdirectory("hhs-bench-live-").FullName;
         try
         {

@@ -21,7 +21,6 @@ internal static class SignedScenario
 {
     public static async Task RunAsync(TextWriter output, int count)
     {
-        ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         string root = Directory.CreateTempSubdirectory("hhs-bench-signed-").FullName;
         try
         {
@@ -53,7 +52,6 @@ internal static class SignedScenario
     /// <summary>The node that has the set, until its standard input ends.</summary>
     public static async Task ServeAsync(string folder, string id)
     {
-        ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         await using var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")] });
         await node.OpenSetAsync(ContentHash.Parse(id));
         Console.WriteLine(node.Address());

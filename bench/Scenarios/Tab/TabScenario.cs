@@ -16,7 +16,6 @@ internal static class TabScenario
     public static async Task<int> RunAsync(TextWriter output, int entries, int changes)
     {
         if (FilesOrComplain() is null) return 2;
-        ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         string root = Directory.CreateTempSubdirectory("hhs-bench-tab-").FullName;
         try
         {

@@ -19,7 +19,6 @@ internal static class SoakNode
 
     public static async Task RunAsync(string folder)
     {
-        ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         var settings = new HhsSettings
         {
             DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(200) },
