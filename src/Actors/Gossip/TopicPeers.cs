@@ -28,6 +28,7 @@ internal sealed class TopicPeers(string topic)
             TakesWide = joined.TakesWide,
             TakesRfc8785 = joined.TakesRfc8785,
             KeyId = joined.KeyId,
+            Role = joined.IsLogin ? PeerRole.Device : PeerRole.Mesh,
         };
     }
 

@@ -214,6 +214,9 @@ public static class MeshProtocol
 
         /// <summary>Whether the peer can read entries whose payloads are hashed in the canonical JSON form of RFC 8785.</summary>
         public bool TakesRfc8785 { get; init; }
+
+        /// <summary>Whether the peer is a device that has logged in to the app.</summary>
+        public bool IsLogin { get; init; }
     }
 
     /// <summary>Tells the actor that syncs an object that a peer is gone: its session has ended, or no longer syncs the object through this actor.</summary>

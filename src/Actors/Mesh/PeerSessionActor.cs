@@ -326,6 +326,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
+            IsLogin = _connection is ILoginConnection,
         });
         NotifyWatchers(CreateTopicJoined(topic), carried.IsQuiet);
     }

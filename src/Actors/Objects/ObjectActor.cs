@@ -10,6 +10,7 @@ using Hhs.Actors.Passivation;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
@@ -357,8 +358,7 @@ namespace Hhs.Actors.Objects;
         {
             var from = Sender;
             var admit = offered.IsTraced ? _machine.Admit : null;
-            bool canSkipQueue = offered.Entries.Count == 1 && HasNoBacklog && !_intake.IsPaused;
-            if (canSkipQueue) _machine.Judge(offered.Entries, from, admit, offered.Sender);
+            if (CanSkipQueue(offered.Entries)) _machine.Judge(offered.Entries, from, admit, offered.Sender);
             else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit, offered.Sender));
         });
         Receive<ObjectProtocol.Take>(take =>
@@ -374,6 +374,13 @@ namespace Hhs.Actors.Objects;
         Receive<JournalProtocol.AppendFailed>(OnAppendFailed);
         Receive<StoreAgain>(_ => Append());
         Receive<ResumeIntake>(_ => _intake.Resume());
+    }
+
+    // A single write is validated at once if nothing waits. It also overtakes a long backlog on which it does not depend.
+    private bool CanSkipQueue(IReadOnlyList<Entry> entries)
+    {
+        if (entries is not [var only] || _intake.IsPaused) return false;
+        return HasNoBacklog || (_intake.HasBacklog && only.Header.PrevEntryHashes.All(Replica.Log.Contains));
     }
 
     // True if the mailbox and the queue of entries to validate are both empty.

@@ -103,6 +103,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
             TakesEntries = _peer.TakesEntries, TakesParts = _peer.TakesParts, TakesWide = _peer.TakesWide, TakesRfc8785 = _peer.TakesRfc8785,
+            IsLogin = _peer.IsLogin,
         }, Self);
         foreach (var buffered in subscription.Buffered) Deliver(buffered, subscription, next);
         subscription.Buffered.Clear();

@@ -40,10 +40,14 @@ internal static class NodeMessageFormats
                 to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash);
                 to.Write((byte)m.Kind);
                 foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide, m.TakesRfc8785]) to.Write(takes);
+                if (m.IsLogin) to.Write(true);
             },
             from => new(
                 from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
-                from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())),
+                from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())
+            {
+                IsLogin = from.HasMore() && from.ReadBoolean(),
+            }),
         Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Parted>("parted-1", (m, to) => to.Write(m.Route), from => new(from.ReadInt64())),

@@ -42,7 +42,11 @@ internal sealed record SettingsChanged : IRelayMessage
 /// <param name="TakesRfc8785">True if the peer can read entries whose payloads are hashed in the canonical form of RFC 8785.</param>
 internal sealed record Join(
     ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind, bool TakesEntries = false, bool TakesParts = false, bool TakesWide = false,
-    bool TakesRfc8785 = false) : IRelayMessage;
+    bool TakesRfc8785 = false) : IRelayMessage
+{
+    /// <summary>True if the peer is a device that has logged in to the app.</summary>
+    public bool IsLogin { get; init; }
+}
 
 /// <summary>Unsubscribes a session from an object.</summary>
 internal sealed record Leave(ContentHash Topic, long Route) : IRelayMessage;

@@ -1,10 +1,14 @@
 using Hhs.Model;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Sessions;
 
 /// <summary>A connection that carries whole messages in order.</summary>
 internal interface IFrameTransport
 {
+    /// <summary>Whether the connection has a login, and which side the remote is.</summary>
+    PeerRole RemoteRole => PeerRole.Mesh;
+
     /// <summary>Sends a frame, and completes when the frame has been sent. The caller may send the next frame without awaiting this one.</summary>
     Task SendAsync(ReadOnlyMemory<byte> frame);
 

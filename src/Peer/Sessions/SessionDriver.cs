@@ -123,6 +123,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
             KeyId = Remote.KeyId,
+            Role = _frames.RemoteRole,
         };
     }
 

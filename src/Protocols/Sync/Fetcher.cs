@@ -34,6 +34,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private readonly SyncSettings _settings = context.Settings;
     private readonly HeaderFetcher _headers = new(context, pending, tree);
     private readonly PayloadFetcher _payloads = new(context, pending);
+    // The peers that are backed off because all entries of their last response wait for another object.
+    private readonly HashSet<SyncPeer> _withOnlyDeferred = [];
     private bool _deadlinesDue;
 
     /// <summary>Whether any request to a peer is still running.</summary>
@@ -48,11 +50,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     /// </summary>
     public void OnDeferredReleased()
     {
-        foreach (var peer in context.Peers.Values)
-        {
-            if (peer.HasOnlyDeferred) peer.NotBefore = context.Now;
-            peer.HasOnlyDeferred = false;
-        }
+        foreach (var peer in _withOnlyDeferred) peer.NotBefore = context.Now;
+        _withOnlyDeferred.Clear();
         OnAnnounced();
     }
 
@@ -62,6 +61,23 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         foreach (var tip in tips.Hashes) pending.MarkHeld(tip, peer.Id);
         OnAnnounced();
     }
+
+    /// <summary>Begins a device's turn, in which it is asked for the entries that it has announced.</summary>
+    public void AddSource(SyncPeer device)
+    {
+        context.Sources.Add(device.Id, device);
+        OnAnnounced(device, device.Announced!);
+    }
+
+    /// <summary>Ends a device's turn, and cancels the requests to it without a penalty.</summary>
+    public void RemoveSource(SyncPeer device)
+    {
+        CancelRequests(device);
+        context.Sources.Remove(device.Id);
+        pending.RemoveHolder(device.Id);
+    }
+
+    public bool HasRequestTo(SyncPeer peer) => _headers.Walks.Any(walk => walk.Peer == peer) || _payloads.Fetches.Any(fetch => fetch.Peer == peer);
 
     /// <summary>Returns whether any of the hashes belongs to an entry that is unknown and not yet requested.</summary>
     public bool HasUnknown(Position tips) => _headers.HasUnknown(tips);
@@ -200,12 +216,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
                 continue;
             }
             CancelWalk(walk);
-            Pause();
+            if (peer.IsDevice) peer.IsOverShare = true;
+            else Pause();
             return;
         }
         if (share.Weight > _settings.PendingEntriesPerPeerMax) Fail(peer, TooManyUnconnected, Penalties.HashMismatch);
         else if (message.Number == 0) FinishEntries(walk);
-        else if (objectWasIdle && IsTooSlow(walk, message.Number))
+        else if (!peer.IsDevice && objectWasIdle && IsTooSlow(walk, message.Number))
         {
             // This peer is too slow. For large entries, switch to requesting headers, so that all peers can supply payloads.
             // For small entries, headers save no time, so another peer is asked for the complete entries.
@@ -214,7 +231,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             CancelWalk(walk);
             PenalizeIfSlow(peer, walk.LastMessageAt);
         }
-        else walk.IsLong = true;
+        else walk.IsLong = !peer.IsDevice;   // No other peer has a device's writes, so its response holds no other request back.
     }
 
     /// <summary>Resumes a paused download if half of the payload memory is free again. Called after entries were validated or dropped.</summary>
@@ -263,15 +280,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     /// </summary>
     public void Abandon(SyncPeer peer, bool hasLeft)
     {
-        foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) CancelAndRequeue(fetch);
-        foreach (var walk in _headers.Walks.Where(w => w.Peer == peer).ToArray())
-        {
-            SendCancel(walk);
-            _headers.Remove(walk);
-            // Queue the entries of header requests last, because they are older than the entries queued above.
-            // The queue is a stack, so they are requested first.
-            _payloads.Enqueue(walk.Added);
-        }
+        CancelRequests(peer);
+        if (hasLeft) _withOnlyDeferred.Remove(peer);
         pending.Orphan(peer.Id, context.Now, hasLeft);
         if (!hasLeft && peer.Announced is { } announced)
         {
@@ -288,6 +298,19 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (_headers.IsDue && _headers.SendRequests(MustDelayWalk)) _deadlinesDue = true;
         if (_payloads.IsDue && _payloads.SendRequests(IsInLongWalk)) _deadlinesDue = true;
         if (_deadlinesDue) ArmDeadlines();
+    }
+
+    private void CancelRequests(SyncPeer peer)
+    {
+        foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) CancelAndRequeue(fetch);
+        foreach (var walk in _headers.Walks.Where(w => w.Peer == peer).ToArray())
+        {
+            SendCancel(walk);
+            _headers.Remove(walk);
+            // Queue the entries of header requests last, because they are older than the entries queued above.
+            // The queue is a stack, so they are requested first.
+            _payloads.Enqueue(walk.Added);
+        }
     }
 
     // Adds a received payload to its pending entry if there is memory for it. Returns false if the request was cancelled.
@@ -353,7 +376,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private bool TryAddEntry(SyncPeer peer, PeerShare share, Entry entry, int bytes)
     {
         bytes += PendingEntries.SizeOf(entry.Header);
-        if (!pending.HasCapacityFor(bytes)) return false;
+        if (!(peer.IsDevice ? pending.HasCapacityFor(bytes, share) : pending.HasCapacityFor(bytes))) return false;
         bool hasHeader = pending.Find(entry.Hash) is not null;
         var pendingEntry = pending.Find(entry.Hash) ?? pending.Add(entry.Header, share);
         if (pendingEntry is null) return true;   // The entry is already stored, is invalid, or waits for another object.
@@ -374,7 +397,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         {
             // The peer sent only entries that wait for another object. It gets no penalty, only a back-off, so that other peers are asked first.
             BackOff(walk.Peer);
-            walk.Peer.HasOnlyDeferred = true;
+            _withOnlyDeferred.Add(walk.Peer);
         }
         Finish(walk);
     }
@@ -395,7 +418,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (elapsed < SlowAfter || elapsed * remaining / walk.ReceivedCount < SlowAfter) return false;
         bool hasLargeEntries = walk.Bytes / walk.ReceivedCount >= SharedBytesMin;
         double requiredRate = hasLargeEntries ? 0 : 1.5 * walk.ReceivedCount / elapsed.TotalSeconds;
-        return context.Peers.Values.Any(p => IsFree(p) && p.Speed.EntriesPerSecond > requiredRate && HasMissingEntries(p));
+        return context.Sources.Values.Any(p => IsFree(p) && p.Speed.EntriesPerSecond > requiredRate && HasMissingEntries(p));
 
         bool IsFree(SyncPeer other) =>
             other != walk.Peer && !context.IsBlocked(other) && other.NotBefore <= context.Now;
@@ -576,10 +599,11 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     // this one to end. Each received header extends the deadline.
     private TimeSpan DeadlineOf(Fetch.Headers walk)
     {
-        var others = context.Peers.Values.Where(p => p != walk.Peer && CanBeAsked(p)).ToArray();
+        var others = context.Sources.Values.Where(p => p != walk.Peer && CanBeAsked(p)).ToArray();
         if (others.Length == 0) return walk.LastMessageAt + _settings.RequestTimeout;
         bool isKnownElsewhere = walk.Peer.Kind == PeerKind.Native
             && others.Any(p => walk.Start.Take(StartHashesChecked).Any(hash => Knows(p, hash)));
+        if (walk.Peer.IsDevice && !isKnownElsewhere) return walk.LastMessageAt + _settings.RequestTimeout;
         var idleDeadline = walk.LastMessageAt + (isKnownElsewhere ? _settings.Patience : _settings.StallTimeout);
         // A response with complete entries needs no deadline for its speed, because IsTooSlow checks that as each message arrives.
         if (walk.IsPacked) return idleDeadline;

@@ -5,7 +5,10 @@ using Hhs.Protocols.Wire;
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Exchanges frontiers with peers: announces the heads of the local replica, pushes small changes, and records the heads of each peer.</summary>
-/// <remarks>Source: docs/protocol/sync-messages.md#frontiers.</remarks>
+/// <remarks>
+/// For peers with a login, <see cref="DeviceFanOut"/> and <see cref="ServerUplink"/> decide when new entries are sent.
+/// Source: docs/protocol/sync-messages.md#frontiers.
+/// </remarks>
 internal sealed class Gossip(SyncContext context, Plumtree tree)
 {
     private readonly Pusher _pusher = new(context);
@@ -28,16 +31,19 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     public void OnFrontier(SyncPeer peer, Position announced, bool hasUnknown)
     {
         if (!announced.Equals(peer.Announced)) peer.Repeats = 0;
+        if (peer.Role != PeerRole.Mesh)
+        {
+            OnFrontierWithLogin(peer, announced);
+            return;
+        }
         var delay = HasMissedAnnouncement(peer, announced) ? _settings.RetellEvery : RepeatDelay(peer, _settings.PushBackEvery);
         tree.OnFrontier(peer, announced, hasUnknown);
         // Record when the peer last announced a frontier. Its first frontier does not count, because every peer sends one on joining.
         bool isFirst = peer.Announced is null;
         if (!isFirst) peer.LastAnnouncedAt = context.Now;
-        peer.Announced = announced;
+        RecordFrontier(peer, announced);
         if (isFirst && !hasUnknown) ConfirmEarlierEntries(peer);
         foreach (var tip in announced.Hashes) peer.ExchangedHeads.Add(tip);
-        if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
-        peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
         if (announced.Equals(context.ReplicaFor(peer).Frontier))   // An equal frontier needs no reply.
         {
             if (peer.TakesEntries) peer.MayHaveMissedFrontier = false;   // The peer is up to date, even if it missed an announcement.
@@ -47,6 +53,22 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         var target = FrontierFor(peer);
         if (!peer.MayHaveMissedFrontier && tree.AppliesTo(peer, target)) AnnounceViaTree(peer, target);
         else if (!target.Equals(peer.LastSent) || peer.MayHaveMissedFrontier || context.Now - peer.LastSentAt >= delay) AnnounceTo(peer, target);
+    }
+
+    // Each side sends its new heads by itself. So only the first frontier needs a reply, and those that ask for the next stage of a long history.
+    private void OnFrontierWithLogin(SyncPeer peer, Position announced)
+    {
+        RecordFrontier(peer, announced);
+        if (announced.Equals(context.ReplicaFor(peer).Frontier)) (peer.MayHaveMissedFrontier, peer.SentHeads) = (false, announced);
+        if (peer.MayHaveMissedFrontier) AnnounceTo(peer);
+        else if (peer.SentCount == 0) AnnounceIfChanged(peer);
+    }
+
+    private void RecordFrontier(SyncPeer peer, Position announced)
+    {
+        peer.Announced = announced;
+        if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
+        peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
     }
 
     // A peer that joins again may have sent entries that are still being checked or stored. They are not fetched again, but it waits for their receipt.
@@ -59,17 +81,18 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     public void OnEntriesAdded(IReadOnlyList<ContentHash> entries)
     {
-        foreach (var peer in context.Peers.Values) peer.NeedsResend |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         _partInterval = PartIntervalMin;
+        if (context.MeshPeers.Count == 0) return;
+        foreach (var peer in context.MeshPeers.Values) peer.NeedsResend |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         // For an attachment, send every peer this node's frontier as a receipt.
         // A peer that uploads the attachment waits for that receipt, even if another peer delivered the last piece.
-        if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.NeedsReceipt = true;
-        if (context.Peers.Values.Any(p => p.NeedsReceipt)) context.ScheduleTimer(ReceiptTimer, context.Now + ReceiptDelay);
+        if (context.Replica.IsAttachment) foreach (var peer in context.MeshPeers.Values) peer.NeedsReceipt = true;
+        if (context.MeshPeers.Values.Any(p => p.NeedsReceipt)) context.ScheduleTimer(ReceiptTimer, context.Now + ReceiptDelay);
         if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) AnnounceToAll();
         else
         {
-            foreach (var peer in context.Peers.Values) Push(peer);
-            if (context.Peers.Values.Any(NeedsAnnouncement)) context.ScheduleTimer(new(SyncTimerKind.Announce), _lastAnnounced + _settings.AnnounceEvery);
+            foreach (var peer in context.MeshPeers.Values) Push(peer);
+            if (context.MeshPeers.Values.Any(NeedsAnnouncement)) context.ScheduleTimer(new(SyncTimerKind.Announce), _lastAnnounced + _settings.AnnounceEvery);
         }
     }
 
@@ -89,7 +112,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         _lastAnnounced = context.Now;
         if (_settings.GossipTree) tree.EnsureOneEager();
-        foreach (var peer in context.Peers.Values)
+        foreach (var peer in context.MeshPeers.Values)
         {
             if (!NeedsAnnouncement(peer)) continue;
             var target = FrontierFor(peer);
@@ -122,7 +145,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
             return;
         }
         _isLazyRoundDue = false;
-        var lacking = context.Peers.Values.Where(p => !p.IsEager && FrontierFor(p) is var target && tree.AppliesTo(p, target) && p.Lacks(target)).ToList();
+        var lacking = context.MeshPeers.Values.Where(p => !p.IsEager && FrontierFor(p) is var target && tree.AppliesTo(p, target) && p.Lacks(target)).ToList();
         // Notify all silent peers now, outside the batch, so that they cannot crowd out the other peers.
         // A peer is silent if it has announced nothing recently. An honest peer with new entries announces them by the next keep-alive.
         foreach (var silent in lacking.Where(IsRecentlySilent)) AnnounceTo(silent);
@@ -146,7 +169,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     /// </summary>
     public void SendReceipts()
     {
-        foreach (var peer in context.Peers.Values)
+        foreach (var peer in context.MeshPeers.Values)
         {
             if (peer.NeedsReceipt && peer.Announced is { } announced && announced.All(context.Replica.Contains)) AnnounceTo(peer);
         }
@@ -217,7 +240,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
         // An Hhs.Actors peer loses no announcements, but it needs each frontier once.
         // That includes a peer that supplied the entries, because the frontier confirms their arrival.
-        if (!frontier.Equals(peer.LastSent)) return true;
+        // A device gets it with the entries, in the next round.
+        if (!frontier.Equals(peer.LastSent)) return !peer.IsDevice || peer.SentCount == 0;
         return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= RepeatDelay(peer, _settings.KeepAliveEvery);
     }
 
@@ -247,7 +271,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     public void OnDrained(SyncPeer peer)
     {
         if (peer.IsFrontierPending) AnnounceTo(peer);
-        else if (peer.IsPushDue) Push(peer);
+        else if (peer is { IsPushDue: true, Role: PeerRole.Mesh }) Push(peer);
     }
 
     // Returns whether a TypeScript peer seems to have missed the local frontier.
@@ -261,9 +285,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return announced.Equals(before) || NewestIndexOf(announced) < NewestIndexOf(before);
     }
 
-    // Returns the highest local index among a peer's heads, or -1 if none of them is known here.
-    // The result does not fall while the peer's replica only grows, because a replica's newest entry is always a head.
-    private int NewestIndexOf(Position tips) =>
+    /// <summary>Returns the highest local index among a peer's heads, or -1 if none of them is known here.</summary>
+    /// <remarks>The result does not fall while the peer's replica only grows, because a replica's newest entry is always a head.</remarks>
+    public int NewestIndexOf(IEnumerable<ContentHash> tips) =>
         tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
 
     /// <summary>
@@ -310,6 +334,21 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (!target.Equals(peer.LastSent)) AnnounceTo(peer, target);
     }
 
+    /// <summary>Like <see cref="AnnounceIfChanged"/>, but includes the entries that the peer lacks if they are few.</summary>
+    public void PushIfChanged(SyncPeer peer)
+    {
+        var target = FrontierFor(peer);
+        if (!target.Equals(peer.LastSent)) PushOrAnnounce(peer, target);
+    }
+
+    /// <summary>Sends a device an encoded announcement of the heads of the log's first <paramref name="count"/> entries.</summary>
+    public void SendPush(SyncPeer device, Position heads, int count, byte[] message)
+    {
+        (device.LastSent, device.LastSentAt, device.Repeats) = (heads, context.Now, 0);
+        device.SentCount = device.LastSentCount = count;
+        context.SendBytes(device, message);
+    }
+
     private Position FrontierFor(SyncPeer peer)
     {
         if (IsSilent(peer)) return peer.Stage.FullFrontier(context.ReplicaFor(peer));
@@ -345,9 +384,15 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
         peer.LastSentAt = context.Now;
+        if (target.Count == WireLimits.HashesMax) context.ScheduleTimer(PartTimer, context.Now + _partInterval);
+        if (peer.Role != PeerRole.Mesh)
+        {
+            peer.LastSentCount = NewestIndexOf(target) + 1;
+            peer.SentCount = target.Equals(context.Replica.Frontier) ? peer.LastSentCount : 0;
+            return;
+        }
         peer.LastSentCount = context.Replica.Count;
         foreach (var tip in target.Hashes) peer.ExchangedHeads.Add(tip);
-        if (target.Count == WireLimits.HashesMax) context.ScheduleTimer(PartTimer, context.Now + _partInterval);
     }
 
     // Returns whether the frontier being sent (target) confirms that this node has all of the peer's heads.

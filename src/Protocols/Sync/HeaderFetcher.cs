@@ -95,7 +95,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         // Those peers could not be recorded as holders of the entries then, so record them now.
         if (walk.Added.Count > 0 || walk.IsPacked)
         {
-            foreach (var peer in context.Peers.Values)
+            foreach (var peer in context.Sources.Values)
             {
                 if (peer.Announced is not { } announced || peer.IsAnnouncedStored) continue;
                 foreach (var tip in announced.Hashes) pending.MarkHeld(tip, peer.Id);
@@ -119,7 +119,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         // No request can be sent now. IsDue stays true, so that a later call tries again.
         if (capacity <= 0 || _walks.Exists(w => w.IsLong)) return false;
         IsDue = false;
-        SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAvailable(peer) && (pending.MissingHeaders.Count > 0 || HasNewEntries(peer)))];
+        SyncPeer[] peers = [.. context.Sources.Values.Where(peer => IsAvailable(peer) && (pending.MissingHeaders.Count > 0 || HasNewEntries(peer)))];
         if (peers.Length > 1)
         {
             peers = [.. peers.OrderByDescending(p => p.HasDelivered).ThenBy(p => p.Kind)
@@ -137,8 +137,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;
             // Limit the number of concurrent requests. If this peer has delivered entries before, count only the requests to other such
-            // peers. That way, unresponsive peers cannot delay it.
-            if (_walks.Count(w => w.Peer.HasDelivered || !peer.HasDelivered) >= WalksMax) break;
+            // peers. That way, unresponsive peers cannot delay it. DeviceTurns limits the requests to devices.
+            if (!peer.IsDevice && _walks.Count(w => w.Peer.HasDelivered || !peer.HasDelivered) >= WalksMax) break;
             var start = StartFor(peer, out bool isContinuation);
             if (start.Length == 0) continue;
             isWanted = true;
@@ -173,10 +173,10 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     public bool UsesPackedEntries(SyncPeer peer) => peer.TakesEntries && !SharesPayloads;
 
     // Requests complete entries from a peer. If no other request is running, it asks for as many as possible.
-    // Otherwise it asks for only a few, because most would duplicate the other response.
+    // Otherwise it asks for only a few, because most would duplicate the other response. That is not so for devices, which each have their own writes.
     private void RequestEntries(SyncPeer peer, ContentHash[] start, int capacity)
     {
-        bool isAlone = _walks.Count == 0;
+        bool isAlone = _walks.Count == 0 || peer.IsDevice;
         int max = Math.Min(capacity, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
         // Limit the pieces of an attachment per response.
         // A response has no flow control, so a large file would pile up in memory if the disk is slow.

@@ -8,6 +8,7 @@ namespace Hhs.Protocols.Sync;
 internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending)
 {
     private readonly List<Fetch.Payloads> _fetches = [];
+    private bool _mayHaveUnrequested;   // It saves a scan of all peers' shares while entries arrive complete.
 
     /// <summary>Whether there may be new requests to send.</summary>
     public bool IsDue { get; set; }
@@ -55,6 +56,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         {
             entry.IsRequested = false;
             entry.Source.Unrequested.Push(entry);
+            _mayHaveUnrequested = true;
         }
         IsDue = true;
     }
@@ -63,7 +65,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
     public bool HasAlternative(Fetch.Payloads fetch)
     {
         ulong others = 0;
-        foreach (var peer in context.Peers.Values) { if (peer != fetch.Peer && IsAvailable(peer)) others |= pending.BitOf(peer.Id); }
+        foreach (var peer in context.Sources.Values) { if (peer != fetch.Peer && IsAvailable(peer)) others |= pending.BitOf(peer.Id); }
         return fetch.Expected.Take(ScanMax).Any(hash => pending.Find(hash) is { State: PendingState.AwaitingPayload } entry && (entry.Holders & others) != 0);
     }
 
@@ -72,11 +74,12 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
     {
         if (IsPaused || IsDiskBehind) return false;   // No request can be sent now. IsDue stays true, so that a later call tries again.
         IsDue = false;
-        if (pending.Count == 0) return false;
+        if (pending.Count == 0 || !_mayHaveUnrequested) return false;
         bool hasSent = false;
         var shares = pending.Shares.Where(s => s.Unrequested.Count > 0).ToList();
+        _mayHaveUnrequested = shares.Count > 0;
         if (shares.Count == 0) return false;
-        foreach (var peer in context.Peers.Values.OrderBy(p => p.Kind).ThenByDescending(p => p.Speed.EntriesPerSecond))
+        foreach (var peer in context.Sources.Values.OrderBy(p => p.Kind).ThenByDescending(p => p.Speed.EntriesPerSecond))
         {
             if (context.IsBlocked(peer) || peer.HasPartialCopy || isBusy(peer)) continue;
             if (peer.NotBefore > context.Now)

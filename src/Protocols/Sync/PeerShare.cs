@@ -15,6 +15,12 @@ internal sealed class PeerShare(PeerId peer)
     /// <summary>The memory used by the headers from this peer, in the units of <see cref="PendingEntries.Weight"/>.</summary>
     public int Weight { get; set; }
 
+    /// <summary>The size in bytes of the received payloads.</summary>
+    public int PayloadBytes { get; set; }
+
+    /// <summary>Whether some of the entries were passed to the object, and wait for its result.</summary>
+    public bool IsValidating => PayloadBytes > HeldBytes;
+
     /// <summary>The size in bytes of the received payloads that are waiting for predecessors.</summary>
     public int HeldBytes { get; set; }
 

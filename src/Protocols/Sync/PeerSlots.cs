@@ -2,8 +2,8 @@
 namespace Hhs.Protocols.Sync;
 
 /// <summary>
-/// Limits how many peers sync one object at a time. Each active peer holds one of <see cref="SyncSettings.PeersMax"/> slots.
-/// Further peers wait, and replace idle peers.
+/// Limits how many peers without a login sync one object at a time. Each of them holds one of <see cref="SyncSettings.PeersMax"/> slots.
+/// Further peers wait, and replace idle peers. A peer with a login is no stranger, and is always active.
 /// </summary>
 /// <param name="context">The sync state, which contains the peers that have a slot.</param>
 /// <param name="onActivated">Called when a peer gets a slot.</param>
@@ -20,7 +20,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     public void Join(SyncInput.PeerJoined joined)
     {
         if (context.Peers.ContainsKey(joined.Peer)) return;
-        if (context.Peers.Count < context.Settings.PeersMax) Activate(joined);
+        if (RoleOf(joined) != PeerRole.Mesh || HasFreeSlot) Activate(joined);
         else
         {
             _waiting[joined.Peer] = joined;
@@ -41,7 +41,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     /// <summary>Makes the peer that has waited longest active. Call this after an active peer has left.</summary>
     public void FillFreeSlot()
     {
-        if (_waiting.Count == 0) return;
+        if (_waiting.Count == 0 || !HasFreeSlot) return;
         var next = _waiting.GetAt(0).Value;
         _waiting.RemoveAt(0);
         Activate(next);
@@ -58,7 +58,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     public bool TryReplaceIdle(PeerId id)
     {
         if (!_waiting.TryGetValue(id, out var joined)) return false;
-        var idle = context.Peers.Values.MinBy(ProtectedUntil);
+        var idle = context.MeshPeers.Values.MinBy(ProtectedUntil);
         if (idle is null || ProtectedUntil(idle) > context.Now) return false;
         _waiting.Remove(id);
         Deactivate(idle);
@@ -76,6 +76,11 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     {
         if (_unsent.TryGetValue(id, out var unsent)) SaveUnsent(id, unsent.Without(bytes));
     }
+
+    private bool HasFreeSlot => context.MeshPeers.Count < context.Settings.PeersMax;
+
+    // An attachment is synced only for the time of a transfer, so its slots bound the transfers in flight. A TypeScript peer needs the mesh's workarounds.
+    private PeerRole RoleOf(SyncInput.PeerJoined joined) => context.Replica.IsAttachment || joined.Kind == PeerKind.Original ? PeerRole.Mesh : joined.Role;
 
     private TimeSpan ProtectedUntil(SyncPeer peer)
     {
@@ -95,8 +100,11 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
             JoinedAt = context.Now, UsefulAt = context.Now, KeyId = joined.KeyId, Reputation = joined.Reputation
                 ?? new(context.Now, WastedWork: _savedBudgets.Restore(joined.KeyId)),
             TakesWide = joined.TakesWide || isOriginal, TakesRfc8785 = joined.TakesRfc8785 || isOriginal, HasPartialCopy = joined.IsPart,
+            Role = RoleOf(joined),
         };
-        context.Peers.Add(joined.Peer, peer);
+        context.Peers.Add(peer.Id, peer);
+        if (peer.Role == PeerRole.Mesh) context.MeshPeers.Add(peer.Id, peer);
+        if (!peer.IsDevice) context.Sources.Add(peer.Id, peer);
         if (_unsent.Remove(joined.Peer, out var unsent)) peer.Unsent = unsent;
         context.InFlight += peer.InFlight;
         onActivated(peer, joined);
@@ -105,6 +113,8 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     private void Deactivate(SyncPeer peer)
     {
         context.Peers.Remove(peer.Id);
+        context.MeshPeers.Remove(peer.Id);
+        context.Sources.Remove(peer.Id);
         context.InFlight -= peer.InFlight;
         SaveUnsent(peer.Id, peer.Unsent);
         onDeactivated(peer);

@@ -21,6 +21,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private readonly PendingOffers _offers = new(nodeBudget);
     private PendingHolders? _holders;
 
+    /// <summary>Returns whether a peer may be asked for entries. Only such peers are recorded as holders.</summary>
+    public Func<PeerId, bool> IsSource { get; init; } = _ => true;
+
     /// <summary>The number of buffered headers.</summary>
     public int Count { get; private set; }
 
@@ -45,6 +48,15 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// Without this exception, a payload larger than the limit would block the download forever.
     /// </remarks>
     public bool HasCapacityFor(int bytes) => PayloadBytes == HeldBytes || PayloadBytes + bytes <= settings.PendingPayloadBytesMax;
+
+    /// <summary>Returns whether a payload of a logged-in device fits into the buffer.</summary>
+    /// <remarks>A device gets a quarter of the buffer at most, and a small reserve at least. So the backlogs of some devices cannot stop the others.</remarks>
+    public bool HasCapacityFor(int bytes, PeerShare device)
+    {
+        int total = device.PayloadBytes + bytes;
+        if (!device.IsValidating || total <= DeviceReserveBytes) return true;
+        return total <= settings.PendingPayloadBytesMax / 4 && HasCapacityFor(bytes);
+    }
 
     /// <summary>
     /// The per-peer records of pending entries. Current peers come first, followed by the peers that have left or failed, most recent first.
@@ -100,6 +112,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
 
     /// <summary>Records that the peer has the entry, and therefore all of its predecessors.</summary>
     public void MarkHeld(ContentHash hash, PeerId peer) => Holders.Mark(hash, peer);
+
+    /// <summary>Forgets which pending entries the peer has.</summary>
+    public void RemoveHolder(PeerId peer) => Holders.Free(peer);
 
     /// <summary>
     /// Finds the entry to download first so that the given entry can be validated.
@@ -189,6 +204,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         entry.PayloadFrom = from;
         entry.State = PendingState.Held;
         PayloadBytes += bytes;
+        entry.Source.PayloadBytes += bytes;
         _offers.AddHeldBytes(entry, bytes);
         if (entry.MissingPredecessors == 0) _offers.Offer(entry);
     }
@@ -256,7 +272,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
             share.OrphanedAt = now;
             _orphans.Add(share);
         }
-        if (!Holders.Free(peer)) return;
+        if (!Holders.Free(peer) && share is not { HeaderCount: > 0 }) return;
         if (share is { HeaderCount: > 0 } && !hasLeft) DropUnheld(share);
         while (_orphans.Count > 0 && _orphans.Sum(o => o.HeaderCount) > settings.PendingEntriesPerPeerMax && DropUnheld(_orphans[0])) { }
     }
@@ -300,7 +316,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return dropped.Length > 0;
     }
 
-    private PendingHolders Holders => _holders ??= new(_entries);
+    private PendingHolders Holders => _holders ??= new(_entries, IsSource);
 
     private bool RemainsWanted(ContentHash hash)
     {
@@ -357,6 +373,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     {
         Count--;
         PayloadBytes -= entry.PayloadBytes;
+        entry.Source.PayloadBytes -= entry.PayloadBytes;
         Weight -= entry.Weight;
         entry.Source.HeaderCount--;
         entry.Source.Weight -= entry.Weight;
@@ -367,6 +384,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>Returns the estimated memory use of a header in bytes, without the payload.</summary>
     public static int SizeOf(Header header) => HeaderBytes + (HashBytes * header.PrevEntryHashes.Count);
 
+    private const int DeviceReserveBytes = 64 << 10;
     private const int HeaderBytes = 150;
     private const int HashBytes = 32;
     // The estimated memory, in bytes, of the placeholder that stands for a predecessor whose header has not arrived.

@@ -4,12 +4,13 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>Tracks which peers have each pending entry. A peer that has an entry also has all of its predecessors.</summary>
 /// <param name="entries">The pending entries by hash.</param>
-internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEntry> entries)
+/// <param name="isSource">Returns whether a peer may be asked for entries. Other peers are not tracked.</param>
+internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEntry> entries, Func<PeerId, bool> isSource)
 {
     private readonly HolderBits _bits = new();
 
-    /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
-    public ulong BitOf(PeerId peer) => _bits.GetOrAssign(peer);
+    /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>, or 0 if it has none.</summary>
+    public ulong BitOf(PeerId peer) => isSource(peer) ? _bits.GetOrAssign(peer) : 0;
 
     /// <summary>Returns whether the peer is known to have the pending entry.</summary>
     public bool Has(PeerId peer, ContentHash hash) => entries.TryGetValue(hash, out var entry) && (entry.Holders & BitOf(peer)) != 0;

@@ -24,10 +24,10 @@ internal sealed class Plumtree(SyncContext context)
 
     /// <summary>
     /// Returns whether the gossip tree may delay the announcement of <paramref name="target"/> to the peer.
-    /// It never delays announcements to a TypeScript peer, or to a peer that is still catching up on a long history in stages.
+    /// It never delays announcements to a TypeScript peer, to a peer with a login, or to a peer that is still catching up on a long history in stages.
     /// </summary>
     public bool AppliesTo(SyncPeer peer, Position target) =>
-        _settings.GossipTree && peer.Kind == PeerKind.Native && target.Equals(context.Replica.Frontier) && !context.IsBlocked(peer);
+        _settings.GossipTree && peer is { Kind: PeerKind.Native, Role: PeerRole.Mesh } && target.Equals(context.Replica.Frontier) && !context.IsBlocked(peer);
 
     /// <summary>Returns whether the peer is notified of new entries immediately. If there are only a few peers, all of them are.</summary>
     // Count the peers on each call. When most peers have left, the remaining ones must again be notified immediately.
@@ -51,7 +51,7 @@ internal sealed class Plumtree(SyncContext context)
     /// </summary>
     public void OnDuplicatePush(SyncPeer peer)
     {
-        if (peer.IsPruned || !HasManyPeers || HasJustDelivered(peer)) return;
+        if (peer.Role != PeerRole.Mesh || peer.IsPruned || !HasManyPeers || HasJustDelivered(peer)) return;
         peer.IsPruned = true;
         context.Send(peer, new SyncMessage.Prune());
     }
@@ -101,7 +101,7 @@ internal sealed class Plumtree(SyncContext context)
     /// <summary>Switches a peer to delayed announcements if it got an immediate announcement and requested no entries in time.</summary>
     public void PruneUnusedLinks()
     {
-        foreach (var peer in context.Peers.Values)
+        foreach (var peer in context.MeshPeers.Values)
         {
             if (peer.PushedAt is not { } at) continue;
             if (context.Now - at < _settings.PruneAfter)
@@ -140,7 +140,7 @@ internal sealed class Plumtree(SyncContext context)
 
     private bool HasManyPeers => Natives.Skip(_settings.FloodPeersMax).Any();
 
-    private IEnumerable<SyncPeer> Natives => context.Peers.Values.Where(p => p.Kind == PeerKind.Native && !p.HasPartialCopy && !context.IsBlocked(p));
+    private IEnumerable<SyncPeer> Natives => context.MeshPeers.Values.Where(p => p.Kind == PeerKind.Native && !p.HasPartialCopy && !context.IsBlocked(p));
 
     private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(1);
 

@@ -21,7 +21,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     /// <summary>Schedules a check if any TypeScript peer has a frontier that differs from the local frontier.</summary>
     public void ScheduleCheck()
     {
-        foreach (var peer in context.Peers.Values) { if (MayBeBehind(peer)) context.ScheduleTimer(Timer, context.Now + CheckDelay); }
+        foreach (var peer in context.MeshPeers.Values) { if (MayBeBehind(peer)) context.ScheduleTimer(Timer, context.Now + CheckDelay); }
     }
 
     /// <summary>Schedules a check for a TypeScript peer that has just joined, because the peer may never announce a frontier.</summary>
@@ -32,7 +32,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
 
     public void CheckAll()
     {
-        foreach (var peer in context.Peers.Values)
+        foreach (var peer in context.MeshPeers.Values)
         {
             if (peer.Kind != PeerKind.Original) continue;
             if (peer.Announced is null && !context.IsBlocked(peer)) gossip.AnnounceIfChanged(peer);

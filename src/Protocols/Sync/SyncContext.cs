@@ -29,8 +29,14 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         return readable;
     }
 
-    // The peers are sorted, so that every choice among them is deterministic.
+    /// <summary>All peers, sorted so that every choice is deterministic. There can be thousands of devices, so do not scan them for each event.</summary>
     public SortedDictionary<PeerId, SyncPeer> Peers { get; } = [];
+
+    /// <summary>The peers without a login. <see cref="PeerSlots"/> limits their number.</summary>
+    public SortedDictionary<PeerId, SyncPeer> MeshPeers { get; } = [];
+
+    /// <summary>The peers that may be asked for entries. A logged-in device is among them only for a turn: see <see cref="DeviceTurns"/>.</summary>
+    public SortedDictionary<PeerId, SyncPeer> Sources { get; } = [];
 
     /// <summary>The size in bytes of the messages to all peers that have not been written to their sockets yet.</summary>
     public int InFlight { get; set; }

@@ -62,6 +62,9 @@ namespace Hhs.Protocols.Sync;
         /// </summary>
         internal bool TakesRfc8785 { get; init; }
 
+        /// <summary>Whether the connection has a login, and which side the peer is.</summary>
+        internal PeerRole Role { get; init; }
+
         /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }
 

@@ -22,6 +22,10 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public PeerKind Kind { get; } = kind;
 
+    public PeerRole Role { get; init; }
+
+    public bool IsDevice => Role == PeerRole.Device;
+
     public TimeSpan JoinedAt { get; init; }
 
     /// <summary>
@@ -61,6 +65,18 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     /// <summary>The heads of the entries that were sent to the peer. Their missing predecessors were sent too. The peer may not have kept them.</summary>
     public Position SentHeads { get; set; } = Position.Empty;
+
+    /// <summary>
+    /// With a login, the length of the prefix of the local log that the peer has, was sent, or can request from the announced heads.
+    /// It is 0 while the peer is announced only a part of the history.
+    /// </summary>
+    public int SentCount { get; set; }
+
+    /// <summary>Whether the device is in the queue of <see cref="DeviceTurns"/>.</summary>
+    public bool IsWaitingForTurn { get; set; }
+
+    /// <summary>Whether the device's entries have filled its share of the memory. It is asked for more when they are validated.</summary>
+    public bool IsOverShare { get; set; }
 
     /// <summary>Whether a push of new entries is postponed until the earlier messages to the peer have been written to its socket.</summary>
     public bool IsPushDue { get; set; }
@@ -188,12 +204,6 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
         get => WastedWork.AvailableAt > field ? WastedWork.AvailableAt : field;
         set;
     }
-
-    /// <summary>
-    /// Whether requests to the peer are paused because none of the entries that it delivered can be validated yet.
-    /// They all depend on missing entries of another object.
-    /// </summary>
-    public bool HasOnlyDeferred { get; set; }
 
     /// <summary>The budget for the useless work that the peer causes on this node.</summary>
     public WastedWorkBudget WastedWork { get; private init; } = new();

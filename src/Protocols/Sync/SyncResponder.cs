@@ -12,6 +12,7 @@ internal sealed class SyncResponder(SyncContext context)
 {
     private readonly ISyncReplica _replica = context.Replica;
     private readonly SyncSettings _settings = context.Settings;
+    private readonly HashSet<SyncPeer> _stopped = [];   // The peers whose responses wait because the object's limit of unsent bytes is reached.
 
     public void OnRequest(SyncPeer peer, SyncMessage request)
     {
@@ -49,13 +50,32 @@ internal sealed class SyncResponder(SyncContext context)
         context.SendBuffer(peer);
     }
 
-    /// <summary>Continues the responses to all peers. Called when the total of unsent bytes, which has one limit for all peers, has gone down.</summary>
-    public void PumpAll()
+    /// <summary>Continues the responses that have stopped at the limit of unsent bytes for all peers, as far as the limit allows now.</summary>
+    public void PumpStopped()
     {
-        foreach (var peer in context.Peers.Values) Pump(peer);
+        for (int left = _stopped.Count; left > 0 && !IsSharedLimitReached; left--)
+        {
+            var peer = _stopped.First();
+            _stopped.Remove(peer);
+            Pump(peer);
+        }
+    }
+
+    public void OnPeerLeft(SyncPeer peer)
+    {
+        _stopped.Remove(peer);
+        PumpStopped();
     }
 
     public void Pump(SyncPeer peer)
+    {
+        SendResponses(peer);
+        if (IsSharedLimitReached && IsFull(peer)) _stopped.Add(peer);
+    }
+
+    private bool IsSharedLimitReached => context.InFlight >= _settings.InFlightBytesMax;
+
+    private void SendResponses(SyncPeer peer)
     {
         while (!IsFull(peer) && !context.IsBlocked(peer) && (peer.CurrentResponse is not null || peer.Requests.Count > 0))
         {
@@ -88,7 +108,7 @@ internal sealed class SyncResponder(SyncContext context)
     // Returns whether sending to the peer must pause, because its own limit or the shared limit of unsent bytes is reached.
     // Each peer may queue a small reserve beyond the shared limit. Otherwise peers that never read could use up that limit and block all others.
     public bool IsFull(SyncPeer peer) =>
-        peer.InFlight >= _settings.InFlightBytesPerPeerMax || (context.InFlight >= _settings.InFlightBytesMax && peer.InFlight >= PeerReserveBytes);
+        peer.InFlight >= _settings.InFlightBytesPerPeerMax || (IsSharedLimitReached && peer.InFlight >= PeerReserveBytes);
 
     private void Begin(SyncPeer peer, SyncMessage request)
     {

@@ -84,7 +84,7 @@ public sealed record SyncSettings
     /// <remarks>A peer that delivers almost nothing three times in a row is disconnected.</remarks>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The maximum number of peers that sync one object at the same time.</summary>
+    /// <summary>The maximum number of peers that sync one object at the same time. Logged-in devices do not count.</summary>
     /// <remarks>
     /// A further peer waits until a peer leaves or is idle. A peer that has delivered nothing can be replaced after 5 seconds,
     /// and any other peer after it has been idle for <see cref="KeepAliveEvery"/>.

@@ -28,6 +28,7 @@ namespace Hhs.Protocols.Sync;
 /// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
 /// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
 /// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
+/// With a login, a server uses <see cref="DeviceFanOut"/> and <see cref="DeviceTurns"/>, and a device uses <see cref="ServerUplink"/>.
 /// </para>
 /// <para>Source: docs/protocol/sync-messages.md, docs/internals/sync.md.</para>
 /// </remarks>
@@ -43,6 +44,10 @@ namespace Hhs.Protocols.Sync;
     private readonly StalledPeerRecovery _recovery;
     private readonly SyncResponder _responder;
     private readonly Plumtree _tree;
+    private readonly DeviceFanOut _fanOut;
+    private readonly DeviceTurns _turns;
+    private readonly ServerUplink _uplink;
+    private readonly HashSet<SyncPeer> _postponed = [];   // The peers with a postponed announcement.
     private bool _isRetryDue;
     private TimeSpan _retryFrom;
 
@@ -60,7 +65,7 @@ namespace Hhs.Protocols.Sync;
     internal TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings, WaitingEntriesBudget nodeBudget)
     {
         _context = new(replica, random, settings);
-        _pending = new(replica, settings, nodeBudget);
+        _pending = new(replica, settings, nodeBudget) { IsSource = _context.Sources.ContainsKey };
         _tree = new(_context);
         _fetcher = new(_context, _pending, _tree);
         _ancestors = new(_context);
@@ -68,6 +73,9 @@ namespace Hhs.Protocols.Sync;
         _responder = new(_context);
         _parts = new(_context, _gossip, _responder);
         _recovery = new(_context, _gossip, _responder);
+        _fanOut = new(_context, _gossip);
+        _turns = new(_context, _pending, _fetcher);
+        _uplink = new(_context, _gossip);
         _slots = new(_context, OnActivated, OnDeactivated);
     }
 
@@ -153,6 +161,7 @@ namespace Hhs.Protocols.Sync;
             default: throw new UnreachableException(input.GetType().Name);
         }
         if (_pending.HasOffers) OfferReady();
+        _turns.Update();
         _fetcher.SendDueRequests();
         return _context.TakeEffects();
     }
@@ -189,36 +198,49 @@ namespace Hhs.Protocols.Sync;
             _slots.OnDrained(input.Peer, input.Bytes);
             return;
         }
-        bool wasSharedLimitReached = _context.InFlight >= _context.Settings.InFlightBytesMax;
         int before = peer.InFlight;
         peer.Unsent = peer.Unsent.Without(input.Bytes);
         peer.DrainedBytes += before - peer.InFlight;
         _context.InFlight -= before - peer.InFlight;
         _gossip.OnDrained(peer);
         _parts.Pump(peer);
-        if (wasSharedLimitReached) _responder.PumpAll();
-        else _responder.Pump(peer);
+        _responder.PumpStopped();
+        _responder.Pump(peer);
+        if (peer.IsDevice) _fanOut.ResumeIfReady(peer);
+        else if (peer.Role == PeerRole.Server) _uplink.OnDrained(peer);
     }
 
     private void OnAdmitted(SyncInput.EntriesAdmitted input)
     {
         LastActive = input.Now;
-        foreach (var entry in input.Entries)
+        SyncPeer? onlySource = null;
+        for (int i = 0; i < input.Entries.Count; i++)
         {
-            if (_pending.Admit(entry) is not { } from || !_context.Peers.TryGetValue(from, out var peer)) continue;
-            (peer.HasDelivered, peer.Failures) = (true, 0);
-            peer.UsefulAt = input.Now;
-            _pending.Declined.GetValueOrDefault(from)?.ResetBackOff();
+            var source = _pending.Admit(input.Entries[i]) is { } from ? _context.Peers.GetValueOrDefault(from) : null;
+            if (source is not null) OnDelivered(source, input.Entries[i]);
+            onlySource = i == 0 || source == onlySource ? source : null;
         }
         RequestUnblocked();
         _fetcher.ResumeIfPossible();
         _gossip.OnEntriesAdded(input.Entries);
+        _fanOut.OnEntriesAdded();
+        _uplink.OnEntriesAdded(onlySource);
         _recovery.ScheduleCheck();
+    }
+
+    private void OnDelivered(SyncPeer peer, ContentHash entry)
+    {
+        (peer.HasDelivered, peer.Failures) = (true, 0);
+        peer.UsefulAt = _context.Now;
+        _pending.Declined.GetValueOrDefault(peer.Id)?.ResetBackOff();
+        if (peer.IsDevice) _fanOut.OnDelivered(peer, entry);
+        if (peer.IsOverShare) _turns.Check(peer);
     }
 
     private void OnDeferred(SyncInput.EntryDeferred input)
     {
         _pending.Defer(input.Entry, input.Now);
+        _turns.Recheck();
         _fetcher.ResumeIfPossible();
     }
 
@@ -229,6 +251,7 @@ namespace Hhs.Protocols.Sync;
         bool isOtherVersion = input.Why.Code == RejectCode.OtherVersion;
         // Do not blacklist an entry that follows an incompatible protocol version. Instead, syncing with its sender is suspended for a while.
         var source = _pending.Refuse(input.Entry, isPermanent: !isOtherVersion);
+        _turns.Recheck();
         RequestUnblocked();
         _fetcher.ResumeIfPossible();
         if (source is not var (from, bytes)) return;
@@ -244,6 +267,7 @@ namespace Hhs.Protocols.Sync;
         RequestUnblocked();
         _fetcher.ResumeIfPossible();
         _fetcher.OnAnnounced();   // Another peer may have the dropped entries too.
+        _turns.Recheck();
         if (!_context.Peers.TryGetValue(from, out var peer))
         {
             _pending.Declined.Remove(from);
@@ -257,11 +281,14 @@ namespace Hhs.Protocols.Sync;
 
     private void FetchDeclined(KeyId key)
     {
-        foreach (var peer in _context.Peers.Values)
+        foreach (var id in _pending.Declined.Keys)
         {
-            if (peer.KeyId == key && _pending.Declined.Remove(peer.Id)) peer.NotBefore = _context.Now;
+            if (!_context.Peers.TryGetValue(id, out var peer) || peer.KeyId != key) continue;
+            _pending.Declined.Remove(id);
+            peer.NotBefore = _context.Now;
         }
         _fetcher.OnAnnounced();
+        _turns.Recheck();
     }
 
     private void RetryDeclined()
@@ -276,7 +303,9 @@ namespace Hhs.Protocols.Sync;
     // Downloads entries again after their predecessor has stopped waiting for another object. During the wait, only their hashes were kept.
     private void RequestUnblocked()
     {
-        if (_pending.Deferred.ForgetUnblocked()) _fetcher.OnDeferredReleased();
+        if (!_pending.Deferred.ForgetUnblocked()) return;
+        _fetcher.OnDeferredReleased();
+        _turns.Recheck();
     }
 
     // Resubmits the entries that wait for another object's data, because another object has received entries.
@@ -310,6 +339,8 @@ namespace Hhs.Protocols.Sync;
         if (_context.CheckIncompatible(peer)) return;
         // Renew the peer's subscription to snapshots, because it missed those sent while it was on the waiting list.
         if (joined.IsFollowing) _parts.Follow(peer);
+        if (peer.IsDevice) _fanOut.Add(peer);
+        else if (peer.Role == PeerRole.Server) _uplink.Add(peer);
         _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);
     }
@@ -320,7 +351,11 @@ namespace Hhs.Protocols.Sync;
         _fetcher.Abandon(peer, hasLeft: true);
         _ancestors.OnPeerLeft(peer);
         _pending.Declined.Remove(peer.Id);
-        _responder.PumpAll();
+        _postponed.Remove(peer);
+        _fanOut.Remove(peer);
+        _turns.Remove(peer);
+        _uplink.Remove(peer);
+        _responder.OnPeerLeft(peer);
     }
 
     private void OnLeft(SyncInput.PeerLeft input)
@@ -335,10 +370,14 @@ namespace Hhs.Protocols.Sync;
         _context.OnTimerFired(timer);
         switch (timer.Kind)
         {
-            case SyncTimerKind.Announce: _gossip.AnnounceToAll(); break;
+            case SyncTimerKind.Announce:
+                _gossip.AnnounceToAll();
+                _fanOut.RunDueRound();
+                break;
             case SyncTimerKind.Fetch:
                 RetryDeclined();
                 _fetcher.CheckTimeouts();
+                _turns.Recheck();
                 _ancestors.CheckTimeouts();
                 if (_isRetryDue) RetryDeferred();
                 ProcessPostponed();
@@ -351,6 +390,8 @@ namespace Hhs.Protocols.Sync;
                 OfferDeferred();
                 _fetcher.ForgetOrphans();
                 _fetcher.OnAnnounced();
+                _turns.Recheck();
+                _fanOut.RequestRound();
                 _gossip.RepeatAnnouncements();
                 DecayPenalties();
                 bool hasPendingEntries = _pending.Count + _pending.Deferred.Entries.Count > 0;
@@ -363,7 +404,10 @@ namespace Hhs.Protocols.Sync;
                 _parts.Pump(peer);
                 break;
             case SyncTimerKind.Part: _gossip.AnnounceNextPart(); break;
-            case SyncTimerKind.Receipt: _gossip.SendReceipts(); break;
+            case SyncTimerKind.Receipt:
+                _gossip.SendReceipts();
+                _uplink.SendConfirmations();
+                break;
             case SyncTimerKind.Rescue: _recovery.CheckAll(); break;
             default: throw new UnreachableException(timer.Kind.ToString());
         }
@@ -381,7 +425,7 @@ namespace Hhs.Protocols.Sync;
 
     private void ProcessPostponed()
     {
-        foreach (var peer in _context.Peers.Values.Where(p => p.PostponedAnnouncement is not null).ToArray())
+        foreach (var peer in _postponed.ToArray())
         {
             if (peer.WastedWork.IsOverdrawn(_context.Now))
             {
@@ -391,6 +435,7 @@ namespace Hhs.Protocols.Sync;
             }
             var message = peer.PostponedAnnouncement!;
             peer.PostponedAnnouncement = null;
+            _postponed.Remove(peer);
             OnMessage(new(peer.Id, message, _context.Now));
         }
     }
@@ -428,6 +473,7 @@ namespace Hhs.Protocols.Sync;
             case SyncMessage.HeaderRequest m:
                 _tree.OnHeaderRequest(peer);
                 _recovery.OnHeaderRequest(peer);
+                if (peer.IsDevice) _fanOut.OnHeaderRequest(peer, m.Start);
                 _responder.OnRequest(peer, m);
                 break;
             case SyncMessage.HeaderResponseMeta m:
@@ -448,6 +494,7 @@ namespace Hhs.Protocols.Sync;
             case SyncMessage.Unknown: break;
             default: throw new UnreachableException(message.GetType().Name);
         }
+        if (peer.IsDevice) _fanOut.ResumeIfReady(peer);
         if (_context.IsBlocked(peer)) Block(peer);
     }
 
@@ -498,6 +545,7 @@ namespace Hhs.Protocols.Sync;
     private void Postpone(SyncPeer peer, ReadOnlyMemory<byte> announcement)
     {
         peer.PostponedAnnouncement = announcement.ToArray();
+        _postponed.Add(peer);
         _context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.WastedWork.AvailableAt);
     }
 
@@ -518,6 +566,7 @@ namespace Hhs.Protocols.Sync;
         _gossip.OnFrontier(peer, frontier, hasUnknown);
         _recovery.ScheduleCheck();
         _fetcher.OnAnnounced(peer, frontier);
+        if (peer.IsDevice) _turns.Check(peer);
     }
 
     private void Penalize(SyncPeer peer, Reject why, int points)

@@ -28,6 +28,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
 {
     private readonly Queue<Offer> _waiting = [];
     private readonly Queue<Batch> _verifying = [];
+    private int _waitingEntries;
     private bool _isPosted;
 
     private readonly record struct Offer(IReadOnlyList<Entry> Entries, Action Judge, Action? Fail);
@@ -43,6 +44,9 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     /// <summary>True if no entry awaits validation.</summary>
     public bool IsEmpty => _waiting.Count + _verifying.Count == 0;
 
+    /// <summary>True if more entries wait than the next batch takes.</summary>
+    public bool HasBacklog => _waitingEntries > BatchEntriesMax;
+
     /// <summary>True while validation is paused because the store cannot take more entries. Received entries then stay in the queue.</summary>
     public bool IsPaused { get; private set; }
 
@@ -53,6 +57,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     public void Add(IReadOnlyList<Entry> entries, Action judge, Action? fail = null)
     {
         _waiting.Enqueue(new(entries, judge, fail));
+        _waitingEntries += entries.Count;
         ScheduleNext();
     }
 
@@ -95,6 +100,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         foreach (var offer in _verifying.SelectMany(batch => batch.Offers).Concat(_waiting)) offer.Fail?.Invoke();
         _verifying.Clear();
         _waiting.Clear();
+        _waitingEntries = 0;
     }
 
     /// <summary>Verifies signatures in parallel on the thread pool, and returns the valid ones.</summary>
@@ -133,6 +139,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
             batch.Offers.Enqueue(offer);
             entries.AddRange(offer.Entries);
         }
+        _waitingEntries -= entries.Count;
         _verifying.Enqueue(batch);
         List<SignatureClaim> claims = verify is not null && entries.Count >= signaturesMin && target() is { } replicated ? ClaimsOf(replicated, entries) : [];
         if (claims.Count >= signaturesMin) _ = VerifyAsync(batch, claims);

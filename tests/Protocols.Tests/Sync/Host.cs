@@ -47,6 +47,9 @@ internal sealed class Host
     /// <summary>Whether what is sent is written out at once.</summary>
     public bool Drains { get; set; } = true;
 
+    /// <summary>Takes each sent message in the place of <see cref="Sent(PeerId)"/>, to pass it to another host.</summary>
+    public Action<PeerId, ReadOnlyMemory<byte>>? Wire { get; set; }
+
     /// <summary>What peers have asked about parts, and what they were sent about them.</summary>
     public List<PartMessage> PartsAsked { get; } = [];
 
@@ -124,6 +127,7 @@ internal sealed class Host
                 break;
             case SyncEffect.HeadersFetched fetched: Fetched.Add(fetched); break;
             case SyncEffect.PartRequested(_, var question): PartsAsked.Add(question); break;
+            case SyncEffect.Send(var peer, var message) when Wire is not null: Wire(peer, message); break;
             case SyncEffect.Send(var peer, var message):
                 if (PartMessage.TryRead(message, out var part, out _)) PartsSent.Add(part);
                 else if (EntriesMessage.TryOpen(message, out var run, out _))

@@ -45,13 +45,16 @@ internal sealed class MemoryReplica(ContentHash id) : ISyncReplica
     /// <summary>A frontier from before the latest entries, as one is that was read while another thread appended.</summary>
     public Position? EarlierFrontier { get; set; }
 
-    public Position Frontier => EarlierFrontier ?? (_frontier ??= Position.Of([.. _tips]));
+    public Position Frontier => Counted(EarlierFrontier ?? (_frontier ??= Position.Of([.. _tips])));
+
+    /// <summary>How often the heads or the presence of an entry were read. It measures the work of a sync machine.</summary>
+    public long Reads { get; private set; }
 
     public IEnumerable<ContentHash> Entries => _headers.Select(h => h.Hash);
 
-    public bool Contains(ContentHash entry) => _indices.ContainsKey(entry);
+    public bool Contains(ContentHash entry) => Counted(_indices.ContainsKey(entry));
 
-    public bool TryIndex(ContentHash entry, out int index) => _indices.TryGetValue(entry, out index);
+    public bool TryIndex(ContentHash entry, out int index) => Counted(_indices.TryGetValue(entry, out index));
 
     public Header HeaderAt(int index) => _headers[index];
 
@@ -91,6 +94,12 @@ internal sealed class MemoryReplica(ContentHash id) : ISyncReplica
         var header = new Header(CanonicalJson.Hash(payload, Spelling), at ?? Frontier);
         Add(header, payload);
         return header;
+    }
+
+    private T Counted<T>(T result)
+    {
+        Reads++;
+        return result;
     }
 
     private static void Assert(bool holds, string otherwise)

@@ -12,6 +12,8 @@ internal sealed class ProgressTracker(ILoginHost host)
     private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ContentHash> _versionsByTopic = new(StringComparer.Ordinal);
     private DateTimeOffset _lastSeen = host.Time.GetUtcNow();
+    // The latest announcement is parsed only when its heads are needed. That takes as long as reading its entries, and most are replaced before.
+    private (string Topic, ReadOnlyMemory<byte> Message)? _unread;
     private bool _hasAnswered, _hasChanged;
 
     /// <summary>Returns the progress, or null if no request was answered yet. The progress of the previous connection then still holds.</summary>
@@ -19,6 +21,7 @@ internal sealed class ProgressTracker(ILoginHost host)
     {
         lock (_lock)
         {
+            ReadAnnouncement();
             var versions = _topicsByName.ToDictionary(open => DeviceProgress.HashOf(open.Key), open => _versionsByTopic.GetValueOrDefault(open.Value));
             return _hasAnswered ? new(_lastSeen, IsConnected: true, versions) : null;
         }
@@ -30,6 +33,7 @@ internal sealed class ProgressTracker(ILoginHost host)
         string? topic = id?.ToString();
         lock (_lock)
         {
+            ReadAnnouncement();
             _hasAnswered = _hasChanged = true;
             if (_topicsByName.Remove(name, out string? before) && before != topic) _versionsByTopic.Remove(before);
             if (topic is null) return;
@@ -46,6 +50,7 @@ internal sealed class ProgressTracker(ILoginHost host)
             _hasAnswered = _hasChanged = true;
             _topicsByName.Clear();
             _versionsByTopic.Clear();
+            _unread = null;
         }
     }
 
@@ -56,11 +61,11 @@ internal sealed class ProgressTracker(ILoginHost host)
 
     public void OnReceived(string topic, ReadOnlyMemory<byte> message)
     {
+        if (message.Length > AnnouncementBytesMax || !EntriesMessage.IsAnnouncement(message.Span)) return;
         lock (_lock)
         {
-            if (!_versionsByTopic.TryGetValue(topic, out var before) || HeadsIn(message) is not { } heads) return;
-            var version = _versionsByTopic[topic] = DeviceProgress.HashOf(heads);
-            _hasChanged |= version != before;
+            if (_unread?.Topic != topic) ReadAnnouncement();
+            _unread = (topic, message);
         }
     }
 
@@ -70,6 +75,7 @@ internal sealed class ProgressTracker(ILoginHost host)
         DateTimeOffset lastSeen;
         lock (_lock)
         {
+            ReadAnnouncement();
             if (isConnected && !_hasChanged && !host.IsShared) return;
             (_hasChanged, lastSeen) = (false, isConnected ? host.Time.GetUtcNow() : _lastSeen);
         }
@@ -89,11 +95,17 @@ internal sealed class ProgressTracker(ILoginHost host)
         }
     }
 
-    private static Position? HeadsIn(ReadOnlyMemory<byte> message)
+    private void ReadAnnouncement()
     {
-        if (message.Length > AnnouncementBytesMax || !EntriesMessage.IsAnnouncement(message.Span)) return null;
-        return EntriesMessage.TryOpen(message, out var packed, out _) && packed.TryRead(out _, out var heads, out _) ? heads : null;
+        if (_unread is not var (topic, message)) return;
+        _unread = null;
+        if (!_versionsByTopic.TryGetValue(topic, out var before) || HeadsIn(message) is not { } heads) return;
+        var version = _versionsByTopic[topic] = DeviceProgress.HashOf(heads);
+        _hasChanged |= version != before;
     }
+
+    private static Position? HeadsIn(ReadOnlyMemory<byte> message) =>
+        EntriesMessage.TryOpen(message, out var packed, out _) && packed.TryRead(out _, out var heads, out _) ? heads : null;
 
     private const int AnnouncementBytesMax = 64 << 10;
 }

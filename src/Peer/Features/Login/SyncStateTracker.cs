@@ -135,12 +135,17 @@ internal sealed class SyncStateTracker(
     {
         if (!collections.ById.TryGetValue(id, out var collection)) return;
         // The sync forgets the server's heads when the connection closes, which may be before the refresh.
-        if (objects.FindOpen(id) is FullCopyDriver replica) UpdateSaved(collection, replica);
-        if (!_refreshPending.Add(collection)) return;
+        bool isLastSaved = objects.FindOpen(id) is FullCopyDriver replica
+            && UpdateSaved(collection, replica)
+            && collection.Saved.Equals(replica.Local.Durable.Frontier);
+        // The delay is for a long upload. Once the server has the last write, the app should hear of it at once.
+        bool hasFinishedUpload = isLastSaved && collection.Published.Latest is { IsAllSaved: false };
+        if (!_refreshPending.Add(collection) && !hasFinishedUpload) return;
         // Refresh at once if there is no state yet, because a caller may be waiting to open the collection.
         // Also refresh at once if the state says that everything is saved, because a new write may have made that untrue.
         // A replay after a change of keys must not wait either, because the user's writes are invisible until then.
-        if (collection.Published.Latest is null or { IsAllSaved: true } || collection.Keys.ReplacedCount > 0) Loop.Post(() => ReplayAndRefresh(collection));
+        bool isUrgent = hasFinishedUpload || collection.Published.Latest is null or { IsAllSaved: true } || collection.Keys.ReplacedCount > 0;
+        if (isUrgent) Loop.Post(() => ReplayAndRefresh(collection));
         else Loop.Schedule(RefreshDelay, () => ReplayAndRefresh(collection));
     }
 
@@ -231,11 +236,14 @@ internal sealed class SyncStateTracker(
         objects.Unloaded.Find(id)?.IsConfirmedBy(link.Server)
         ?? (objects.Find(id) as FullCopyDriver)?.Sync?.AnnouncedBy(link.Server) is not null;
 
-    private void UpdateSaved(ServerCollection collection, FullCopyDriver replica)
+    // Returns true if the saved version has changed.
+    private bool UpdateSaved(ServerCollection collection, FullCopyDriver replica)
     {
-        if (collection.Answer.HasFinalReport) return;   // The last announcement is older than the report.
-        if (replica.Sync?.AnnouncedBy(link.Server) is { } announced && !announced.Equals(collection.Saved))
-            collection.UpdateSaved(announced, replica.Local.Replica.Log);
+        if (collection.Answer.HasFinalReport) return false;   // The last announcement is older than the report.
+        var before = collection.Saved;
+        if (replica.Sync?.AnnouncedBy(link.Server) is not { } announced || announced.Equals(before)) return false;
+        collection.UpdateSaved(announced, replica.Local.Replica.Log);
+        return !collection.Saved.Equals(before);
     }
 
     // Timers outlive a closed collection, and must not store it again.

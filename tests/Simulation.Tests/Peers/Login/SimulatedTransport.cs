@@ -4,6 +4,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Login;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -20,7 +21,7 @@ internal sealed class SimulatedTransport : ILoginTransport
     {
         (_world, _host) = (world, world.Server.Host);
         (Device, Login, Key) = (device, device.Login, device.Key);
-        _frames = new(wire, OnMessageAsync);
+        _frames = new(wire, OnMessageAsync) { RemoteRole = PeerRole.Device };
         var user = Login.User;
         Socket = new(this, new(user.Id, default, Login.Claims, Login.Issued, _host.Time.GetUtcNow()) { UserId = user.Name }, Server.Logins);
     }

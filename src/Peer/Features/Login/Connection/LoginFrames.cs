@@ -1,5 +1,6 @@
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Login;
 
@@ -7,6 +8,8 @@ namespace Hhs.Peer.Login;
 /// <remarks>Login messages go to the callback instead of the session. The callback receives null when the connection is closed.</remarks>
 internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, LoginMessage?, Task> onMessage) : IFrameTransport
 {
+    public PeerRole RemoteRole { get; init; } = PeerRole.Server;
+
     public void Send(LoginMessage message) => socket.SendAsync(message.ToBytes()).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
 
     public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync((byte[])[LoginMessage.FrameMark, .. frame.Span]);
