@@ -95,6 +95,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         settings = settings with
         {
             Checks = CheckFinder.Create(services, settings.Singletons.IsShared),
+            HasFamilies = Served.HasFamilies,
             TryOpenInFamily = name => Served.TryOpenInFamilyAsync(name),
         };
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));

@@ -21,7 +21,8 @@ namespace Hhs.Actors.Mesh;
 /// <summary>Connection manager of a node. Listens, dials peers, and starts one session actor for each connection.</summary>
 /// <remarks>
 /// The <see cref="Dialler"/> decides when to dial and which connections to close.
-/// The mesh also tracks the topics that the node syncs and the keys that may sync each topic, and sends every change to its sessions.
+/// The mesh also tracks the topics that the node syncs, in <see cref="MeshTopics"/>. It sends every change of an offered topic to the sessions of peers.
+/// The session of a logged-in device hears only of its own topics, through <see cref="LoginTopics"/>.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class MeshActor : HandlerActor, IWithTimers
 {
@@ -29,20 +30,19 @@ namespace Hhs.Actors.Mesh;
     private readonly NodeInstance _instance;
     private readonly Dialler _dialler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Dictionary<PeerId, Session> _sessions = [];
+    private readonly MeshSessions _sessions;
     private readonly Listeners _listeners = new();
-    private readonly Dictionary<string, TopicPolicy> _policies = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _dormant = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (IActorRef Actor, bool IsQuiet)> _channels = new(StringComparer.Ordinal);
-    private CarriedTopics _topics = CarriedTopics.None;
+    private readonly MeshTopics _topics;
+    // The sessions of peers that wait until the stored objects are listed. Otherwise this node would decline objects that it has.
+    private readonly List<IActorRef> _heldSessions = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly NetworkMonitor _network;
     private IActorRef _watcher = ActorRefs.Nobody;
     private RelayAccess? _relay;
     private IActorRef? _presence;
-    private ImmutableHashSet<string>? _presenceTopics;
-    private long _sessionNumber, _topicNumber, _admissionNumber;
-    private int _inboundCount;
+    private long _sessionNumber;
+    private int _runningListings;
+    private bool _hasListed, _hasListedHidden;
 
     /// <summary>Returns the props that start a node's mesh.</summary>
     public static Props Props(MeshSetup setup) => Akka.Actor.Props.Create(() => new MeshActor(setup));
@@ -51,18 +51,19 @@ namespace Hhs.Actors.Mesh;
     public MeshActor(MeshSetup setup)
     {
         ActorNote.Begin(Context, "listens, dials, pools connections, knows what is carried");
-        _setup = setup;
+        (_setup, _topics, _sessions) = (setup, new(setup.Logins), new(setup.Logins, setup.Settings));
         _instance = NodeInstance.Make(setup.Random);
         _dialler = new(setup.Handshake.Own.KeyId, _instance, setup.Settings.Dialling, setup.Random);
         _network = new(Self);
         ReceiveTopics();
+        ReceiveStoredTopics();
         ReceiveSessions();
         ReceiveVisits();
         Receive<MeshProtocol.AddPeer>(OnAddPeer);
         Receive<MeshProtocol.Block>(block => _dialler.Block(block.KeyId));
         Receive<MeshProtocol.Unblock>(unblock => _dialler.Unblock(unblock.KeyId, Now));
         Receive<MeshProtocol.Connect>(OnConnect);
-        Receive<MeshProtocol.LeaveTopic>(leave => { if (_sessions.TryGetValue(leave.Peer, out var session)) session.Actor.Tell(leave); });
+        Receive<MeshProtocol.LeaveTopic>(leave => { if (_sessions.TryFind(leave.Peer, out var session)) session.Actor.Tell(leave); });
         Receive<MeshProtocol.GetPeers>(_ => OnGetPeers());
         Receive<Listen>(listen => OnListen(listen.Address));
         Receive<DialTick>(_ => _dialler.TimerFired(Now));
@@ -75,40 +76,61 @@ namespace Hhs.Actors.Mesh;
     {
         Receive<MeshProtocol.OpenTopic>(open =>
         {
-            _channels[open.Topic.ToString()] = (open.Channel, open.IsQuiet);
+            _topics.Open([open.Topic], open.Channel, _ => open.IsQuiet);
             UpdateTopics(open.Topic);
         });
         Receive<MeshProtocol.OpenTopics>(open =>
         {
-            foreach (var topic in open.Topics) _channels[topic.ToString()] = (open.Channel, open.Quiet?.Contains(topic) == true);
-            UpdateTopics([.. open.Topics]);
+            _topics.Open(open.Topics, open.Channel, id => open.Quiet?.Contains(id) == true, open.OnlyIfClosed);
+            UpdateTopics(open.Topics);
         });
-        Receive<MeshProtocol.CloseTopic>(close =>
-        {
-            bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Actor.Equals(close.Channel);
-            if (!isStillItsChannel) return;   // Ignore the request if another actor has since taken over the syncing of this object.
-            _channels.Remove(close.Topic.ToString());
-            UpdateTopics(close.Topic);
-        });
+        Receive<MeshProtocol.CloseTopic>(close => { if (_topics.TryClose(close.Topic, close.Channel)) UpdateTopics(close.Topic); });
         Receive<MeshProtocol.SetPolicy>(set =>
         {
-            // Allowing everyone is the default, so it is not stored in the dictionary.
-            if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());
-            else _policies[set.Topic.ToString()] = set.Policy;
+            _topics.SetPolicy(set.Topic, set.Policy);
             UpdateTopics(set.Topic);
+        });
+        Receive<MeshProtocol.SetPolicies>(set =>
+        {
+            foreach (var (id, policy) in set.Policies) _topics.SetPolicy(id, policy);
+            UpdateTopics(set.Policies.Select(one => one.Topic));
         });
         Receive<MeshProtocol.SetDormant>(set =>
         {
-            bool hasChanged = set.Dormant ? _dormant.Add(set.Topic.ToString()) : _dormant.Remove(set.Topic.ToString());
-            if (hasChanged) UpdateTopics(set.Topic);
+            _topics.SetDormant(set.Topic, set.Dormant);
+            UpdateTopics(set.Topic);
         });
         Receive<MeshProtocol.SetRelay>(set => _relay = set.Access);
-        Receive<MeshProtocol.OfferToPool>(offer => SendToSessions(new MeshProtocol.Offer([offer.Topic.ToString()])));
+        Receive<MeshProtocol.OfferToPool>(offer => Send(_sessions.Peers, new MeshProtocol.Offer([offer.Topic.ToString()])));
         Receive<MeshProtocol.Watch>(_ =>
         {
             _watcher = Sender;
-            _watcher.Tell(new MeshProtocol.TopicsOpened([.. _channels.Where(topic => !topic.Value.IsQuiet).Select(topic => ContentHash.Parse(topic.Key))]));
+            var discoverable = _topics.Offered.Unrestricted.Concat(_topics.Offered.Restricted).Where(topic => !topic.Value.IsQuiet);
+            _watcher.Tell(new MeshProtocol.TopicsOpened([.. discoverable.Select(topic => ContentHash.Parse(topic.Key))]));
         });
+    }
+
+    // Registers the handlers for an app's server, which reads objects and allow lists from the store only when it needs them.
+    private void ReceiveStoredTopics()
+    {
+        Receive<MeshProtocol.SetPolicySource>(set => _topics.PolicySource = set.Source);
+        Receive<MeshProtocol.SetStoredChannel>(set => UpdateTopics(_topics.SetStoredChannel(set.Channel)));
+        Receive<MeshProtocol.ListStored>(ListStored);
+        Receive<MeshProtocol.StoredListed>(_ =>
+        {
+            if (--_runningListings > 0) return;
+            foreach (var session in _heldSessions) session.Tell(new MeshProtocol.Admitted());
+            _heldSessions.Clear();
+        });
+    }
+
+    private void ListStored(MeshProtocol.ListStored list)
+    {
+        if (_topics.PolicySource is not { } source || (list.WithHidden ? _hasListedHidden : _hasListed)) return;
+        _hasListed = true;
+        _hasListedHidden |= list.WithHidden;
+        _runningListings++;
+        source.Tell(list);
     }
 
     private void ReceiveSessions()
@@ -117,11 +139,11 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.Admit>(OnAdmit);
         Receive<MeshProtocol.RoundTripMeasured>(measured =>
         {
-            if (_sessions.TryGetValue(SenderId, out var session) && session.Info is { } info) session.Info = info with { RoundTrip = measured.RoundTrip };
+            if (_sessions.TryFind(SenderId, out var session) && session.Info is { } info) session.Info = info with { RoundTrip = measured.RoundTrip };
         });
         Receive<MeshProtocol.PeerNoted>(noted =>
         {
-            if (_sessions.TryGetValue(SenderId, out var session) && session.Info is { } info) session.Info = info with { Note = noted.Note };
+            if (_sessions.TryFind(SenderId, out var session) && session.Info is { } info) session.Info = info with { Note = noted.Note };
         });
         Receive<MeshProtocol.RoomChanged>(OnRelayCapacityChanged);
         Receive<MeshProtocol.SessionEnded>(OnSessionEnded);
@@ -135,20 +157,19 @@ namespace Hhs.Actors.Mesh;
     {
         Receive<VisitProtocol.GetSources>(get =>
         {
-            var replies = AttachmentSessions.Select(session => AskAsync(session.Actor, get, new VisitProtocol.Sources([]))).ToArray();
+            var sessions = get.TakingPartIn is { } id ? _sessions.Of(id.ToString()) : _sessions.Peers;
+            var sources = sessions.Where(session => session is { Info: not null, AttachmentKey: not null });
+            var replies = sources.Select(session => AskAsync(session.Actor, get, new VisitProtocol.Sources([]))).ToArray();
             Task.WhenAll(replies).PipeTo(Sender, success: all => new VisitProtocol.Sources([.. all.SelectMany(some => some.Peers)]));
         });
         Receive<VisitProtocol.Look>(poll =>
         {
             // A peer can have several sessions, but all polls of one transfer must reach the same session. So always ask the oldest.
             // After a timeout, the caller gets an empty transfer state and polls again.
-            if (AttachmentSessionsOf(poll.Peer).MinBy(session => session.AdmissionNumber) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
+            if (_sessions.WithAttachments(poll.Peer).FirstOrDefault() is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
             else AskAsync(oldest.Actor, poll, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
         });
-        Receive<VisitProtocol.EndVisit>(end =>
-        {
-            foreach (var session in AttachmentSessionsOf(end.Peer)) session.Actor.Tell(end);
-        });
+        Receive<VisitProtocol.EndVisit>(end => Send(_sessions.WithAttachments(end.Peer), end));
     }
 
     /// <summary>
@@ -174,16 +195,6 @@ namespace Hhs.Actors.Mesh;
     private sealed record Dialled(Destination Destination, DialledConnection Connection);
 
     private sealed record DialFailed(Destination Destination, string Reason);
-
-    private sealed class Session(IActorRef actor, bool isInbound)
-    {
-        public IActorRef Actor => actor;
-        public bool IsInbound => isInbound;
-        public MeshProtocol.PeerInfo? Info { get; set; }
-        // Orders the sessions by when their handshake completed. Null if the peer does not support attachments.
-        public long? AdmissionNumber { get; set; }
-        public Dictionary<ContentHash, MeshProtocol.RefusedObject> RefusedObjects { get; } = [];
-    }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
@@ -221,6 +232,7 @@ namespace Hhs.Actors.Mesh;
     {
         switch (effect)
         {
+            case DialEffect.Admit(var id) when _runningListings > 0 && !_sessions[id].IsLogin: _heldSessions.Add(_sessions[id].Actor); break;
             case DialEffect.Admit(var id): _sessions[id].Actor.Tell(new MeshProtocol.Admitted()); break;
             case DialEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(DialTick), new DialTick(), after); break;
             case DialEffect.Close(var id, var reason):
@@ -236,7 +248,7 @@ namespace Hhs.Actors.Mesh;
             case DialEffect.Probe(var id): _sessions[id].Actor.Tell(new MeshProtocol.Probe()); break;
             case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
             // Do not report a failed connection while the node has no objects to sync. All peers are dialled again when the first object is opened.
-            case DialEffect.ReportFailure when _topics.Count == 0: break;
+            case DialEffect.ReportFailure when _topics.Offered.Count == 0: break;
             case DialEffect.ReportFailure(var destination, var reason, var detail, var isRefusedHere):
                 Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(destination), reason, detail) { IsRefusedHere = isRefusedHere });
                 break;
@@ -249,7 +261,7 @@ namespace Hhs.Actors.Mesh;
 
     private void OnGetPeers()
     {
-        var admitted = from session in _sessions.Values
+        var admitted = from session in _sessions.All
                        where session.Info is not null
                        select session.Info! with { NoRoomFor = [.. session.RefusedObjects.Values] };
         Sender.Tell(new MeshProtocol.Peers([.. admitted], _listeners.Addresses, [.. _dialler.Blocked]));
@@ -271,41 +283,28 @@ namespace Hhs.Actors.Mesh;
             failure: reason => new Status.Failure((reason as AggregateException)?.InnerException ?? reason));
     }
 
-    // Rebuilds the sync state of these objects, and sends it to the sessions.
-    // The state has three parts, which can be set in any order: the handling actor, the allow list, and whether the object is hidden from peers.
-    private void UpdateTopics(params IReadOnlyList<ContentHash> ids)
+    // Tells sessions, discovery and the dialler what has changed in these topics.
+    private void UpdateTopics(params IEnumerable<ContentHash> ids)
     {
-        bool hadNoTopics = _topics.Count == 0, isOffered = false;
-        var changed = new Dictionary<string, CarriedTopic?>(StringComparer.Ordinal);
+        bool hadNoTopics = _topics.Offered.Count == 0, isOffered = false;
+        var changes = _topics.Update(ids);
+        if (changes.Count == 0) return;
         List<ContentHash> opened = [], closed = [];
-        foreach (var id in ids)
+        foreach (var (id, before, current) in changes)
         {
-            string topic = id.ToString();
-            _topics.TryFind(topic, out var before);
-            var current = BuildTopic(topic, before);
-            if (before == current || !changed.TryAdd(topic, current)) continue;
             bool wasDiscoverable = before is { IsQuiet: false }, isDiscoverable = current is { IsQuiet: false };
             if (isDiscoverable != wasDiscoverable) (isDiscoverable ? opened : closed).Add(id);
             isOffered |= isDiscoverable && (!wasDiscoverable || current!.Policy != before!.Policy);
         }
-        if (changed.Count == 0) return;
-        _topics = _topics.With(changed.Select(c => (c.Key, c.Value)));
-        SendToSessions(new MeshProtocol.TopicsChanged(_topics, [.. changed.Keys]));
+        Send(_sessions.Peers, new MeshProtocol.TopicsChanged(_topics.Offered, [.. changes.Select(change => change.Id.ToString())]));
         if (opened.Count > 0) _watcher.Tell(new MeshProtocol.TopicsOpened(opened));
         foreach (var id in closed) _watcher.Tell(new MeshProtocol.TopicClosed(id));
         if (isOffered) _dialler.TopicsOpened(areFirst: hadNoTopics, Now);
     }
 
-    private CarriedTopic? BuildTopic(string topic, CarriedTopic? before)
+    private static void Send(IEnumerable<MeshSession> sessions, object message)
     {
-        if (!_channels.TryGetValue(topic, out var channel)) return null;
-        var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
-        return new(channel.Actor, policy, before?.Rank ?? ++_topicNumber) { IsQuiet = channel.IsQuiet };
-    }
-
-    private void SendToSessions(object message)
-    {
-        foreach (var session in _sessions.Values) session.Actor.Tell(message);
+        foreach (var session in sessions) session.Actor.Tell(message);
     }
 
     private void OnAddPeer(MeshProtocol.AddPeer add)
@@ -340,14 +339,13 @@ namespace Hhs.Actors.Mesh;
     private void OnAccepted(Accepted accepted)
     {
         var connection = accepted.Connection;
-        if (_inboundCount >= _setup.Settings.SessionsMax)
+        if (_sessions.ReachedLimit(connection is ILoginConnection) is { } limit)
         {
-            _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, _inboundCount);
+            _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, limit);
             SyncMetrics.ConnectionRefused("too many sessions");
             connection.Refuse("too many sessions");
             return;
         }
-        _inboundCount++;
         var id = NextSessionId();
         _dialler.Accepted(id);
         StartSession(id, connection, null, accepted.IsRelayed);
@@ -357,7 +355,7 @@ namespace Hhs.Actors.Mesh;
 
     private void StartSession(PeerId id, IFrameConnection connection, DialTarget? target, bool isRelayed)
     {
-        var setup = new SessionSetup(connection, Self, _watcher, _setup.Handshake, _instance, _setup.Random, _setup.Settings, _topics, _relay)
+        var setup = new SessionSetup(connection, Self, _watcher, _setup.Handshake, _instance, _setup.Random, _setup.Settings, _topics.Offered, _relay)
         {
             Dialled = target is null ? null : PeerAddress.Of(target.Where),
             Wanted = [.. target?.Topics ?? []],
@@ -366,43 +364,48 @@ namespace Hhs.Actors.Mesh;
             TakesIntroductions = _setup.TakesIntroductions,
             TakesPresence = _setup.TakesPresence,
             Rank = _setup.Rank,
-            PresenceTopics = _presenceTopics,
+            PresenceTopics = _setup.Logins.PresenceTopics,
+            HasHiddenTopics = _topics.PolicySource is not null,
             PeerEvents = _setup.Joins,
             Journal = _setup.Journal,
             IsRelayed = isRelayed,
         };
         // A connection from a user who logged in to the host app only syncs. It takes no part in peer exchange, discovery or relay hosting.
-        if (connection is ILoginConnection)
-            setup = setup with { Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening };
-        _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
+        bool isLogin = connection is ILoginConnection;
+        if (isLogin)
+        {
+            setup = setup with
+            {
+                Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening,
+                Topics = CarriedTopics.None, Logins = _setup.Logins,
+            };
+        }
+        _sessions.Add(id, new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null, isLogin));
     }
 
     private void OnAdmit(MeshProtocol.Admit admit)
     {
-        if (!_sessions.TryGetValue(SenderId, out var session)) return;
+        if (!_sessions.TryFind(SenderId, out var session)) return;
         // Record the peer's details now. If the dialler decides below not to keep the connection, they are cleared again.
         session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);
-        session.AdmissionNumber = admit.TakesAttachments ? ++_admissionNumber : null;
+        if (admit.TakesAttachments) _sessions.AddWithAttachments(session, admit.KeyId);
+        // The allow list of a hidden collection names this node's key, so another node with that key may sync it.
+        bool hasOwnKey = !session.IsLogin && admit.KeyId == _setup.Handshake.Own.KeyId && admit.Instance != _instance;
+        if (hasOwnKey) ListStored(new(WithHidden: true));
         _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
     }
 
     private void OnRelayCapacityChanged(MeshProtocol.RoomChanged changed)
     {
-        if (!_sessions.TryGetValue(SenderId, out var session)) return;
+        if (!_sessions.TryFind(SenderId, out var session)) return;
         if (changed.Limit is { } limit) session.RefusedObjects[changed.Id] = new(changed.Id, limit);
         else session.RefusedObjects.Remove(changed.Id);
     }
 
     private void OnSessionEnded(MeshProtocol.SessionEnded ended)
     {
-        if (!_sessions.Remove(SenderId, out var session)) return;
-        if (session.IsInbound) _inboundCount--;
-        _dialler.Ended(SenderId, ended.End, Now);
+        if (_sessions.Remove(SenderId)) _dialler.Ended(SenderId, ended.End, Now);
     }
-
-    private IEnumerable<Session> AttachmentSessions => _sessions.Values.Where(session => session is { Info: not null, AdmissionNumber: not null });
-
-    private IEnumerable<Session> AttachmentSessionsOf(KeyId peer) => AttachmentSessions.Where(session => session.Info!.KeyId == peer);
 
     private static async Task<T> AskAsync<T>(IActorRef session, object request, T fallback)
     {
@@ -428,9 +431,9 @@ namespace Hhs.Actors.Mesh;
                 return true;
             case PresenceActor.PresenceTopicChanged(var id, var isOpen):
                 string topic = id.ToString();
-                _presenceTopics ??= ImmutableHashSet.Create<string>(StringComparer.Ordinal);
-                _presenceTopics = isOpen ? _presenceTopics.Add(topic) : _presenceTopics.Remove(topic);
-                SendToSessions(new PresenceTopicsChanged(_presenceTopics, topic));
+                var topics = _setup.Logins.PresenceTopics ?? ImmutableHashSet.Create<string>(StringComparer.Ordinal);
+                topics = _setup.Logins.PresenceTopics = isOpen ? topics.Add(topic) : topics.Remove(topic);
+                Send(_sessions.Of(topic), new PresenceTopicsChanged(topics, topic));
                 return true;
             default: return false;
         }
@@ -467,4 +470,7 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
 
     /// <summary>The store, which is used to find the objects that refer to an attachment. Null if there is no store.</summary>
     internal IJournal? Journal { get; init; }
+
+    /// <summary>The topics as the sessions of logged-in devices see them.</summary>
+    internal LoginTopics Logins { get; init; } = new();
 }

@@ -99,6 +99,9 @@ public static class MeshProtocol
         /// Tells which of the opened objects are attachments, which are hidden from peer discovery. Null if none are. See <see cref="CarriedTopic.IsQuiet"/>.
         /// </summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
+
+        /// <summary>Whether a topic that is open already keeps its channel.</summary>
+        public bool OnlyIfClosed { get; init; }
     }
 
     /// <summary>Stops syncing an object. Ignored if <paramref name="Channel"/> is no longer the actor that handles the object.</summary>
@@ -107,8 +110,29 @@ public static class MeshProtocol
     /// <summary>Sets the keys that may sync an object. May be sent before the object's syncing has started.</summary>
     internal sealed record SetPolicy(ContentHash Topic, TopicPolicy Policy);
 
+    /// <summary>Sets the allow lists of many objects. Null stands for a server's collection, which only logged-in devices sync.</summary>
+    internal sealed record SetPolicies(IReadOnlyList<(ContentHash Topic, TopicPolicy? Policy)> Policies);
+
     /// <summary>Hides an object from all peers regardless of its allow list, or makes it visible again.</summary>
     internal sealed record SetDormant(ContentHash Topic, bool Dormant);
+
+    // Messages of an app's server, which reads objects and allow lists from the store only when it needs them
+
+    /// <summary>Makes the mesh send <see cref="ReadPolicies"/> and <see cref="ListStored"/> to an actor. Send it before any topic opens.</summary>
+    internal sealed record SetPolicySource(IActorRef Source);
+
+    /// <summary>Asks for the allow lists of topics that have opened. The reply is <see cref="SetPolicies"/>.</summary>
+    internal sealed record ReadPolicies(IReadOnlyList<ContentHash> Topics);
+
+    /// <summary>Names the channel that answers logged-in devices for the stored objects whose topics nobody has opened.</summary>
+    internal sealed record SetStoredChannel(IActorRef Channel);
+
+    /// <summary>Opens the topics of all stored objects that peers may sync, because the node may meet peers from now on.</summary>
+    /// <param name="WithHidden">Whether to include the server's collections, for a peer that has this node's key.</param>
+    internal sealed record ListStored(bool WithHidden);
+
+    /// <summary>Tells the mesh that all topics of a <see cref="ListStored"/> have been sent to it.</summary>
+    internal sealed record StoredListed;
 
     // Messages between the relay, the mesh and the sessions
 

@@ -29,6 +29,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private readonly UnsentFrames _unsent = new();
     private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit, bool IsQuiet)> _joined = new(StringComparer.Ordinal);
     private readonly HashSet<string> _incompatibleTopics = new(StringComparer.Ordinal);   // The topics that cannot be synced with this peer.
+    private readonly TopicSubscriptions? _subscriptions;   // Null unless the peer is a logged-in device.
     private CarriedTopics _nodeTopics;
     private PeerTopics? _peerTopics;
     private TimeSpan? _openSince;
@@ -50,6 +51,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesPresence = setup.TakesPresence, TakesAttachments = true, Rank = setup.Rank,
         }, SettingsOf(setup));
         _presence = new(setup, _session, Self);
+        _subscriptions = setup.Logins is { } logins ? new(logins, Self) : null;
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
         ReceiveFrames();
@@ -57,13 +59,13 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<SessionTimer>(timer => _session.TimerFired(timer, Now, isReading: !_connection.IsPaused));
         Receive<MeshProtocol.Admitted>(_ =>
         {
-            _peerTopics = new(_session.Remote!.KeyId, _setup, _nodeTopics);
+            _peerTopics = new(_session.Remote!.KeyId, _setup, _nodeTopics, _subscriptions);
             _session.OnAdmitted(_peerTopics, Now);
             (_connection as ILoginConnection)?.Identified(_session.Remote.Key, Self);
         });
         Receive<AllowList>(list =>
         {
-            _peerTopics!.SetAllowList(list.Topics);
+            _subscriptions!.SetAllowList(list.Topics, list.Changed);
             _session.OnTopicsChanged(list.Changed, Now);
         });
         Receive<MeshProtocol.Probe>(_ =>
@@ -100,6 +102,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _connection.Close("the session ended");
         foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
         _presence.LeaveAll();
+        _subscriptions?.UnsubscribeAll();
         foreach (string topic in _session.Topics.Unanswered) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId), Self);
         _session.Dispose();
         SyncMetrics.SessionClosed(_openSince is not null, _closeReason?.Code.ToString() ?? "Remote");
@@ -159,7 +162,10 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<VisitProtocol.GetSources>(get =>
             Sender.Tell(new VisitProtocol.Sources(_session.AsSource(get.TakingPartIn?.ToString(), _setup.IsRelayed) is { } peer ? [peer] : [])));
         Receive<VisitProtocol.Look>(poll =>
-            Sender.Tell(new VisitProtocol.Seen(_session.SupportsAttachments ? _session.Topics.Visit(poll.Id.ToString(), poll.Kind) : null)));
+        {
+            _subscriptions?.Subscribe(poll.Id.ToString());   // The topic of a download opens later.
+            Sender.Tell(new VisitProtocol.Seen(_session.SupportsAttachments ? _session.Topics.Visit(poll.Id.ToString(), poll.Kind) : null));
+        });
         Receive<VisitProtocol.EndVisit>(end => _session.Topics.EndVisit(end.Id.ToString(), end.Kind));
         Receive<MeshProtocol.OfferAll>(_ => _session.Topics.WantAll());
         Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.StopSyncing(leave.Topic.ToString()));
@@ -171,6 +177,12 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             _peerTopics.Update(changed.Topics, changed.Changed);
             foreach (string topic in changed.Changed) HandOver(topic);
             _session.OnTopicsChanged(changed.Changed, Now);
+        });
+        Receive<LoginTopics.Changed>(changed =>
+        {
+            if (!_subscriptions!.TryApply(changed)) return;
+            HandOver(changed.Topic);
+            _session.OnTopicsChanged([changed.Topic], Now);
         });
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
@@ -17,13 +16,12 @@ internal sealed class PeerTopics : IOpenTopics
     private readonly SessionSetup _setup;
     private readonly Dictionary<string, CarriedTopic> _permittedRestricted = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
-    // If the peer is a user who logged in through the app's web server: the ids of the objects that the app lets this user sync.
-    // This set applies instead of each object's own allow list. Null for other peers.
-    private ImmutableHashSet<string>? _allowed;
+    // The topics of a logged-in device, which apply instead of each object's own allow list. Null for other peers.
+    private readonly TopicSubscriptions? _subscriptions;
 
-    public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics)
+    public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics, TopicSubscriptions? subscriptions)
     {
-        (_peer, _setup, _allowed) = (peer, setup, setup.Connection is ILoginConnection ? [] : null);
+        (_peer, _setup, _subscriptions) = (peer, setup, subscriptions);
         Update(topics, topics.Restricted.Keys);
     }
 
@@ -57,7 +55,8 @@ internal sealed class PeerTopics : IOpenTopics
     public bool Shares(string topic, bool isVisited)
     {
         if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);
-        return _topics.Restricted.IsEmpty || _setup.Journal is not { } journal
+        bool isAllShared = _topics.Restricted.IsEmpty && !_setup.HasHiddenTopics;
+        return isAllShared || _setup.Journal is not { } journal
             || AttachmentAudience.MayDownload(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
     }
 
@@ -74,12 +73,9 @@ internal sealed class PeerTopics : IOpenTopics
     // objects this node has.
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
     {
-        if (_allowed is null) return _topics.Unrestricted.TryGetValue(topic, out carried) || _permittedRestricted.TryGetValue(topic, out carried);
-        return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.Unrestricted.TryGetValue(topic, out carried) && carried.IsQuiet;
+        if (_subscriptions is not null) return _subscriptions.TryFind(topic, out carried);
+        return _topics.Unrestricted.TryGetValue(topic, out carried) || _permittedRestricted.TryGetValue(topic, out carried);
     }
-
-    /// <summary>Replaces the set of topics (object ids) that a logged-in user may sync.</summary>
-    public void SetAllowList(ImmutableHashSet<string> topics) => _allowed = topics;
 
     /// <summary>Replaces the node's topics, and checks again whether the peer may sync each changed topic.</summary>
     public void Update(CarriedTopics topics, IEnumerable<string> changed)

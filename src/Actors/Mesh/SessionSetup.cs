@@ -56,6 +56,12 @@ internal sealed record SessionSetup(
     /// </summary>
     public ImmutableHashSet<string>? PresenceTopics { get; init; }
 
+    /// <summary>The topics of logged-in devices, which replace <c>Topics</c>. Null if the peer has not logged in.</summary>
+    public LoginTopics? Logins { get; init; }
+
+    /// <summary>Whether the node has objects with an allow list that are not among <c>Topics</c>.</summary>
+    public bool HasHiddenTopics { get; init; }
+
     /// <summary>The events to raise when the peer may have new attachments or asks for an attachment.</summary>
     public AttachmentPeerEvents? PeerEvents { get; init; }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Discovery;
@@ -60,6 +61,7 @@ namespace Hhs.Actors.Node;
     private readonly HashSet<KeyId> _blocked = [];
     private readonly AttachmentPeerEvents _joins = new();
     private readonly AttachmentNews _attachmentEvents = new();
+    private readonly LoginTopics _logins = new();
     private long _blockedChanges;
     private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
@@ -136,9 +138,12 @@ namespace Hhs.Actors.Node;
         NodeDispatchers.AddTo(Context.System);
         var journal = OpenStore();
         _identity = _settings.Identity ?? LoadOrMakeIdentity();
+        if (HidesCollections) StoreSearch.SkipIfEmpty(journal);
         _journalActor = Context.ActorOf(JournalActor.Props(journal, _settings.Journal), "journal");
         StartMesh(journal);
         StartObjects(journal);
+        bool hasPeers = _settings.Listen.Count > 0 || _settings.Peers.Count > 0 || _settings.Via.Count > 0;
+        if (IsOnDemand && (hasPeers || new StoredPeers(journal).All().Count > 0)) ExpectPeers();
         foreach (var peer in _settings.Peers) _mesh.Tell(new MeshProtocol.AddPeer(peer));
         foreach (var relay in _settings.Via) RegisterAtBlindRelay(relay, journal);
     }
@@ -178,6 +183,7 @@ namespace Hhs.Actors.Node;
         _mesh = Context.ActorOf(MeshActor.Props(new(Handshake, SystemRandom.Instance, _transports, _settings.Mesh)
         {
             Joins = _joins,
+            Logins = _logins,
             Journal = journal,
             Rank = HhsNode.RankOf(_settings),
             TakesIntroductions = UsesPeerExchange,
@@ -188,10 +194,22 @@ namespace Hhs.Actors.Node;
         // Subscribe the discovery actor now, before any peer is dialled. If it subscribed itself later, it could miss the first connections.
         _mesh.Tell(new MeshProtocol.Watch(), _discovery);
         ApplyBlocked(LoadBlocked(journal));
-        // Send the objects' allow lists to the mesh (the connection manager) before any object starts to sync.
-        // Otherwise a peer that is not on a list could get the object.
-        foreach (object policy in AudiencesActor.InitialPolicies(journal, _log)) _mesh.Tell(policy);
-        _allowLists = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
+        var server = HidesCollections ? new AudiencesActor.Server(_identity.KeyId, _settings.Singletons.IsShared) : null;
+        _allowLists = Context.ActorOf(AudiencesActor.Props(journal, _mesh, server), "audiences");
+        // The mesh needs the allow lists, or their source, before any object starts to sync. Otherwise a peer that is not on a list could get the object.
+        if (HidesCollections) _mesh.Tell(new MeshProtocol.SetPolicySource(_allowLists));
+        else foreach (object policy in AudiencesActor.InitialPolicies(journal, _log)) _mesh.Tell(policy);
+    }
+
+    // A relay must see all objects of its node, so that it never hosts one of them for a peer.
+    private bool HidesCollections => _settings.HasFamilies && !_settings.Relay.Enabled;
+
+    private bool IsOnDemand => HidesCollections && !_settings.Singletons.IsShared;
+
+    // An app's server lists its objects only once it may meet peers, because logged-in devices name the objects that they need.
+    private void ExpectPeers()
+    {
+        if (IsOnDemand) _mesh.Tell(new MeshProtocol.ListStored(WithHidden: false));
     }
 
     private void StartObjects(IJournal journal)
@@ -204,6 +222,8 @@ namespace Hhs.Actors.Node;
         {
             Relay = _relay,
             IsOffline = _settings.IsOffline,
+            IsOnDemand = IsOnDemand,
+            Logins = _logins,
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
             StampFor = _ => stamps.Now(clock),
             MayName = _attachmentEvents.Notice,
@@ -350,6 +370,7 @@ namespace Hhs.Actors.Node;
     private void AddTracker(TrackerAddress tracker)
     {
         if (_trackers.ContainsKey(tracker)) return;
+        ExpectPeers();
         var setup = TrackerSetupFactory()(tracker);
         if (!_settings.Singletons.IsShared) setup = setup with { Announce = Addresses, Instance = _trackerInstance };
         var client = Context.ActorOf(TrackerClientActor.Props(setup), $"tracker-{_trackers.Count + 1}");
@@ -365,6 +386,7 @@ namespace Hhs.Actors.Node;
         if (!_lanDiscovery.IsNobody()) return;
         bool isLanDisabled = LanSwitch.IsOff || _settings.IsLanForbidden || _settings.IsOffline;
         if (isLanDisabled || _settings.Singletons.IsShared) return;
+        ExpectPeers();
         KeyId[] named = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))];
         var setup = new LocalDiscoverySetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
         {
@@ -422,6 +444,7 @@ namespace Hhs.Actors.Node;
         Receive<JournalProtocol.JournalRecovered>(_ => _storeFailure = null);
         Receive<MeshProtocol.AddPeer>(add =>
         {
+            ExpectPeers();
             _mesh.Forward(add);
             _lanDiscovery.Tell(add);
         });
@@ -471,7 +494,11 @@ namespace Hhs.Actors.Node;
             _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);
         });
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
-        Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
+        Receive<DiscoveryProtocol.AddSource>(add =>
+        {
+            ExpectPeers();
+            _discovery.Forward(add);
+        });
         Receive<DiscoveryActor.SetMode>(_discovery.Forward);
         Receive<AudiencesActor.Set>(_allowLists.Forward);
         Receive<AudiencesActor.Get>(_allowLists.Forward);

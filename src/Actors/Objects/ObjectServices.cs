@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -49,6 +50,12 @@ public sealed record ObjectServices(
     /// If so, this node must become an object's owner with <see cref="ObjectsProtocol.Acquire"/> before it serves the object.
     /// </summary>
     internal bool IsShared { get; init; }
+
+    /// <summary>Whether a stored object is looked up when it is needed, instead of being listed at the start.</summary>
+    internal bool IsOnDemand { get; init; }
+
+    /// <summary>The topics of logged-in devices, and the number of those devices.</summary>
+    internal LoginTopics Logins { get; init; } = new();
 
     /// <summary>How long this node waits before it acquires an object again, after another writer has taken the object (fencing).</summary>
     internal TimeSpan FencedDelay { get; init; }

@@ -18,6 +18,7 @@ namespace Hhs.Actors.Objects;
 /// <para>
 /// Every stored object is active (it has an actor), passivated (<see cref="PassivationActor"/> has its summary), or failed. While an object is being
 /// passivated, the registry queues its messages. It then delivers them to the same actor if that declines, or else to a new actor.
+/// An app's server does not list its objects at the start. It asks the store when a call or a device needs one.
 /// </para>
 /// <para>
 /// Supervision: an exception in a caller's command, query or delta fails only that call. A broken invariant, or an exception while a type validates an
@@ -29,14 +30,14 @@ namespace Hhs.Actors.Objects;
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
-    private readonly HashSet<ContentHash> _passivated = [];
+    private readonly PassivatedObjects _passivated;
     // The objects whose actors have stopped after a failure. Such an object is loaded from the store again when it is next used.
     private readonly HashSet<ContentHash> _failed = [];
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
     private readonly ObjectOwnership _ownership;
     private readonly Dictionary<ContentHash, PartTerms> _parts = [];
-    private readonly Queue<PassivationProtocol.Wake> _pendingActivations = new();
+    private readonly PendingActivations _pendingActivations = new();
     private ObjectServices _services;
 
     /// <summary>Returns the props of the actor that manages a node's objects.</summary>
@@ -47,6 +48,7 @@ namespace Hhs.Actors.Objects;
     {
         ActorNote.Begin(Context, "creates, activates and passivates objects");
         _services = services;
+        _passivated = new(services.Journal, services.IsOnDemand);
         _contradictions = new(_log);
         _ownership = new(_active, services.Settings);
         Receive<ObjectsProtocol.Create>(OnCreate);
@@ -60,6 +62,7 @@ namespace Hhs.Actors.Objects;
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => ListStored(_services.Journal));
+        Receive<ObjectsProtocol.OfferStored>(OnOfferStored);
         Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals));
         Receive<ChildStopped>(gone => OnChildStopped(gone.Id));
         ReceivePassivation();
@@ -75,16 +78,10 @@ namespace Hhs.Actors.Objects;
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
+        var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared, _services.IsOnDemand));
         _services = _services with { Passivation = Context.ActorOf(passivationProps, "sleepers") };
-        // List the stored objects, but skip those without usable entries, which count as missing.
-        // A cluster node lists none, because it takes ownership of each object separately when the object is assigned to it.
-        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(active => active.EntryCount > 0)];
-        _passivated.UnionWith(stored.Select(active => active.ObjectId));
-        _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
-        var quiet = stored.Length == 0 ? [] : AttachmentIndex.All(_services.Journal).Keys.ToHashSet();
-        var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
-        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Passivation) { Quiet = quiet });
+        if (_services.IsOnDemand) OpenAttachments();
+        else OpenAllStored();
         ActivateStoredParts();
         StartTicking();
     }
@@ -134,6 +131,33 @@ namespace Hhs.Actors.Objects;
     });
 
     // The following methods list, create and delete objects, and route messages to them.
+
+    private void OpenAllStored()
+    {
+        // List the stored objects, but skip those without usable entries, which count as missing.
+        // A cluster node lists none, because it takes ownership of each object separately when the object is assigned to it.
+        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(active => active.EntryCount > 0)];
+        foreach (var summary in stored) _passivated.Add(summary.ObjectId);
+        _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
+        var quiet = stored.Length == 0 ? [] : AttachmentIndex.All(_services.Journal).Keys.ToHashSet();
+        var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
+        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Passivation) { Quiet = quiet });
+    }
+
+    // The login names the collections that a device may sync. But a device asks for an attachment by any id, so those topics must be open.
+    private void OpenAttachments()
+    {
+        _services.Mesh.Tell(new MeshProtocol.SetStoredChannel(_services.Passivation));
+        var stored = _services.Journal.GetSummaries([.. AttachmentIndex.All(_services.Journal).Keys]).Keys.ToHashSet();
+        OnOfferStored(new([.. stored], stored));
+    }
+
+    private void OnOfferStored(ObjectsProtocol.OfferStored offer)
+    {
+        ContentHash[] ids = [.. offer.Ids.Where(id => !_drops.Contains(id))];
+        _services.Mesh.Tell(new MeshProtocol.OpenTopics(ids, _services.Passivation) { Quiet = offer.Attachments, OnlyIfClosed = true });
+        if (offer.Then is { } message) _services.Mesh.Tell(message);
+    }
 
     // Lists the objects on a store thread, so that active objects keep working during a database outage.
     private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, () => journal.Objects).PipeTo(
@@ -240,7 +264,7 @@ namespace Hhs.Actors.Objects;
             .PipeTo(caller, Self, success: isFrozen => isFrozen ? new ObjectProtocol.Refused(FrozenObjects.Refusal) : refusal, failure: _ => refusal);
     }
 
-    private bool IsKnown(ContentHash id) => _active.Find(id) is not null || _passivated.Contains(id) || _failed.Contains(id);
+    private bool IsKnown(ContentHash id) => _active.Find(id) is not null || _failed.Contains(id) || IsPassivated(id);
 
     private void Deliver(ContentHash id, object message)
     {
@@ -253,7 +277,7 @@ namespace Hhs.Actors.Objects;
 
     private ActiveObject Activate(ContentHash id)
     {
-        if (_passivated.Remove(id)) _services.Passivation.Tell(new PassivationProtocol.Woken(id));
+        if (_passivated.Remove(id) || _services.IsOnDemand) _services.Passivation.Tell(new PassivationProtocol.Woken(id));
         _failed.Remove(id);
         var props = _parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services);
         var actor = Context.ActorOf(props, ActorName(id));
@@ -312,7 +336,8 @@ namespace Hhs.Actors.Objects;
 
     private bool IsGrandchild(IActorRef recipient) => Self.Path.Equals(recipient.Path.Parent.Parent);
 
-    private bool IsPassivated(ContentHash id) => _passivated.Contains(id) || _active.Find(id) is { FinalSummary: not null };
+    private bool IsPassivated(ContentHash id) =>
+        _active.Find(id) is { } active ? active.FinalSummary is not null : !_drops.Contains(id) && _passivated.Contains(id);
 
     private static ObjectProtocol.Refused StoppedRefusal(string name) => new(new(RejectCode.Declined, $"object {name} has stopped; the log says why"));
 
@@ -329,7 +354,7 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
         Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } active) active.FinalSummary = fell.Summary; });
         Receive<Tick>(_ => OnTick());
-        Receive<CapacityTick>(_ => OnCapacityTick());
+        Receive<CapacityTick>(_ => ActivatePending());
     }
 
     private void StartTicking()
@@ -340,21 +365,30 @@ namespace Hhs.Actors.Objects;
 
     private void OnWake(PassivationProtocol.Wake wake)
     {
-        if (!_passivated.Contains(wake.Id)) return;
-        if (_active.Count < ActiveLimitFor(wake.Cause)) Activate(wake.Id);
-        else _pendingActivations.Enqueue(wake);
+        if (_active.Find(wake.Id) is not null) return;
+        if (_active.Count < ActiveLimitFor(wake.Cause)) ActivateIfPassivated(wake.Id);
+        else _pendingActivations.Add(wake.Id, wake.Cause);
         EnforceActiveLimit();
     }
+
+    private void ActivateIfPassivated(ContentHash id)
+    {
+        if (_active.Find(id) is null && IsPassivated(id)) Activate(id);
+    }
+
+    // Each logged-in device adds room for one collection and its permissions. Otherwise the devices that keep writing could starve all others.
+    private int ActiveMax => int.CreateSaturating(_services.Settings.ActiveMax + (2L * _services.Logins.SessionCount));
 
     // Returns the limit of active objects that applies to an activation with this cause.
     // The last quarter of the limit is reserved for answering requests from peers.
     // That prevents a deadlock: two full nodes could each wait for the other's reply, with no room to activate the object that would send it.
-    private int ActiveLimitFor(WakeCause cause) =>
-        cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
+    private int ActiveLimitFor(WakeCause cause) => cause == WakeCause.Asked ? ActiveMax : Math.Max(1, ActiveMax - (_services.Settings.ActiveMax / 4));
 
     private void ActivatePending()
     {
-        for (int i = _pendingActivations.Count; i > 0 && _active.Count < _services.Settings.ActiveMax; i--) OnWake(_pendingActivations.Dequeue());
+        while (_active.Count < ActiveMax && _pendingActivations.TryTake(_active.Count < ActiveLimitFor(WakeCause.Announced), out var id))
+            ActivateIfPassivated(id);
+        EnforceActiveLimit();
     }
 
     private void OnTick()
@@ -365,16 +399,10 @@ namespace Hhs.Actors.Objects;
         _ownership.CheckUnused(Now, _services.Passivation);
     }
 
-    private void OnCapacityTick()
-    {
-        EnforceActiveLimit();
-        ActivatePending();
-    }
-
     // Passivates objects if too many are active. Objects that are in use may decline, so a timer retries until the count is within the limit.
     private void EnforceActiveLimit()
     {
-        int limit = _pendingActivations.Count > 0 ? ActiveLimitFor(WakeCause.Announced) : _services.Settings.ActiveMax;
+        int limit = _pendingActivations.Count > 0 ? ActiveLimitFor(WakeCause.Announced) : ActiveMax;
         int tooMany = _active.Count + _pendingActivations.Count - limit;
         if (tooMany <= 0) return;
         if (!Timers.IsTimerActive(nameof(CapacityTick))) Timers.StartSingleTimer(nameof(CapacityTick), CapacityTick.Instance, IdleMin);
@@ -407,6 +435,7 @@ namespace Hhs.Actors.Objects;
         if (_active.Find(id) is not { QueuedMessages: { } waiting } active) return;
         _active.CancelPassivation(active, Now);
         foreach (var (message, sender) in waiting) active.Actor.Tell(message, sender);
+        EnforceActiveLimit();   // Ask the next object at once, because a peer may be waiting for room.
     }
 
     // Handles partial copies, which hold only a selected part of an object.

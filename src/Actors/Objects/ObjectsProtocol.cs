@@ -69,6 +69,9 @@ public static class ObjectsProtocol
     /// <summary>The object could not be deleted, and is still in the store.</summary>
     internal sealed record DropFailed(ContentHash Id, string Why);
 
+    /// <summary>Opens the topics of stored objects, on a node that has not listed them at its start. The mesh then gets <c>Then</c>, if it is set.</summary>
+    internal sealed record OfferStored(IReadOnlyList<ContentHash> Ids, IReadOnlySet<ContentHash> Attachments, object? Then = null);
+
     /// <summary>Makes this node the owner of an object in a shared store.</summary>
     /// <remarks>The reply is <see cref="Acquired"/>. <see cref="Lost"/> may follow later.</remarks>
     internal sealed record Acquire(ContentHash Id);

@@ -30,6 +30,9 @@ internal sealed class AgreeingPeers
     /// <summary>Records that a peer is in sync: it has announced the same frontier as the passivated object has.</summary>
     public void MarkAgreeing(ContentHash id, PeerId peer) => Remove(id, peer);
 
+    /// <summary>Returns true if the peer syncs the object, and may be out of sync.</summary>
+    public bool IsUnknown(ContentHash id, PeerId peer) => _disagreeing.TryGetValue(peer, out var ids) && ids.Contains(id);
+
     /// <summary>Records that an object was activated, with the frontier that it had while it was passivated.</summary>
     public void OnActivated(ContentHash id, Position frontier) => _activatedFrontiers[id] = frontier;
 

@@ -28,6 +28,8 @@ internal sealed class HandOver
     /// <summary>Whether any hand-over between two actors is unfinished. A peer's messages are held back until its hand-over is complete.</summary>
     public bool HasPending => _pending.Count > 0;
 
+    public bool IsPending(string topic, PeerId peer) => _pending.ContainsKey((topic, peer));
+
     /// <summary>
     /// Records one half of a hand-over: the peer's session now sends to this actor.
     /// If the other half (<c>HandedOver</c>) has already arrived, returns the peer's held messages. Otherwise returns none.

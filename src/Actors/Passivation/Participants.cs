@@ -5,7 +5,7 @@ namespace Hhs.Actors.Passivation;
 
 /// <summary>
 /// Tracks the peers that sync passivated objects.
-/// Only a cluster node needs this, because it gives up ownership of an idle object only if no peer syncs the object.
+/// An app's server forgets an object that no peer syncs, and a cluster node gives up its ownership. Other nodes do not need this class.
 /// </summary>
 internal sealed class Participants
 {
@@ -21,6 +21,8 @@ internal sealed class Participants
     {
         if (_peers.TryGetValue(id, out var peers) && peers.Remove(peer) && peers.Count == 0) _peers.Remove(id);
     }
+
+    public IReadOnlyCollection<PeerId> Of(ContentHash id) => _peers.GetValueOrDefault(id) ?? [];
 
     public void Forget(ContentHash id) => _peers.Remove(id);
 

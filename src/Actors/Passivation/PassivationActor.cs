@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
@@ -34,6 +35,10 @@ namespace Hhs.Actors.Passivation;
 /// Or the frontier has more than 64 hashes, too many for the stored summary. Or the object has too many entries to announce at once.
 /// </para>
 /// <para>
+/// On an app's server, the actor knows only the objects that a peer syncs. It reads an object's summary when the first peer joins, and forgets it
+/// when the last one leaves.
+/// </para>
+/// <para>
 /// Two alternatives were rejected. Keeping each object's sync actor alive would save only half the memory.
 /// Routing all sync messages through this actor, even for active objects, would add a step to every message.
 /// </para>
@@ -48,7 +53,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 {
     private readonly PassivationSetup _setup;
     private readonly Dictionary<ContentHash, PassivatedObject> _passivated = [];
-    private readonly Dictionary<PeerId, (IActorRef Session, PeerKind Kind)> _peers = [];
+    private readonly Dictionary<PeerId, (IActorRef Session, PeerKind Kind, bool IsLogin)> _peers = [];
+    private readonly HashSet<ContentHash> _active = [];   // Empty unless summaries are read on demand.
+    private readonly SummaryReads _reads = new();
     private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _lastAnnounced = [];
     private readonly HandOver _handOver = new();
     private readonly Participants _participants = new();
@@ -67,11 +74,15 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         Receive<PassivationProtocol.Asleep>(OnAsleep);
         Receive<PassivationProtocol.Woken>(woken =>
         {
+            if (setup.IsOnDemand) _active.Add(woken.Id);
+            _reads.Cancel(woken.Id);
             if (_passivated.Remove(woken.Id, out var previous) && previous.Frontier is { } frontier) _agreeing.OnActivated(woken.Id, frontier);
         });
         Receive<PassivationProtocol.Gone>(gone =>
         {
             _passivated.Remove(gone.Id);
+            _active.Remove(gone.Id);
+            _reads.Cancel(gone.Id);
             _budget.Release(gone.Id);
             _participants.Forget(gone.Id);
             _agreeing.Forget(gone.Id);
@@ -85,7 +96,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         {
             if (!_participants.Any(query.Id, _peers.ContainsKey)) Sender.Tell(new PassivationProtocol.NobodyTakesPart(query.Id));
         });
-        Receive<PassivationProtocol.HandedOver>(handed => ProcessAll(handed.Topic, handed.Peer, _handOver.OnHandedOver(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(handed => ContinueHandOver(handed.Topic, handed.Peer, _handOver.OnHandedOver(handed, Now)));
         Receive<MeshProtocol.PeerJoined>(OnJoined);
         Receive<MeshProtocol.PeerLeft>(OnLeft);
         Receive<MeshProtocol.TopicMessage>(message =>
@@ -97,7 +108,18 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.TopicDrained>(_ => { });
         Receive<Terminated>(OnSessionEnded);
         Receive<Tick>(_ => OnTick());
+        Receive<SummariesRead>(OnSummariesRead);
+        Receive<Status.Failure>(failure =>
+        {
+            Context.GetLogger().Warning("Stored objects cannot be read now: {0}", failure.Cause.Message);
+            Timers.StartSingleTimer(nameof(ReadAgain), new ReadAgain(), ReadAgainAfter);
+        });
+        Receive<ReadAgain>(_ => _reads.Retry());
     }
+
+    private sealed record SummariesRead(Dictionary<ContentHash, ObjectSummary> Found);
+
+    private sealed record ReadAgain;
 
     private sealed record Tick
     {
@@ -115,6 +137,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool isHandled = base.AroundReceive(receive, message);
+        if (_reads.TryStart() is { } ids) ReadSummaries(_setup.Journal, ids);
         if ((_budget.HasQueued || _handOver.HasPending) && !Timers.IsTimerActive(nameof(Tick))) Timers.StartSingleTimer(nameof(Tick), Tick.Instance, TickAfter);
         return isHandled;
     }
@@ -124,35 +147,92 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         _passivated.EnsureCapacity(_passivated.Count + asleep.Objects.Count);
         foreach (var summary in asleep.Objects)
         {
-            // Remember whether the object is large. A large object's entries are announced to a peer in several steps, which only the
-            // activated object can do.
-            _passivated[summary.ObjectId] = new(summary.Frontier, summary.EntryCount > _setup.Sync.NativeStageEntries);
-            _agreeing.Forget(summary.ObjectId);
-            if (_budget.Release(summary.ObjectId) is { } offender)
-                Charge(offender, new(RejectCode.InvalidOperation, $"announced entries of {summary.ObjectId.Short} and never supplied them"), UnsuppliedPenalty);
-            // Messages that arrived while the object was being passivated are processed as if they arrived now.
-            foreach (var peer in _held.PeersOf(summary.ObjectId).ToArray()) ProcessAll(summary.ObjectId.ToString(), peer, _held.Take(summary.ObjectId, peer));
+            var id = summary.ObjectId;
+            Remember(summary);
+            _active.Remove(id);
+            _agreeing.Forget(id);
+            if (_budget.Release(id) is { } offender)
+                Charge(offender, new(RejectCode.InvalidOperation, $"announced entries of {id.Short} and never supplied them"), UnsuppliedPenalty);
+            ProcessHeld(id);
+            foreach (var peer in _participants.Of(id)) AnnounceIfMissed(id, peer);
+            ForgetIfUnused(id);
+        }
+    }
+
+    // Remembers whether the object is large, because only the activated object can announce a large log, in several steps.
+    private PassivatedObject Remember(ObjectSummary summary) =>
+        _passivated[summary.ObjectId] = new(summary.Frontier, summary.EntryCount > _setup.Sync.NativeStageEntries);
+
+    private void ForgetIfUnused(ContentHash id)
+    {
+        if (_setup.IsOnDemand && _participants.Of(id).Count == 0 && _held.PeersOf(id).Count == 0) _passivated.Remove(id);
+    }
+
+    // Messages that arrived while the object's summary was unknown are processed as if they arrived now.
+    private void ProcessHeld(ContentHash id)
+    {
+        foreach (var peer in _held.PeersOf(id).ToArray()) ProcessAll(id.ToString(), peer, _held.Take(id, peer));
+    }
+
+    // Has an object's summary read if it is needed. Returns the peers that wait for it, or null if nothing is read.
+    private List<MeshProtocol.PeerJoined>? ReadIfUnknown(ContentHash id) =>
+        _setup.IsOnDemand && !_passivated.ContainsKey(id) && !_active.Contains(id) ? _reads.Add(id) : null;
+
+    private void ReadSummaries(IJournal journal, ContentHash[] ids) =>
+        StoreThreads.RunAsync(Context.System, () => new SummariesRead(journal.GetSummaries(ids))).PipeTo(Self);
+
+    private void OnSummariesRead(SummariesRead read)
+    {
+        foreach (var (id, waiting) in _reads.Complete())
+        {
+            if (!read.Found.TryGetValue(id, out var summary)) continue;
+            var passivated = Remember(summary);
+            waiting.RemoveAll(joined => !_participants.Of(id).Contains(joined.Peer));
+            foreach (var joined in waiting.Where(joined => joined.Before is null)) Greet(id, joined, passivated);
+            ProcessHeld(id);
+            foreach (var joined in waiting.Where(joined => joined.Before is not null)) AnnounceIfMissed(id, joined.Peer);
+            ForgetIfUnused(id);
         }
     }
 
     private void OnJoined(MeshProtocol.PeerJoined joined)
     {
-        if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind))) Context.Watch(joined.Session);
+        if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind, joined.IsLogin))) Context.Watch(joined.Session);
         var id = ContentHash.Parse(joined.Topic);
         _agreeing.MarkUnknown(id, joined.Peer);
-        if (_setup.IsShared) _participants.Joined(id, joined.Peer);
+        if (_setup.IsShared || _setup.IsOnDemand) _participants.Joined(id, joined.Peer);
+        ReadIfUnknown(id)?.Add(joined);
         if (joined.Before is not null)
         {
             // The object's previous actor was already syncing with this peer, and has sent it the frontier.
             // So only the peer's held messages remain to be processed.
-            ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
+            ContinueHandOver(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
-        // The object is not passivated, so send nothing. The actor that next handles its sync messages will announce the frontier to this peer.
-        if (!_passivated.TryGetValue(id, out var passivated)) return;
+        // If the object is active, the actor that next handles its sync messages will announce the frontier to this peer.
+        if (_passivated.TryGetValue(id, out var passivated)) Greet(id, joined, passivated);
+    }
+
+    private void Greet(ContentHash id, MeshProtocol.PeerJoined joined, PassivatedObject passivated)
+    {
         if (joined.Kind == PeerKind.Native && passivated is { IsLarge: false, Frontier: { } frontier })
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
+    }
+
+    private void ContinueHandOver(string topic, PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
+    {
+        ProcessAll(topic, peer, messages);
+        AnnounceIfMissed(ContentHash.Parse(topic), peer);
+    }
+
+    // On a busy server, an object can be activated, changed and passivated again before a session has switched to its actor.
+    // The session's peer has then not heard of the change.
+    private void AnnounceIfMissed(ContentHash id, PeerId peer)
+    {
+        if (!_setup.IsOnDemand || !_agreeing.IsUnknown(id, peer) || _held.Has(id, peer) || _handOver.IsPending(id.ToString(), peer)) return;
+        if (!_passivated.TryGetValue(id, out var passivated) || passivated is not { IsLarge: false, Frontier: { } frontier }) return;
+        if (_peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native) AnnounceFrontier(id, peer, known.Session, frontier);
     }
 
     private void OnLeft(MeshProtocol.PeerLeft left)
@@ -165,6 +245,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         var agreed = _agreeing.OnPeerLeft(id, left.Peer);
         if (left.Next is not null) _budget.MarkDelivered(id, left.Peer);
         left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. agreed, .. late, .. held]), Self);
+        ForgetIfUnused(id);
     }
 
     private void OnSessionEnded(Terminated ended)
@@ -184,6 +265,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private void Process(string topic, PeerId peer, ReadOnlyMemory<byte> bytes)
     {
         var id = ContentHash.Parse(topic);
+        ReadIfUnknown(id);
         if (PartMessage.IsPartMessage(bytes.Span))
         {
             if (_passivated.ContainsKey(id)) HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier: false);
@@ -273,6 +355,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private bool TryWake(ContentHash id, PeerId peer, WakeCause cause)
     {
+        // A logged-in device gets the slots of requests, which expire by themselves. It may be honest and still supply no entry, if its write is refused.
+        if (_peers.GetValueOrDefault(peer).IsLogin) cause = WakeCause.Asked;
         if (!_budget.TryRequest(id, peer, cause, Now, out bool wakeNow)) return false;
         if (wakeNow) Wake(id, cause);
         return true;
@@ -313,6 +397,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private const int UnsuppliedPenalty = 2;
     private const int QueuedActivationsMax = 1 << 16;
     private static readonly TimeSpan TickAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReadAgainAfter = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>Store and settings of the passivation actor.</summary>
@@ -320,4 +405,5 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 /// <param name="Settings">The limits and timeouts of objects.</param>
 /// <param name="Sync">The limits of the sync protocol.</param>
 /// <param name="IsShared">Whether other nodes use the same store.</param>
-internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared);
+/// <param name="IsOnDemand">Whether the actor reads summaries from the store, instead of being told all of them at the start.</param>
+internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared, bool IsOnDemand);

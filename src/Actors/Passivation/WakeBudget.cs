@@ -29,11 +29,12 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
 {
     private readonly Dictionary<PeerId, Peer> _peers = [];
     private readonly Dictionary<ContentHash, Slot> _slots = [];
+    private readonly HashSet<PeerId> _waitingPeers = [];
     private int _waiting;
 
     private sealed class Peer
     {
-        public int[] SlotsUsed { get; } = new int[2];
+        public HashSet<ContentHash>[] Slots { get; } = [[], []];
         public Queue<(ContentHash Id, WakeCause Cause)>[] Waiting { get; } = [new(), new()];
         public HashSet<(ContentHash, bool)> Queued { get; } = [];
     }
@@ -55,7 +56,7 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
     public bool TryRequest(ContentHash id, PeerId by, WakeCause cause, TimeSpan now, out bool wakeNow)
     {
         if (!_peers.TryGetValue(by, out var peer)) _peers.Add(by, peer = new());
-        wakeNow = peer.SlotsUsed[KindOf(cause)] < slotsMax && peer.Waiting[KindOf(cause)].Count == 0;
+        wakeNow = peer.Slots[KindOf(cause)].Count < slotsMax && peer.Waiting[KindOf(cause)].Count == 0;
         if (wakeNow)
         {
             Take(id, by, peer, cause, now);
@@ -66,6 +67,7 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
         peer.Queued.Add((id, cause == WakeCause.Asked));
         peer.Waiting[KindOf(cause)].Enqueue((id, cause));
         _waiting++;
+        _waitingPeers.Add(by);
         return true;
     }
 
@@ -74,13 +76,15 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
     /// <param name="isWanted">Returns true if the object is still passivated and the peer is still waiting for it.</param>
     public IReadOnlyList<(ContentHash Id, WakeCause Cause)> Next(TimeSpan now, Func<ContentHash, PeerId, bool> isWanted)
     {
-        foreach (var (id, slot) in _slots.Where(p => p.Value.Cause == WakeCause.Asked && now - p.Value.Since >= RequestSlotDuration).ToArray()) Free(id, slot);
         var next = new List<(ContentHash, WakeCause)>();
-        foreach (var (by, peer) in _peers)
+        foreach (var by in _waitingPeers)
         {
+            var peer = _peers[by];
+            var expired = peer.Slots[KindOf(WakeCause.Asked)].Where(id => now - _slots[id].Since >= RequestSlotDuration);
+            foreach (var id in expired.ToArray()) Free(id, _slots[id]);
             for (int kind = 0; kind < peer.Waiting.Length; kind++)
             {
-                while (peer.SlotsUsed[kind] < slotsMax && peer.Waiting[kind].TryDequeue(out var request))
+                while (peer.Slots[kind].Count < slotsMax && peer.Waiting[kind].TryDequeue(out var request))
                 {
                     _waiting--;
                     peer.Queued.Remove((request.Id, request.Cause == WakeCause.Asked));
@@ -90,6 +94,7 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
                 }
             }
         }
+        _waitingPeers.RemoveWhere(by => _peers[by].Queued.Count == 0);
         return next;
     }
 
@@ -125,21 +130,23 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
     /// <summary>Frees the slots and the queued activations of a peer that has disconnected.</summary>
     public void Forget(PeerId by)
     {
-        foreach (var (id, slot) in _slots.Where(p => p.Value.By == by).ToArray()) Free(id, slot);
-        if (_peers.Remove(by, out var peer)) _waiting -= peer.Waiting.Sum(w => w.Count);
+        if (!_peers.Remove(by, out var peer)) return;
+        foreach (var id in peer.Slots.SelectMany(ids => ids)) _slots.Remove(id);
+        _waiting -= peer.Waiting.Sum(queue => queue.Count);
+        _waitingPeers.Remove(by);
     }
 
     private void Take(ContentHash id, PeerId by, Peer peer, WakeCause cause, TimeSpan now)
     {
         if (_slots.TryGetValue(id, out var before)) Free(id, before);
-        peer.SlotsUsed[KindOf(cause)]++;
+        peer.Slots[KindOf(cause)].Add(id);
         _slots[id] = new(by, cause, now);
     }
 
     private void Free(ContentHash id, Slot slot)
     {
         _slots.Remove(id);
-        if (_peers.TryGetValue(slot.By, out var peer)) peer.SlotsUsed[KindOf(slot.Cause)]--;
+        _peers[slot.By].Slots[KindOf(slot.Cause)].Remove(id);
     }
 
     private static int KindOf(WakeCause cause) => cause == WakeCause.Asked ? 1 : 0;

@@ -43,6 +43,9 @@ public sealed record HhsSettings
     /// <summary>Implements <c>HhsNode.TryOpenInFamilyAsync</c>. Null if no app hosts this node.</summary>
     internal Func<string, Task<bool>>? TryOpenInFamily { get; init; }
 
+    /// <summary>Whether an app serves families of collections from this node. Their number is unbounded, so the node looks objects up on demand.</summary>
+    internal bool HasFamilies { get; init; }
+
     /// <summary>Whether the node works only on local data, and will never be given a peer.</summary>
     internal bool IsOffline { get; init; }
 

@@ -4,6 +4,8 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Capabilities;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
@@ -31,7 +33,8 @@ internal sealed class CheckFinder
     private IObjectCheck? Find(ReplicatedObject target, IJournal journal, SecretKey identity)
     {
         var records = new LoginRecords(journal);
-        string? name = records.NameOf(target.Id) ?? FindOlderName(target.Id, journal);
+        bool mayBeCollection = target is not (ReplicatedCapabilities or AttachmentObject);
+        string? name = mayBeCollection ? records.NameOf(target.Id) ?? FindOlderName(target.Id, journal) : null;
         if (name is not null && RuleOf(name) is { } rule) return new CollectionCheck(name, target.Id, rule, records, _services);
         // Another instance may already run a version of the app that checks this object.
         return _isCluster ? CheckedObjects.RequireUnchecked(target, journal, identity) : null;

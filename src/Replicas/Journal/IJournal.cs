@@ -35,6 +35,9 @@ public interface IJournal : IDisposable
     /// </remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
 
+    /// <summary>Whether the store has any object.</summary>
+    bool HasObjects => Objects.Count > 0;
+
     /// <summary>Reads the summary of one object, without listing the others. Returns false if the object has no usable entries.</summary>
     bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
     {

@@ -381,8 +381,8 @@ internal sealed class Device : INamedObjects
     {
         var invited = Journal.Settings(StoreKeys.Invited)
             .Select(setting => setting.Key[StoreKeys.Invited.Length..]).ToHashSet(StringComparer.Ordinal);
-        var missing = _names.All.Select(name => name.Id)
-            .Where(id => invited.Contains(id.ToString()) && !Journal.Contains(id, id));
+        var names = invited.Count == 0 ? [] : _names.All;   // An app's server has many names, and usually no invitation.
+        var missing = names.Select(name => name.Id).Where(id => invited.Contains(id.ToString()) && !Journal.Contains(id, id));
         return [.. missing.Union(Entrance.Pending).Except(StoredPart.All(Journal))];
     }
 

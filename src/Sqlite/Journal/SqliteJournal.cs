@@ -108,6 +108,8 @@ public sealed class SqliteJournal
     /// <inheritdoc/>
     public IReadOnlyList<ObjectSummary> Objects => [.. AllObjects().OrderBy(o => o.Id).Select(SummaryOf)];
 
+    bool IJournal.HasObjects => _catalog.CachedWithoutLocking.Any() || AllObjects().Count > 0;
+
     /// <inheritdoc/>
     public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
     {

@@ -22,21 +22,24 @@ internal sealed class SleepingHost : IAsyncDisposable
     private readonly MemoryJournal _journal = new();
     private int _keepers;
 
-    public SleepingHost(int objects, ObjectSettings settings)
+    public SleepingHost(int objects, ObjectSettings settings, bool isOnDemand = false)
     {
         System = ActorSystem.Create("sleeping", LogProbe.Config.WithFallback(HhsSettings.Reference));
         Ids = [.. Enumerable.Range(0, objects).Select(StoreSet)];
         Mesh = new(System, "mesh");
         var writer = System.ActorOf(JournalActor.Props(_journal, new()));
         Objects = System.ActorOf(ObjectsActor.Props(new(
-            _journal, writer, Mesh.Ref, SecretKey.Generate(SystemRandom.Instance), TypeRegistry.BuiltIn, SystemRandom.Instance, SyncSettings.Default, settings)), "objects");
+            _journal, writer, Mesh.Ref, SecretKey.Generate(SystemRandom.Instance), TypeRegistry.BuiltIn, SystemRandom.Instance, SyncSettings.Default, settings)
+        {
+            IsOnDemand = isOnDemand,
+        }), "objects");
     }
 
     public ActorSystem System { get; }
     public IReadOnlyList<ContentHash> Ids { get; }
     public Probe Mesh { get; }
     public IActorRef Objects { get; }
-    public IActorRef Sleepers { get; private set; } = ActorRefs.Nobody;
+    public IActorRef Sleepers { get; set; } = ActorRefs.Nobody;
 
     /// <summary>Takes note of the batch in which all topics are opened at start.</summary>
     public async Task<SleepingHost> StartedAsync()
@@ -153,10 +156,11 @@ internal sealed class FakeSession(ActorSystem system, string name, PeerKind kind
     public Probe Probe { get; } = new(system, name);
     public PeerId Peer { get; } = new(name);
     private readonly KeyId _key = SecretKey.Generate(SystemRandom.Instance).KeyId;
+    public bool IsLogin { get; init; }
     public int Released { get; private set; }
 
     public void Join(IActorRef channel, ContentHash topic, IActorRef? before = null) =>
-        channel.Tell(new MeshProtocol.PeerJoined(topic.ToString(), Peer, _key, kind, Probe.Ref, before), Probe.Ref);
+        channel.Tell(new MeshProtocol.PeerJoined(topic.ToString(), Peer, _key, kind, Probe.Ref, before) { IsLogin = IsLogin }, Probe.Ref);
 
     public void Leave(IActorRef channel, ContentHash topic, IActorRef? next = null) => channel.Tell(new MeshProtocol.PeerLeft(topic.ToString(), Peer, next), Probe.Ref);
 

@@ -39,7 +39,9 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
     /// </summary>
     public void Join(string topic)
     {
-        if (_topics?.Contains(topic) != true || !session.Abilities.TakesPresence) return;
+        // The session of a logged-in device is told only of its own topics, so its set may be outdated.
+        var topics = setup.Logins?.PresenceTopics ?? _topics;
+        if (topics?.Contains(topic) != true || !session.Abilities.TakesPresence) return;
         var id = ContentHash.Parse(topic);
         (_reported ??= []).Add(id);
         setup.Mesh.Tell(new PresenceActor.Joined(id), sessionActor);

@@ -28,8 +28,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     /// </summary>
     public async Task<bool> RepairRecordsAsync(ScanThrottle throttle)
     {
-        var counts = Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
         var recorded = records.All();
+        var counts = Journal.GetSummaries([.. recorded.Select(record => record.Id)]).ToDictionary(stored => stored.Key, stored => stored.Value.EntryCount);
         var wrong = recorded.Where(record =>
             record.Pieces is null || counts.GetValueOrDefault(record.Id) != record.StoredPieces + 1).Select(record => record.Id);
         // Also find the stored attachments without a bookkeeping record. They were imported from an archive, or downloaded just before a crash.

@@ -18,7 +18,7 @@ internal sealed class AttachmentInventory(
         var previews = found.Select(one => one.Preview?.Id).ToHashSet();
         var all = found.DistinctBy(one => one.Id).ToList();
         await queue.WaitAtMost(RemoteCopies.RefreshTimeout, copies.RefreshAsync(all.Select(one => one.Id)));
-        var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
+        var counts = setup.Journal.GetSummaries(all.ConvertAll(one => one.Id)).ToDictionary(stored => stored.Key, stored => stored.Value.EntryCount);
         var attachments = records.StoredIds;
         return [.. all.Select(StatusOf)];
 

@@ -71,7 +71,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     /// <summary>Scans each of the given objects in full, unless its entry count is the same as at its last complete scan.</summary>
     public async Task ScanIfChangedAsync(IReadOnlyList<ContentHash> ids, ScanThrottle throttle)
     {
-        var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
+        var counts = setup.Journal.GetSummaries(ids).ToDictionary(stored => stored.Key, stored => stored.Value.EntryCount);
         var failed = Task.CompletedTask;
         foreach (var id in ids)
         {

@@ -116,7 +116,7 @@ internal sealed class ScanScheduler
         try
         {
             if (HasAttachmentData) Wake();
-            if (_search.IsPending && _setup.Journal.Objects.Count > 0) _queue.Schedule(SearchDelay, () => Search(isAwaited: false));
+            if (_search.IsPending && _setup.Journal.HasObjects) _queue.Schedule(SearchDelay, () => Search(isAwaited: false));
         }
         catch (JournalException)   // The store cannot be read, for example because its database server is unreachable. Try again later.
         {

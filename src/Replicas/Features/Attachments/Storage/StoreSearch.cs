@@ -40,6 +40,13 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         }
     }
 
+    /// <summary>Marks the search as finished if the store is new. This release flags each object itself, so a later search would find nothing.</summary>
+    public static void SkipIfEmpty(IJournal journal)
+    {
+        if (journal.TryGetSetting(StoreKeys.AttachmentSearch, out _) || journal.HasObjects) return;
+        journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(Done));
+    }
+
     /// <summary>
     /// Finishes the one-time search for objects with attachment references, and flags them for scanning.
     /// It skips objects that this node only hosts as a relay.

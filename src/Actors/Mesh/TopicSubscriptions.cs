@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+
+namespace Hhs.Actors.Mesh;
+
+/// <summary>The topics that a logged-in device may sync: those on its allow list, and attachments. Only the device's session uses this class.</summary>
+/// <remarks>The subscription to an attachment begins at its first use, and ends with the session.</remarks>
+internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
+{
+    private readonly Dictionary<string, LoginTopics.Changed> _states = new(StringComparer.Ordinal);
+    private ImmutableHashSet<string> _allowed = [];
+
+    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
+    {
+        if (!_states.TryGetValue(topic, out var state) && topics.IsAttachment(topic)) state = Subscribe(topic);
+        carried = state?.Carried;
+        return carried is not null && (carried is { IsQuiet: true, Policy.Keys: null } || _allowed.Contains(topic));
+    }
+
+    /// <summary>Replaces the allow list. <paramref name="changed"/> names the topics that were added or removed.</summary>
+    public void SetAllowList(ImmutableHashSet<string> allowed, IEnumerable<string> changed)
+    {
+        _allowed = allowed;
+        foreach (string topic in changed)
+        {
+            if (allowed.Contains(topic)) Subscribe(topic);
+            else if (_states.Remove(topic)) topics.Unsubscribe(topic, session);
+        }
+    }
+
+    /// <summary>Subscribes to a topic, which need not be open yet. That gives the device no access.</summary>
+    public LoginTopics.Changed Subscribe(string topic) => _states.GetValueOrDefault(topic) ?? (_states[topic] = topics.Subscribe(topic, session));
+
+    /// <summary>Applies a change. Returns false if it was sent to an earlier subscription.</summary>
+    public bool TryApply(LoginTopics.Changed change)
+    {
+        if (!_states.TryGetValue(change.Topic, out var state) || state.Version >= change.Version) return false;
+        _states[change.Topic] = change;
+        return true;
+    }
+
+    public void UnsubscribeAll()
+    {
+        foreach (string topic in _states.Keys) topics.Unsubscribe(topic, session);
+    }
+}
