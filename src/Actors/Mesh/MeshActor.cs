@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
@@ -29,6 +30,7 @@ namespace Hhs.Actors.Mesh;
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
     private readonly Dialler _dialler;
+    private readonly SmallLogs? _logs;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly MeshSessions _sessions;
     private readonly Listeners _listeners = new();
@@ -55,6 +57,7 @@ namespace Hhs.Actors.Mesh;
         _instance = NodeInstance.Make(setup.Random);
         _dialler = new(setup.Handshake.Own.KeyId, _instance, setup.Settings.Dialling, setup.Random);
         _network = new(Self);
+        _logs = setup.Journal is { } journal ? new(journal) : null;
         ReceiveTopics();
         ReceiveStoredTopics();
         ReceiveSessions();
@@ -377,7 +380,7 @@ namespace Hhs.Actors.Mesh;
             setup = setup with
             {
                 Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening,
-                Topics = CarriedTopics.None, Logins = _setup.Logins,
+                Topics = CarriedTopics.None, Logins = _setup.Logins, Logs = _logs,
             };
         }
         _sessions.Add(id, new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null, isLogin));

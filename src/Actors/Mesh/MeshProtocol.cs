@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols;
@@ -241,6 +242,12 @@ public static class MeshProtocol
 
         /// <summary>Whether the peer is a device that has logged in to the app.</summary>
         public bool IsLogin { get; init; }
+
+        /// <summary>The heads that a device has named for its copy, or null. If they are the object's own, even a large object can stay passivated.</summary>
+        public Position? PeerHeads { get; init; }
+
+        /// <summary>The heads of the log that the session has sent from the store, or null. The peer needs no announcement of the same heads.</summary>
+        public Position? SentHeads { get; init; }
     }
 
     /// <summary>Tells the actor that syncs an object that a peer is gone: its session has ended, or no longer syncs the object through this actor.</summary>

@@ -11,6 +11,7 @@ using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Mesh;
 
@@ -33,7 +34,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private CarriedTopics _nodeTopics;
     private PeerTopics? _peerTopics;
     private TimeSpan? _openSince;
-    private bool _hasJoinedTopic, _isFault;
+    private bool _hasJoinedTopic, _hasNewTopics, _isFault;
     private Reject? _closeReason;
 
     public static Props Props(SessionSetup setup) => Akka.Actor.Props.Create(() => new PeerSessionActor(setup)).OnStoreThreads(setup.Journal);
@@ -48,7 +49,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _session = new(handshake, new(setup.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
-            TakesPresence = setup.TakesPresence, TakesAttachments = true, Rank = setup.Rank,
+            TakesPresence = setup.TakesPresence, TakesAttachments = true, TakesJoins = setup.Logs is not null, Rank = setup.Rank,
         }, SettingsOf(setup));
         _presence = new(setup, _session, Self);
         _subscriptions = setup.Logins is { } logins ? new(logins, Self) : null;
@@ -56,6 +57,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         else _session.Topics.Want(setup.Wanted);
         ReceiveFrames();
         ReceiveTopics();
+        ReceiveLogs();
         Receive<SessionTimer>(timer => _session.TimerFired(timer, Now, isReading: !_connection.IsPaused));
         Receive<MeshProtocol.Admitted>(_ =>
         {
@@ -123,6 +125,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             if (_session.Phase == SessionPhase.Admitting) Stash.Stash();
             else if (!_session.OnFrame(frame.Bytes, Now)) _connection.Consumed(frame.Bytes.Length);
         });
+        Receive<SessionEffect.ScheduleFlush>(_ => _session.Flush());
         Receive<FramesSent>(sent =>
         {
             foreach (var (channel, bytes) in _unsent.MarkSent(sent.Bytes)) channel.Tell(new MeshProtocol.TopicDrained(_peerId, bytes));
@@ -186,6 +189,18 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         });
     }
 
+    // The session is itself the sender of the logs that it reads from the store, so it is told when they have been sent.
+    private void ReceiveLogs()
+    {
+        Receive<LogsRead>(read => _session.Topics.Joins.OnLogsRead(read.Logs, Self));
+        Receive<MeshProtocol.TopicDrained>(_ => _session.Topics.Joins.OnLogsSent());
+    }
+
+    private void ReadLogs(IReadOnlyList<string> topics) => StoreThreads.RunAsync(Context.System, () => _setup.Logs!.Read(topics)).PipeTo(
+        Self,
+        success: logs => new LogsRead(logs),
+        failure: cause => new MeshProtocol.CloseSession(new(RejectCode.NotStored, $"the store cannot be read: {cause.Message}"), IsFault: false));
+
     private bool TryHandlePresence(object message)
     {
         switch (message)
@@ -226,6 +241,9 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private void Execute()
     {
         while (_session.TryTakeEffect(out var effect)) Execute(effect);
+        // One event covers all topics of a bundle.
+        if (_hasNewTopics) RaiseJoined();
+        _hasNewTopics = false;
     }
 
     private void Execute(SessionEffect effect)
@@ -250,11 +268,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.Entered(var phase): OnEntered(phase); break;
             case SessionEffect.Introduced(var introduction): _setup.Watcher.Tell(new MeshProtocol.Introduced(_peerId, introduction), Self); break;
             case SessionEffect.Issue(var issue): _log.Info("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, issue); break;
-            case SessionEffect.Joined(var topic):
-                Join(topic);
-                _presence.Join(topic);
-                if (!_peerTopics!.IsQuiet(topic)) RaiseJoined();
-                break;
+            case SessionEffect.Joined joined: OnJoined(joined); break;
             case SessionEffect.Left(var topic):
                 if (_incompatibleTopics.Remove(topic) && _incompatibleTopics.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
                 Leave(topic);
@@ -264,10 +278,14 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.Message message: ForwardToChannel(message); break;
             case SessionEffect.NoRoom(var topic, var limit): OnRelayFull(ContentHash.Parse(topic), limit); break;
             case SessionEffect.Presence received: _presence.Forward(received); break;
-            case SessionEffect.Send(var frame, var messageBytes, var from):
-                _unsent.Add(frame.Length, messageBytes, from as IActorRef);
-                _connection.Send(frame);
+            case SessionEffect.ReadLogs(var topics): ReadLogs(topics); break;
+            case SessionEffect.ScheduleFlush: Self.Tell(effect); break;
+            case SessionEffect.Send send:
+                _unsent.Add(send.Frame.Length, send.MessageBytes, send.From as IActorRef);
+                foreach (var (messageBytes, from) in send.Bundled) _unsent.Add(frameBytes: 0, messageBytes, from as IActorRef);
+                _connection.Send(send.Frame);
                 break;
+            case SessionEffect.Unbundled(var bytes): _connection.Consumed(bytes); break;
             case SessionEffect.AttachmentRequested(var id): _setup.PeerEvents?.RaiseAttachmentRequested(_session.Remote!.KeyId, id); break;
             // Reached only if a new kind of SessionEffect was added without a case in this switch.
             default: throw new UnreachableException(effect.GetType().Name);
@@ -294,15 +312,16 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
 
     private void ForwardToChannel(SessionEffect.Message message)
     {
+        int frames = message.IsBundled ? 0 : 1;
         if (_incompatibleTopics.Contains(message.Topic))
         {
-            _connection.Consumed(message.FrameBytes);
+            _connection.Consumed(message.FrameBytes, frames);
             return;
         }
         (_connection as ILoginConnection)?.OnReceived(message.Topic, message.Payload);
         var (channel, credit, _) = _joined[message.Topic];
-        credit.Add(message.FrameBytes);
-        channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _peerId, message.Payload, () => credit.Release(message.FrameBytes)));
+        credit.Add(message.FrameBytes, frames);
+        channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _peerId, message.Payload, () => credit.Release(message.FrameBytes, frames)));
     }
 
     private void OnRelayFull(ContentHash id, RelayLimit? limit)
@@ -326,7 +345,17 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         if (_session.SupportsAttachments) _setup.PeerEvents?.RaiseJoined(_session.Remote!.KeyId);
     }
 
-    private void Join(string topic, IActorRef? before = null)
+    private void OnJoined(SessionEffect.Joined joined)
+    {
+        string topic = joined.Topic;
+        // A receipt depends only on the heads, so the connection need not parse the log.
+        if (joined.SentHeads is { } heads) (_connection as ILoginConnection)?.OnSending(topic, EntriesWriter.EncodeAnnouncement(heads, []));
+        Join(topic, joined: joined);
+        _presence.Join(topic);
+        _hasNewTopics |= !_peerTopics!.IsQuiet(topic);
+    }
+
+    private void Join(string topic, IActorRef? before = null, SessionEffect.Joined? joined = null)
     {
         if (!_peerTopics!.TryFind(topic, out var carried)) return;
         _joined.Add(topic, (carried.Channel, new(_connection), carried.IsQuiet));
@@ -339,6 +368,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
             IsLogin = _connection is ILoginConnection,
+            PeerHeads = joined?.PeerHeads,
+            SentHeads = joined?.SentHeads,
         });
         NotifyWatchers(CreateTopicJoined(topic), carried.IsQuiet);
     }
@@ -378,4 +409,6 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         if (!isQuiet) _setup.Watcher.Tell(message, Self);
         _setup.Relay?.Actor.Tell(message, Self);
     }
+
+    private sealed record LogsRead(IReadOnlyList<(string Topic, EncodedLog? Log)> Logs);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Protocols.Handshake;
@@ -69,6 +70,9 @@ internal sealed record SessionSetup(
     /// The store, which is used to find the objects that refer to an attachment. Null if there is no store. Copied from <see cref="MeshSetup.Journal"/>.
     /// </summary>
     public IJournal? Journal { get; init; }
+
+    /// <summary>The source of the logs for first downloads. Null unless the peer is a logged-in device.</summary>
+    public SmallLogs? Logs { get; init; }
 
     /// <summary>True if the connection runs through a blind relay (a server that only forwards encrypted traffic).</summary>
     public bool IsRelayed { get; init; }

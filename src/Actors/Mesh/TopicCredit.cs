@@ -26,24 +26,24 @@ internal sealed class TopicCredit(IFrameConnection connection)
     private int _bytes, _frames;
     private bool _isAbandoned;
 
-    public void Add(int bytes)
+    public void Add(int bytes, int frames = 1)
     {
         lock (_lock)
         {
             _bytes += bytes;
-            _frames++;
+            _frames += frames;
         }
     }
 
-    public void Release(int bytes)
+    public void Release(int bytes, int frames = 1)
     {
         lock (_lock)
         {
             if (_isAbandoned) return;
             _bytes -= bytes;
-            _frames--;
+            _frames -= frames;
         }
-        connection.Consumed(bytes);
+        connection.Consumed(bytes, frames);
     }
 
     /// <summary>

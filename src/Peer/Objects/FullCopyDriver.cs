@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
@@ -43,6 +44,9 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override bool IsRequested => !IsStored && !_isCreatedLocally;
 
+    /// <summary>Whether the object came as a whole log. Other objects then use it at once, so that their logs can share its commit.</summary>
+    public bool IsImported { get; private set; }
+
     /// <summary>Whether the stored heads can stand in for this driver: no work is unfinished, and all peers have the same entries.</summary>
     public bool CanUnload =>
         Sync is { IsIdle: true } sync && !Machine.MustStayLoaded && !HasProgressWaiters
@@ -65,6 +69,21 @@ internal sealed class FullCopyDriver : ObjectDriver
         Machine.PeerLeft(peer);
         base.OnPeerLeft(peer);
     }
+
+    /// <summary>Creates the object from the first entry of a whole log. Returns false if the entry is invalid.</summary>
+    public bool TryBeginImport(Entry create)
+    {
+        Machine.Create(new(create), caller: null);
+        return IsImported = Object is not null;
+    }
+
+    /// <summary>Validates a whole log up to its first invalid or waiting entry, and then calls <paramref name="then"/> on the loop.</summary>
+    public void Import(IReadOnlyList<Entry> entries, Action then) => _intake.Add(entries, () =>
+    {
+        // The response is ignored, because the caller checks the object afterwards.
+        if (Objects.FindOpen(Id) == this) Machine.Submit(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());
+        Loop.Post(then);
+    }, fail: () => Loop.Post(then));
 
     /// <summary>Reports that the journal has stored the entries from <see cref="LocalObject.TakeUnstored"/>.</summary>
     public void OnStored(IReadOnlyList<JournalEntry> entries)

@@ -68,6 +68,8 @@ internal sealed class OpenObjects(
 
     public DamageRecovery Recovery => field ??= new(this);
 
+    public LogImporter Importer => field ??= new(this);
+
     /// <summary>
     /// The memory budget for received entries that cannot be applied yet, for example because a predecessor is missing. All objects share it.
     /// </summary>
@@ -260,7 +262,9 @@ internal sealed class OpenObjects(
     /// <inheritdoc/>
     public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)
     {
-        obj = _open.TryGetValue(id, out var open) && open.IsStored ? open.Object : null;
+        var open = FindOpen(id);
+        bool isUsable = open is { IsStored: true } or FullCopyDriver { IsImported: true };
+        obj = isUsable ? open!.Object : null;
         return obj is not null;
     }
 

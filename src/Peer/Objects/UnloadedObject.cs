@@ -1,7 +1,6 @@
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
@@ -108,12 +107,7 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
 
     private void Announce(ISyncConnection to, Position frontier) => to.Send(id.ToString(), Encode(frontier), () => { });
 
-    private static byte[] Encode(Position frontier)
-    {
-        var buffer = new JsonBuffer();
-        EntriesWriter.WriteAnnouncement(frontier, [], buffer);
-        return buffer.Written.ToArray();
-    }
+    private static byte[] Encode(Position frontier) => EntriesWriter.EncodeAnnouncement(frontier, []);
 
     // Returns null for a message that is large, malformed or has entries. The loaded object then reads it, and penalizes its sender if necessary.
     private SyncMessage? Decode(ReadOnlyMemory<byte> bytes)

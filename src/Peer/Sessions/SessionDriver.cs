@@ -3,6 +3,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Private;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
@@ -48,7 +49,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         _session = new(handshake, new(owner.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.PeerExchange is not null,
-            TakesPresence = true, TakesAttachments = true, Rank = _objects.Rank,
+            TakesPresence = true, TakesAttachments = true, TakesJoins = frames.RemoteRole != PeerRole.Mesh, Rank = _objects.Rank,
         }, new MeshSettings());
         _pump = new(() => _session.TryTakeEffect(out var effect) ? effect : null, Execute);
         if (origin.RequestedTopics is null) _session.Topics.WantAll();
@@ -94,7 +95,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         if (_joined.TryGetValue(topic, out var previous) && IsReplaced(previous))
         {
             previous.OnPeerLeft(Peer);
-            Join(topic);
+            Join(new(topic));
         }
         Apply(() => _session.OnTopicsChanged([topic], _loop.Now));
     }
@@ -195,6 +196,12 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     bool IOpenTopics.Contains(string topic) => topic != _hiddenTopic && ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
 
+    Position? IOpenTopics.HeadsOf(string topic)
+    {
+        var id = ContentHash.Parse(topic);
+        return _objects.Unloaded.Find(id)?.Heads ?? (_objects.FindOpen(id) as FullCopyDriver)?.Local.Durable.Frontier;
+    }
+
     bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
 
     bool IOpenTopics.Shares(string topic, bool isVisited) =>
@@ -202,7 +209,16 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     bool IOpenTopics.MayFetch(string topic) => false;
 
-    private bool IsReplaced(ISyncTarget joined) => _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
+    /// <summary>Returns the logs for a device that joins without a copy. Only a server reads them; without logs, the objects sync as usual.</summary>
+    protected virtual IReadOnlyList<(string Topic, EncodedLog? Log)> ReadLogs(IReadOnlyList<string> topics) =>
+        [.. topics.Select(topic => (topic, (EncodedLog?)null))];
+
+    /// <summary>Called before a log from <see cref="ReadLogs"/> is sent.</summary>
+    protected virtual void OnSendingLog(string topic, Position heads)
+    {
+    }
+
+    private bool IsReplaced(ISyncTarget joined) => joined is not ArrivingLog && _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 
     private ISyncTarget TargetOf(ContentHash id) =>
         _objects.Unloaded.Find(id) is { } unloaded && UnloadedObject.Supports(this) ? unloaded : _objects.GetOrOpen(id);
@@ -226,24 +242,38 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
                 _owner.PublishStates();
                 _owner.OnJoined(this);
                 break;
-            case SessionEffect.Joined(var topic): Join(topic); break;
+            case SessionEffect.Joined joined: Join(joined); break;
             case SessionEffect.Introduced(var introduction): _owner.PeerExchange?.OnIntroduction(this, introduction); break;
             case SessionEffect.Left(var topic): Leave(topic); break;
             case SessionEffect.Message(var topic, var payload, _): _joined[topic].OnMessage(Peer, payload); break;
             case SessionEffect.NoRoom(var topic, var limit): OnRelayLimit(topic, limit); break;
             case SessionEffect.Presence(var presenceFrame, _): _owner.UsePresence().OnFrame(this, presenceFrame); break;
-            case SessionEffect.Send(var frame, _, var onSent): _ = _frames.SendAsync(_loop, frame, onSent as Action, Close); break;
+            case SessionEffect.ReadLogs(var topics): _session.Topics.Joins.OnLogsRead(ReadLogs(topics), from: (Action)OnLogsSent); break;
+            case SessionEffect.ScheduleFlush: _loop.Post(() => Apply(_session.Flush)); break;
+            case SessionEffect.Send send: _ = _frames.SendAsync(_loop, send.Frame, CallbackOf(send), Close); break;
             case SessionEffect.AttachmentRequested(var id): _owner.Sought?.Invoke(Remote!.KeyId, id); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
+            case SessionEffect.Unbundled: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
-    private void Join(string topic)
+    private static Action? CallbackOf(SessionEffect.Send send) => send.Bundled.Count == 0 ? send.From as Action : () =>
     {
-        var joined = _joined[topic] = TargetOf(ContentHash.Parse(topic));
+        foreach (var (_, onSent) in send.Bundled) ((Action)onSent)();
+    };
+
+    private void OnLogsSent() => Apply(_session.Topics.Joins.OnLogsSent);
+
+    private void Join(SessionEffect.Joined join)
+    {
+        var (topic, id) = (join.Topic, ContentHash.Parse(join.Topic));
+        if (join.SentHeads is { } heads) OnSendingLog(topic, heads);
+        var arriving = join.ReceivedLog is { } log ? _objects.Importer.TryAdd(id, log) : null;
+        var joined = _joined[topic] = arriving ?? TargetOf(id);
         _hasJoinedTopic = true;
         joined.OnPeerJoined(this);
+        if (arriving is null && join.ReceivedLog is { } announcement) joined.OnMessage(Peer, announcement);
         if (_objects.IsQuiet(joined.Id)) return;
         _owner.OnJoined(this);
         _owner.PeerExchange?.OnJoined(this, topic);

@@ -2,6 +2,9 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
 using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Packing;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 
@@ -16,6 +19,7 @@ namespace Hhs.Protocols.Mux;
 /// <para>
 /// Hhs.Actors nodes also use these kinds: 0x10 (hello: 16 bytes, then a byte of feature flags, which older nodes omit), 0x11 and 0x12 (ping and pong:
 /// a u64), 0x13 (introduction), 0x14 (relay has no capacity: a limit, then a topic) and 0x15 (presence).
+/// A device and its login server add 0x16 (bundle), 0x17 (join) and 0x18 (log).
 /// Extra bytes after a hello, ping, pong or introduction are ignored, so that fields can be added.
 /// </para>
 /// <para>
@@ -37,6 +41,8 @@ namespace Hhs.Protocols.Mux;
             DataType => ReadData(frame),
             ControlType when bytes.Length > 1 && bytes[1] == IntroduceSub => new MuxFrame.Introduce(frame[2..]),
             ControlType when bytes.Length > 1 && bytes[1] == PresenceSub => new MuxFrame.Presence(frame[2..]),
+            ControlType when bytes.Length > 1 && bytes[1] == BundleSub => ReadBundle(frame[2..]),
+            ControlType when bytes.Length > 1 && bytes[1] == LogSub => ReadLog(frame[1..]),
             ControlType => ReadControl(bytes[1..]),
             _ => UnknownType,
         };
@@ -49,13 +55,17 @@ namespace Hhs.Protocols.Mux;
         switch (frame)
         {
             case MuxFrame.Accept(var topic): return WriteControl(AcceptSub, topic);
+            case MuxFrame.Bundle(var frames): return WriteBundle(frames, spareBytes: 0);
             case MuxFrame.Dropped: throw new ArgumentException("a dropped frame has no bytes", nameof(frame));
             case MuxFrame.Hello m:
                 byte[] hello = [ControlType, HelloSub, .. new byte[NodeInstance.Length], AbilitiesOf(m)];
                 m.Instance.Write(hello.AsSpan(2));
-                return m.Rank == default ? hello : [.. hello, (byte)m.Rank];
+                return FurtherByteOf(m) == 0 ? hello : [.. hello, FurtherByteOf(m)];
             case MuxFrame.Introduce(var encoded): return [ControlType, IntroduceSub, .. encoded.Span];
             case MuxFrame.Interest(var topic): return WriteControl(InterestSub, topic);
+            case MuxFrame.Join(var topic, var heads):
+                return [ControlType, JoinSub, (byte)heads.Count, .. heads.SelectMany(head => head.ToBytes()), .. Encoding.UTF8.GetBytes(topic)];
+            case MuxFrame.Log(var topic, var message): return WriteLog(topic, message.Span);
             case MuxFrame.NoRoom(var topic, var limit): return [ControlType, NoRoomSub, (byte)limit, .. Encoding.UTF8.GetBytes(topic)];
             case MuxFrame.Ping(var number): return WriteNumber(PingSub, number);
             case MuxFrame.Pong(var number): return WriteNumber(PongSub, number);
@@ -86,6 +96,57 @@ namespace Hhs.Protocols.Mux;
         return length;
     }
 
+    /// <summary>Encodes a <see cref="MuxFrame.Bundle"/> into a new array, which ends with spare bytes so that it can be encrypted in place.</summary>
+    internal static byte[] WriteBundle(IReadOnlyList<ReadOnlyMemory<byte>> frames, int spareBytes)
+    {
+        int length = 2;
+        foreach (var frame in frames) length += Varint.LengthOf(frame.Length) + frame.Length;
+        byte[] bytes = new byte[length + spareBytes];
+        (bytes[0], bytes[1]) = (ControlType, BundleSub);
+        int at = 2;
+        foreach (var frame in frames)
+        {
+            at += Varint.Write(frame.Length, bytes.AsSpan(at));
+            frame.Span.CopyTo(bytes.AsSpan(at));
+            at += frame.Length;
+        }
+        return bytes;
+    }
+
+    private static MuxFrame ReadBundle(ReadOnlyMemory<byte> content)
+    {
+        var frames = new List<ReadOnlyMemory<byte>>();
+        for (int at = 0; at < content.Length;)
+        {
+            if (frames.Count == MuxFrame.Bundle.CountMax) return LongBundle;
+            if (!Varint.TryRead(content.Span, ref at, out long length) || length > content.Length - at) return TruncatedControl;
+            frames.Add(content.Slice(at, (int)length));
+            at += (int)length;
+        }
+        return new MuxFrame.Bundle(frames);
+    }
+
+    // From its kind on, a log frame has the layout of topic data.
+    private static MuxFrame ReadLog(ReadOnlyMemory<byte> control) =>
+        ReadData(control) is MuxFrame.TopicData(var topic, var message) ? new MuxFrame.Log(topic, message) : TruncatedControl;
+
+    private static byte[] WriteLog(string topic, ReadOnlySpan<byte> message)
+    {
+        byte[] bytes = new byte[1 + DataLength(topic, message.Length)];
+        WriteData(topic, message, bytes.AsSpan(1));
+        (bytes[0], bytes[1]) = (ControlType, LogSub);
+        return bytes;
+    }
+
+    private static MuxFrame ReadJoin(int headCount, ReadOnlySpan<byte> rest)
+    {
+        if (headCount > MuxFrame.Join.HeadsMax) return ManyHeads;
+        if (rest.Length < headCount * ContentHash.SizeBytes) return TruncatedControl;
+        var heads = new ContentHash[headCount];
+        for (int i = 0; i < headCount; i++) heads[i] = ContentHash.FromDigest(rest.Slice(i * ContentHash.SizeBytes, ContentHash.SizeBytes));
+        return new MuxFrame.Join(BrowserUtf8.Decode(rest[(headCount * ContentHash.SizeBytes)..]), Position.Of(heads));
+    }
+
     private static MuxFrame ReadData(ReadOnlyMemory<byte> frame)
     {
         var bytes = frame.Span;
@@ -108,7 +169,8 @@ namespace Hhs.Protocols.Mux;
             PingSub when control.Length > sizeof(ulong) => new MuxFrame.Ping(BinaryPrimitives.ReadUInt64BigEndian(control[1..])),
             PongSub when control.Length > sizeof(ulong) => new MuxFrame.Pong(BinaryPrimitives.ReadUInt64BigEndian(control[1..])),
             NoRoomSub when control.Length > 1 => new MuxFrame.NoRoom(BrowserUtf8.Decode(control[2..]), LimitOf(control[1])),
-            HelloSub or PingSub or PongSub or NoRoomSub => TruncatedControl,
+            JoinSub when control.Length > 1 => ReadJoin(control[1], control[2..]),
+            HelloSub or PingSub or PongSub or NoRoomSub or JoinSub => TruncatedControl,
             _ => UnknownControl,
         };
     }
@@ -118,13 +180,14 @@ namespace Hhs.Protocols.Mux;
     private static MuxFrame.Hello ReadHello(ReadOnlySpan<byte> hello)
     {
         int abilities = hello.Length > NodeInstance.Length ? hello[NodeInstance.Length] : 0;
+        int further = (abilities & HasFurtherByte) != 0 && hello.Length > NodeInstance.Length + 1 ? hello[NodeInstance.Length + 1] : 0;
         return new(NodeInstance.Read(hello))
         {
             TakesEntries = (abilities & TakesEntries) != 0, TakesParts = (abilities & TakesParts) != 0,
             TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
             TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
             TakesAttachments = (abilities & TakesAttachments) != 0,
-            Rank = (abilities & HasRank) != 0 && hello.Length > NodeInstance.Length + 1 ? (CopyRank)(hello[NodeInstance.Length + 1] & RankBits) : default,
+            Rank = (CopyRank)(further & RankBits), TakesJoins = (further & TakesJoins) != 0,
         };
     }
 
@@ -136,7 +199,9 @@ namespace Hhs.Protocols.Mux;
         | (hello.TakesIntroductions ? TakesIntroductions : 0)
         | (hello.TakesPresence ? TakesPresence : 0)
         | (hello.TakesAttachments ? TakesAttachments : 0)
-        | (hello.Rank != default ? HasRank : 0));
+        | (FurtherByteOf(hello) != 0 ? HasFurtherByte : 0));
+
+    private static byte FurtherByteOf(MuxFrame.Hello hello) => (byte)((byte)hello.Rank | (hello.TakesJoins ? TakesJoins : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -166,13 +231,15 @@ namespace Hhs.Protocols.Mux;
 
     private const byte DataType = 1, ControlType = 2;
     private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
-    private const byte PresenceSub = 0x15;
+    private const byte PresenceSub = 0x15, BundleSub = 0x16, JoinSub = 0x17, LogSub = 0x18;
     private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
-    private const byte TakesAttachments = 64, HasRank = 128, RankBits = 3;
+    private const byte TakesAttachments = 64, HasFurtherByte = 128;
+    private const byte RankBits = 3, TakesJoins = 4;   // The bits of the further byte.
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),
         TruncatedHeader = new("truncated topic header"), TruncatedTopic = new("truncated topic"),
         EmptyControl = new("empty control frame"), UnknownControl = new("unknown control frame"),
-        TruncatedControl = new("truncated control frame"), LongTopic = new("topic too long");
+        TruncatedControl = new("truncated control frame"), LongTopic = new("topic too long"),
+        LongBundle = new("too many frames in a bundle"), ManyHeads = new("too many heads in a join");
 }

@@ -1,3 +1,4 @@
+using Hhs.Model.Dag;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 
@@ -14,6 +15,14 @@ namespace Hhs.Protocols.Mux;
 
     /// <summary>Accepts the peer's request to sync a topic (an object's id).</summary>
     public sealed record Accept(string Topic) : MuxFrame;
+
+    /// <summary>Carries several frames, which the receiver handles in order.</summary>
+    /// <param name="Frames">The encoded frames. In a decoded bundle, they are slices of the input.</param>
+    internal sealed record Bundle(IReadOnlyList<ReadOnlyMemory<byte>> Frames) : MuxFrame
+    {
+        /// <summary>The maximum number of frames. A bundle with more is dropped.</summary>
+        public const int CountMax = 1024;
+    }
 
     /// <summary>Represents bytes that are not a valid frame. An open connection ignores them.</summary>
     /// <param name="Reason">The reason, for metrics and logs.</param>
@@ -46,6 +55,9 @@ namespace Hhs.Protocols.Mux;
         /// <summary>Whether the node supports attachments.</summary>
         internal bool TakesAttachments { get; init; }
 
+        /// <summary>Whether the node reads bundles, joins and logs. Only a device and its login server say so.</summary>
+        internal bool TakesJoins { get; init; }
+
         /// <summary>The node's rank, which decides whether other nodes may rely on its copies of attachments.</summary>
         internal CopyRank Rank { get; init; }
     }
@@ -56,6 +68,20 @@ namespace Hhs.Protocols.Mux;
     /// <summary>Introduces another peer (peer exchange).</summary>
     /// <param name="Encoded">The encoded introduction. In a decoded frame, it is a slice of the input.</param>
     internal sealed record Introduce(ReadOnlyMemory<byte> Encoded) : MuxFrame;
+
+    /// <summary>A device's request to sync a topic (an object's id) with its login server.</summary>
+    /// <param name="Topic">The topic.</param>
+    /// <param name="Heads">The heads of the device's copy. Without heads, the device asks for the whole log.</param>
+    internal sealed record Join(string Topic, Position Heads) : MuxFrame
+    {
+        /// <summary>The maximum number of heads. A device with more sends an <see cref="Interest"/> instead.</summary>
+        public const int HeadsMax = 16;
+    }
+
+    /// <summary>Accepts a <see cref="Join"/> without heads, and carries the object's whole log.</summary>
+    /// <param name="Topic">The topic.</param>
+    /// <param name="Message">A packed announcement with all entries. In a decoded frame, it is a slice of the input.</param>
+    internal sealed record Log(string Topic, ReadOnlyMemory<byte> Message) : MuxFrame;
 
     /// <summary>Sent by a relay before it rejects a topic, to say which limit was reached.</summary>
     internal sealed record NoRoom(string Topic, RelayLimit Limit) : MuxFrame;

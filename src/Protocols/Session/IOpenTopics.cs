@@ -1,3 +1,5 @@
+using Hhs.Model.Dag;
+
 namespace Hhs.Protocols.Session;
 
 /// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
@@ -10,6 +12,9 @@ internal interface IOpenTopics
     string? First { get; }
 
     bool Contains(string topic);
+
+    /// <summary>Returns the stored heads of an open topic, for a join frame. They are empty if the object has not arrived, and null if they are unknown.</summary>
+    Position? HeadsOf(string topic) => null;
 
     /// <summary>
     /// Returns whether the topic (an object's id) belongs to an attachment.

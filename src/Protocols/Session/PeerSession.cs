@@ -30,6 +30,7 @@ namespace Hhs.Protocols.Session;
 /// <para>
 /// The base class <see cref="SecureLink"/> handles the handshake and encryption, and <see cref="MuxCodec"/> encodes the frames.
 /// <see cref="SessionTopics"/> tracks the joined topics, and <see cref="AttachmentSender"/> throttles attachments.
+/// Between a device and its login server, <see cref="FrameBundler"/> combines frames, and <see cref="JoinResponder"/> sends small logs whole.
 /// The session does not sync objects: the caller passes each topic's messages to that object's state machine.
 /// </para>
 /// <para>Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.</para>
@@ -41,6 +42,8 @@ internal sealed class PeerSession : SecureLink
     private readonly bool _hasDialled;
     private readonly ChargeMeter _penalties;
     private readonly KeepAlive _keepAlive;
+    private readonly FrameBundler _bundler = new();
+    private bool _isFlushScheduled;
     private SessionPhase _phase;
     private IOpenTopics _openTopics = null!;
     private ITopicNegotiation _negotiation = null!;
@@ -66,7 +69,7 @@ internal sealed class PeerSession : SecureLink
 
     /// <summary>
     /// The features that the peer announced in its hello frame.
-    /// The flags for binary entries, introductions, presence and attachments are set only if this node supports them too.
+    /// The flags for binary entries, introductions, presence, attachments and joins are set only if this node supports them too.
     /// No flag is set for a TypeScript peer.
     /// </summary>
     public MuxFrame.Hello Abilities { get; private set; } = new(default(NodeInstance));
@@ -77,6 +80,9 @@ internal sealed class PeerSession : SecureLink
 
     /// <summary>Whether the peer can be asked for attachments now.</summary>
     public bool SupportsAttachments => Phase == SessionPhase.Open && Abilities.TakesAttachments;
+
+    /// <summary>Whether this side is a device that asks its login server for topics with join frames.</summary>
+    public bool SendsJoins => Abilities.TakesJoins && _hasDialled;
 
     /// <summary>The peer's current penalty points.</summary>
     public int PenaltyPoints => _penalties.Points;
@@ -96,6 +102,7 @@ internal sealed class PeerSession : SecureLink
     /// <summary>Processes a received frame, which is decrypted in place.</summary>
     /// <returns>
     /// True if a <see cref="SessionEffect.Message"/> or presence effect refers to the frame's memory. Do not reuse the memory until that is handled.
+    /// Also true for a bundle, whose bytes its effects account for.
     /// </returns>
     public bool OnFrame(Memory<byte> frame, TimeSpan now)
     {
@@ -116,6 +123,9 @@ internal sealed class PeerSession : SecureLink
                 Emit(new SessionEffect.Message(topic, payload, frame.Length));
                 return true;
             case SessionPhase.Open when decoded is MuxFrame.Presence(var encoded): return OnPresence(encoded, frame.Length);
+            case SessionPhase.Open when decoded is MuxFrame.Bundle(var frames) && Abilities.TakesJoins:
+                OnBundle(frames, frame.Length);
+                return true;
             case SessionPhase.Open: OnControl(decoded); break;
             default: throw new InvalidOperationException($"the session cannot receive a frame in phase {_phase}");
         }
@@ -179,7 +189,41 @@ internal sealed class PeerSession : SecureLink
         else if (IsAwaitingVerdict(topic)) Decide(topic);
     }
 
-    public void Send(MuxFrame frame) => Send(MuxCodec.Write(frame));
+    /// <summary>Sends a frame. <paramref name="from"/> is a token that is passed back in <see cref="SessionEffect.Send"/>.</summary>
+    public void Send(MuxFrame frame, object? from = null)
+    {
+        byte[] bytes = MuxCodec.Write(frame);
+        Array.Resize(ref bytes, bytes.Length + SecureChannel.Overhead);
+        SendOrBundle(bytes, messageBytes: 0, from);
+    }
+
+    /// <summary>Sends a frame by itself, after the bundled frames.</summary>
+    public override void SendInPlace(byte[] frame, int messageBytes = 0, object? from = null)
+    {
+        SendBundle();
+        base.SendInPlace(frame, messageBytes, from);
+    }
+
+    /// <summary>Asks the caller for a call of <see cref="Flush"/>, unless one is pending.</summary>
+    public void ScheduleFlush()
+    {
+        if (!_isFlushScheduled) Emit(new SessionEffect.ScheduleFlush());
+        _isFlushScheduled = true;
+    }
+
+    /// <summary>Sends the frames, and reads the requested logs, that were collected since the last call.</summary>
+    public void Flush()
+    {
+        _isFlushScheduled = false;
+        SendBundle();
+        Topics.Joins.ReadNext();
+    }
+
+    public override void Close(Reject why, bool isFault = false)
+    {
+        SendBundle();
+        base.Close(why, isFault);
+    }
 
     /// <summary>Sends a message on a topic. Returns false if the session is not open or the peer has not joined the topic.</summary>
     /// <param name="topic">The topic.</param>
@@ -191,7 +235,7 @@ internal sealed class PeerSession : SecureLink
         byte[] frame = new byte[MuxCodec.DataLength(topic, message.Length) + SecureChannel.Overhead];
         MuxCodec.WriteData(topic, message, frame);
         if (Topics.OnSending(topic, message.Length)) Quiet.Send(topic, frame, message.Length, from, _now);
-        else SendInPlace(frame, message.Length, from);
+        else SendOrBundle(frame, message.Length, from);
         return true;
     }
 
@@ -256,6 +300,41 @@ internal sealed class PeerSession : SecureLink
         else ApplyPostponedPenalty(now);
     }
 
+    private void SendOrBundle(byte[] frame, int messageBytes, object? from)
+    {
+        if (!Abilities.TakesJoins)
+        {
+            SendInPlace(frame, messageBytes, from);
+            return;
+        }
+        if (!_bundler.HasRoomFor(frame)) SendBundle();
+        _bundler.Add(frame, messageBytes, from);
+        ScheduleFlush();
+    }
+
+    private void SendBundle()
+    {
+        if (_bundler.IsEmpty) return;
+        var (frame, senders) = _bundler.Take();
+        Encrypt(frame, new(frame) { Bundled = senders });
+    }
+
+    // Each message is copied, because one that waits for its object would otherwise keep the whole bundle in memory.
+    private void OnBundle(IReadOnlyList<ReadOnlyMemory<byte>> frames, int bytes)
+    {
+        foreach (var frame in frames)
+        {
+            var decoded = MuxCodec.Read(frame);
+            if (decoded is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload))
+            {
+                Emit(new SessionEffect.Message(topic, payload.ToArray(), frame.Length) { IsBundled = true });
+                bytes -= frame.Length;
+            }
+            else OnControl(decoded);
+        }
+        Emit(new SessionEffect.Unbundled(bytes));
+    }
+
     private void ApplyPostponedPenalty(TimeSpan now)
     {
         if (_postponedPenalty is not { } postponed) return;
@@ -295,6 +374,7 @@ internal sealed class PeerSession : SecureLink
             TakesIntroductions = hello.TakesIntroductions && _localHello.TakesIntroductions,
             TakesPresence = hello.TakesPresence && _localHello.TakesPresence,
             TakesAttachments = hello.TakesAttachments && _localHello.TakesAttachments,
+            TakesJoins = hello.TakesJoins && _localHello.TakesJoins,
         };
         Admit(hello.Instance);
     }
@@ -363,9 +443,12 @@ internal sealed class PeerSession : SecureLink
         switch (frame)
         {
             case MuxFrame.Interest(var asked):
-                if (!Topics.OnInterest(asked))
-                    Penalize(new(RejectCode.Malformed, "the requested topic is not an object id"), 1, _now);
+                if (!Topics.OnInterest(asked)) Penalize(NoObjectId, 1, _now);
                 break;
+            case MuxFrame.Join(var asked, var heads) when Abilities.TakesJoins && !_hasDialled:
+                if (!Topics.OnJoin(asked, heads)) Penalize(NoObjectId, 1, _now);
+                break;
+            case MuxFrame.Log(var accepted, var log) when SendsJoins: Topics.OnLog(accepted, log); break;
             case MuxFrame.Accept(var accepted): Topics.OnAccept(accepted); break;
             case MuxFrame.Reject(var rejected):
                 if (!Topics.OnReject(rejected))
@@ -452,6 +535,7 @@ internal sealed class PeerSession : SecureLink
 
     private void Fail(RejectCode code, string detail) => Close(new(code, detail), isFault: true);
 
+    private static readonly Reject NoObjectId = new(RejectCode.Malformed, "the requested topic is not an object id");
     private static readonly TimeSpan ProbeMin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProbeMax = TimeSpan.FromSeconds(5);
 }

@@ -59,12 +59,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
     /// Encrypts a message in place and sends it as <see cref="SessionEffect.Send"/>.
     /// The array must end with <see cref="SecureChannel.Overhead"/> spare bytes.
     /// </summary>
-    public void SendInPlace(byte[] frame, int messageBytes = 0, object? from = null)
-    {
-        if (IsClosed) return;
-        _channel!.Seal(frame.AsSpan(0, frame.Length - SecureChannel.Overhead), frame);
-        (_isHolding ? _held : _effects).Enqueue(new SessionEffect.Send(frame, messageBytes, from));
-    }
+    public virtual void SendInPlace(byte[] frame, int messageBytes = 0, object? from = null) => Encrypt(frame, new(frame, messageBytes, from));
 
     /// <summary>
     /// Delays outgoing messages for the given time, because a TypeScript peer can lose a frame that arrives in the same socket read as the previous frame.
@@ -94,7 +89,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
     }
 
     /// <summary>Queues the effect that closes the connection. No further effects are added.</summary>
-    public void Close(Reject why, bool isFault = false)
+    public virtual void Close(Reject why, bool isFault = false)
     {
         Emit(new SessionEffect.Close(why, isFault));
         IsClosed = true;
@@ -102,6 +97,14 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
 
     /// <summary>Discards the encryption keys.</summary>
     public void Dispose() => _channel?.Dispose();
+
+    /// <summary>Encrypts a frame in place, and queues the effect that sends it.</summary>
+    protected void Encrypt(byte[] frame, SessionEffect.Send send)
+    {
+        if (IsClosed) return;
+        _channel!.Seal(frame.AsSpan(0, frame.Length - SecureChannel.Overhead), frame);
+        (_isHolding ? _held : _effects).Enqueue(send);
+    }
 
     private void ApplyStep(HandshakeStep step)
     {

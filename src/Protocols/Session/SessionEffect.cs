@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
@@ -45,7 +46,17 @@ internal abstract record SessionEffect
     public sealed record Issue(string Detail) : SessionEffect;
 
     /// <summary>Reports that the peer has joined the topic.</summary>
-    public sealed record Joined(string Topic) : SessionEffect;
+    public sealed record Joined(string Topic) : SessionEffect
+    {
+        /// <summary>The heads that the peer has named in its join frame, or null.</summary>
+        public Position? PeerHeads { get; init; }
+
+        /// <summary>The heads of the whole log that the session is about to send to the peer, or null.</summary>
+        public Position? SentHeads { get; init; }
+
+        /// <summary>The whole log with which the peer has accepted the topic, or null.</summary>
+        public ReadOnlyMemory<byte>? ReceivedLog { get; init; }
+    }
 
     /// <summary>Reports that the peer has left the topic.</summary>
     public sealed record Left(string Topic) : SessionEffect;
@@ -57,7 +68,11 @@ internal abstract record SessionEffect
     /// <param name="Topic">The topic.</param>
     /// <param name="Payload">The message, as a slice of the received frame.</param>
     /// <param name="FrameBytes">The length of the received frame.</param>
-    public sealed record Message(string Topic, ReadOnlyMemory<byte> Payload, int FrameBytes) : SessionEffect;
+    public sealed record Message(string Topic, ReadOnlyMemory<byte> Payload, int FrameBytes) : SessionEffect
+    {
+        /// <summary>Whether the message came in a bundle. <see cref="Unbundled"/> then accounts for the received frame, except for these bytes.</summary>
+        public bool IsBundled { get; init; }
+    }
 
     /// <summary>
     /// Reports that the peer is a relay that has no capacity for the object.
@@ -70,13 +85,26 @@ internal abstract record SessionEffect
     /// <param name="FrameBytes">The length of the received frame.</param>
     public sealed record Presence(PresenceFrame Frame, int FrameBytes) : SessionEffect;
 
+    /// <summary>Reads the logs of small objects from the store. Report the result with <see cref="JoinResponder.OnLogsRead"/>.</summary>
+    public sealed record ReadLogs(IReadOnlyList<string> Topics) : SessionEffect;
+
+    /// <summary>Asks for a call of <see cref="PeerSession.Flush"/> after the work that is already queued for the session.</summary>
+    public sealed record ScheduleFlush : SessionEffect;
+
     /// <summary>Sends a frame.</summary>
     /// <param name="Frame">The bytes to send, which need no further encoding.</param>
     /// <param name="MessageBytes">
     /// The length of the sync message in the frame, or 0 if there is none. It is reported to the message's sender for flow control.
     /// </param>
     /// <param name="From">Identifies the message's sender. The session passes this value through unchanged.</param>
-    public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
+    public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect
+    {
+        /// <summary>The length and the sender of each bundled message in the frame. Report each to its sender, like <see cref="MessageBytes"/>.</summary>
+        public IReadOnlyList<(int MessageBytes, object From)> Bundled { get; init; } = [];
+    }
+
+    /// <summary>Reports that a received bundle is handled. <paramref name="Bytes"/> is its length without the delivered messages.</summary>
+    public sealed record Unbundled(int Bytes) : SessionEffect;
 
     /// <summary>
     /// Reports that the peer has requested an attachment.

@@ -1,4 +1,5 @@
 using Hhs.Actors.Mesh;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
@@ -34,8 +35,11 @@ internal sealed class SessionTopics
     {
         (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
         _visits = new(session, this);
-        _requests = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
+        Joins = new(session, this, settings.DeclinedTopicsMax);
+        _requests = new(SendRequest, topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
     }
+
+    public JoinResponder Joins { get; }
 
     /// <summary>The number of joined topics.</summary>
     public int Count => _joined.Count;
@@ -90,17 +94,18 @@ internal sealed class SessionTopics
         foreach (string topic in _changed.TakeDue(now)) Request(topic);
     }
 
-    // Starts to sync the topic if the peer is allowed to.
-    // The peer need not have requested the topic, because a TypeScript peer sends messages on all its topics without a request.
-    private bool TryJoin(string topic)
+    /// <summary>Starts to sync a topic if the peer is allowed to, and reports that with the given effect.</summary>
+    /// <remarks>The peer need not have requested the topic, because a TypeScript peer sends messages on all its topics without a request.</remarks>
+    public bool TryJoin(SessionEffect.Joined joined)
     {
+        string topic = joined.Topic;
         if (_joined.Contains(topic)) return true;
         if (!MayJoin(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
         ClearNoCapacity(topic);
         if (IsQuiet(topic)) _visits.Track(topic);
-        _session.Emit(new SessionEffect.Joined(topic));
+        _session.Emit(joined);
         return true;
     }
 
@@ -108,11 +113,27 @@ internal sealed class SessionTopics
     public bool OnInterest(string topic)
     {
         if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Emit(new SessionEffect.AttachmentRequested(id));
-        if (MayJoin(topic)) Accept(topic);
+        if (MayJoin(topic)) Accept(new(topic));
         // Do not remember a topic that is not an object id, because it could be text of any length.
         else if (!ContentHash.TryParse(topic, out _)) return false;
         else if (!TryAskRelay(topic, needsResponse: true)) Decline(topic);
         return true;
+    }
+
+    /// <summary>Handles a device's join frame. Returns false if the topic is not an object id.</summary>
+    public bool OnJoin(string topic, Position heads)
+    {
+        if (IsQuiet(topic) || !ContentHash.TryParse(topic, out _)) return OnInterest(topic);
+        Joins.OnJoin(topic, heads);
+        return true;
+    }
+
+    /// <summary>Handles the server's acceptance of a topic, which comes with the object's whole log.</summary>
+    public void OnLog(string topic, ReadOnlyMemory<byte> log)
+    {
+        if (_joined.Contains(topic)) _session.Emit(new SessionEffect.Message(topic, log, FrameBytes: 0) { IsBundled = true });
+        else if (!IsQuiet(topic)) TryJoin(new SessionEffect.Joined(topic) { ReceivedLog = log });
+        OnAccept(topic);
     }
 
     /// <summary>Handles the peer's acceptance of a topic.</summary>
@@ -122,6 +143,8 @@ internal sealed class SessionTopics
         // The peer may accept an attachment after this node has already ended the transfer. Ignore such a late acceptance.
         // This node has sent a reject frame, so the peer will stop too.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
+        // A login server can accept a join long after the request, when the device has dropped the object.
+        if (_session.SendsJoins && !IsOpen(topic) && !_visits.Contains(topic)) _session.Send(new MuxFrame.Reject(topic));
         _requests.OnAnswered(topic);
     }
 
@@ -136,6 +159,7 @@ internal sealed class SessionTopics
         Leave(topic);
         _visits.OnRejected(topic, wasJoined);
         _awaitingRelay.Remove(topic);
+        Joins.Cancel(topic);
         if (!_requests.OnAnswered(topic)) return leaveCount <= LeavesMax;
         bool isAll = !_hasDeclinedAll && _requests.Count == 0 && _joined.Count == 0;
         _hasDeclinedAll |= isAll;
@@ -184,7 +208,7 @@ internal sealed class SessionTopics
     {
         if (!_awaitingRelay.Remove(topic, out bool needsResponse)) return;
         if (!needsResponse) TryJoin(topic);
-        else if (MayJoin(topic)) Accept(topic);
+        else if (MayJoin(topic)) Accept(new(topic));
         else Decline(topic, limit);
     }
 
@@ -193,6 +217,7 @@ internal sealed class SessionTopics
     /// </summary>
     public void OnChanged(string topic, TimeSpan now)
     {
+        if (!_joined.Contains(topic) && Joins.TryResume(topic)) return;
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
         if (!IsOpen(topic)) ClearNoCapacity(topic);
@@ -271,6 +296,13 @@ internal sealed class SessionTopics
         if (_session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.Reject(topic));
     }
 
+    /// <summary>Accepts the peer's request for a topic. The accept frame is sent before syncing starts, so that it precedes the first sync messages.</summary>
+    public void Accept(SessionEffect.Joined joined)
+    {
+        _session.Send(new MuxFrame.Accept(joined.Topic));
+        TryJoin(joined);
+    }
+
     private void Leave(string topic)
     {
         if (!_joined.Remove(topic)) return;
@@ -278,11 +310,12 @@ internal sealed class SessionTopics
         _session.Emit(new SessionEffect.Left(topic));
     }
 
-    // Accepts the peer's request for a topic. The accept frame is sent before syncing starts, so that it precedes the first sync messages.
-    private void Accept(string topic)
+    private bool TryJoin(string topic) => TryJoin(new SessionEffect.Joined(topic));
+
+    private void SendRequest(string topic)
     {
-        _session.Send(new MuxFrame.Accept(topic));
-        TryJoin(topic);
+        var heads = _session.SendsJoins ? _openTopics!.HeadsOf(topic) : null;
+        _session.Send(heads is { Count: <= MuxFrame.Join.HeadsMax } ? new MuxFrame.Join(topic, heads) : new MuxFrame.Interest(topic));
     }
 
     private void Decline(string topic, RelayLimit? limit = null)

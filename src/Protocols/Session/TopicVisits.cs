@@ -133,6 +133,8 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (visited.State.Answer == VisitAnswer.Accepted) visited.State = visited.State with { Answer = VisitAnswer.None };
     }
 
+    public bool Contains(string topic) => _visited.ContainsKey(topic);
+
     /// <summary>Returns whether this node has started a transfer of the attachment with the peer, and has not ended it yet.</summary>
     public bool IsTransfer(string topic) => _visited.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
 

@@ -29,6 +29,14 @@ internal static class EntriesWriter
         WritePayloads(entries, WriteStructure(entries, frontier, to), to);
     }
 
+    /// <summary>Returns the message of <see cref="WriteAnnouncement"/> as a new array.</summary>
+    public static byte[] EncodeAnnouncement(Position frontier, IReadOnlyList<EntryText> entries)
+    {
+        var buffer = new JsonBuffer();
+        WriteAnnouncement(frontier, entries, buffer);
+        return buffer.Written.ToArray();
+    }
+
     /// <summary>Returns whether the request id fits into a packed response, which requires 16 lowercase hexadecimal digits.</summary>
     public static bool IsPackableRequestId(string requestId) =>
         requestId.Length == 2 * EntriesMessage.RequestIdBytes && requestId.All(char.IsAsciiHexDigitLower);

@@ -5,12 +5,14 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Tests.Store;
 
-/// <summary>Wraps a store, and records each object whose log is read.</summary>
+/// <summary>Wraps a store, and records each object whose log is read, and each commit of entries.</summary>
 public class ReadCounter : DispatchProxy
 {
     private IJournal _inner = null!;
 
     public ConcurrentQueue<ContentHash> Loads { get; } = [];
+
+    public ConcurrentQueue<IReadOnlyList<ObjectBatch>> Commits { get; } = [];
 
     public IJournal Journal => (IJournal)this;
 
@@ -26,6 +28,7 @@ public class ReadCounter : DispatchProxy
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
         if (targetMethod!.Name == nameof(IJournal.ReadIndex)) Loads.Enqueue((ContentHash)args![0]!);
+        if (targetMethod.Name == nameof(IJournal.Append)) Commits.Enqueue((IReadOnlyList<ObjectBatch>)args![0]!);
         return targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, null, args, null);
     }
 }

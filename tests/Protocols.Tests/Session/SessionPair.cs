@@ -1,5 +1,6 @@
 using Hhs.Actors.Mesh;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Handshake;
@@ -20,12 +21,14 @@ internal sealed class SessionPair
     /// <param name="listenerAdmits">Whether the other end decides at once that the connection is kept.</param>
     /// <param name="listenerIsNew">Whether the other end takes introductions, presence and attachments, as the one that dials does.</param>
     /// <param name="quiet">The topics that are quiet.</param>
-    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false, string[]? quiet = null)
+    /// <param name="joins">Whether each end takes joins and bundles, as a device and its login server do.</param>
+    /// <param name="heads">The heads of all copies at the end that dials. Without them, it has no copies.</param>
+    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false, string[]? quiet = null, (bool Dialler, bool Listener) joins = default, Position? heads = null)
     {
         KeyAgreement[] agreements = [kind == PeerKind.Native ? KeyAgreement.Native : KeyAgreement.Original];
         SecretKey alice = ProtocolVectors.Key("alice"), bob = ProtocolVectors.Key("bob");
-        Dialler = new(new InitiatorHandshake(new(alice, agreements), new TestRandom(1), bob.KeyId), 1, dialler, settings ?? new(), admits: true);
-        Listener = new(new ResponderHandshake(new(bob, agreements), new TestRandom(2)), 2, listener, settings ?? new(), listenerAdmits, listenerIsNew);
+        Dialler = new(new InitiatorHandshake(new(alice, agreements), new TestRandom(1), bob.KeyId), 1, dialler, settings ?? new(), admits: true, takesJoins: joins.Dialler) { Heads = heads ?? Position.Empty };
+        Listener = new(new ResponderHandshake(new(bob, agreements), new TestRandom(2)), 2, listener, settings ?? new(), listenerAdmits, listenerIsNew, joins.Listener);
         foreach (var end in Ends) end.Quiet.UnionWith(quiet ?? []);
         Dialler.Session.Topics.WantAll();
         foreach (var end in Ends) end.Session.Start();
@@ -76,9 +79,9 @@ internal sealed class SessionEnd : IOpenTopics
     private readonly Queue<byte[]> _early = new();
     private readonly bool _admits;
 
-    public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false)
+    public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false, bool takesJoins = false)
     {
-        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions, TakesAttachments = number == 1 || takesIntroductions }, settings);
+        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesJoins = takesJoins, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions, TakesAttachments = number == 1 || takesIntroductions }, settings);
         Topics = [.. topics];
         _admits = admits;
     }
@@ -89,6 +92,8 @@ internal sealed class SessionEnd : IOpenTopics
     public List<string> Topics { get; }
 
     public HashSet<string> Quiet { get; } = [];
+
+    public Position? Heads { get; init; }
 
     /// <summary>Those that a relay could fetch.</summary>
     public HashSet<string> Fetchable { get; } = [];
@@ -131,6 +136,7 @@ internal sealed class SessionEnd : IOpenTopics
             case SessionEffect.Close: _timers.Clear(); break;
             case SessionEffect.Joined(var topic): Assert.True(Joined.Add(topic)); break;
             case SessionEffect.Left(var topic): Assert.True(Joined.Remove(topic)); break;
+            case SessionEffect.ScheduleFlush: Session.Flush(); break;
             case SessionEffect.Send(var frame, _, _) when isConnected: other.Take(frame.ToArray(), now); break;
         }
         return true;
@@ -147,6 +153,8 @@ internal sealed class SessionEnd : IOpenTopics
     string? IOpenTopics.First => Topics.FirstOrDefault();
 
     bool IOpenTopics.Contains(string topic) => Topics.Contains(topic);
+
+    Position? IOpenTopics.HeadsOf(string topic) => Heads;
 
     bool IOpenTopics.IsQuiet(string topic) => Quiet.Contains(topic) && Topics.Contains(topic);
 

@@ -1,13 +1,18 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols;
 using Hhs.Protocols.Session;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>The simulated server's session with one device. It adds the two things that <c>ILoginConnection</c> adds to a node's session.</summary>
+/// <summary>The simulated server's session with one device. It adds the things that <c>ILoginConnection</c> adds to a node's session.</summary>
 internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined)
     : SessionDriver(owner, peer, frames, origin, declined), IOpenTopics
 {
+    private readonly SmallLogs _logs = new(owner.Objects.Journal);
+
     /// <summary>Called with the topic and the plain bytes of each outgoing sync message. The server issues its receipts here.</summary>
     public Action<string, ReadOnlyMemory<byte>>? BeforeSend { get; set; }
 
@@ -15,13 +20,19 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     public int ExpectedLeaves { get; set; }
 
     public static ServerSession Create(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined) =>
-        new(owner, peer, frames, origin, declined);
+        new(owner, peer, frames, origin with { RequestedTopics = [] }, declined);   // As a node does, it leaves the requests to the device.
 
     public override void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
     {
         BeforeSend?.Invoke(topic, message);
         base.Send(topic, message, onSent);
     }
+
+    // All simulated logs are small. A quarter of the objects count as large, so that data also arrives before its permissions.
+    protected override IReadOnlyList<(string Topic, EncodedLog? Log)> ReadLogs(IReadOnlyList<string> topics) =>
+        [.. _logs.Read(topics).Select(read => (read.Topic, read.Topic[0] % 4 == 0 ? null : read.Log))];
+
+    protected override void OnSendingLog(string topic, Position heads) => BeforeSend?.Invoke(topic, EntriesWriter.EncodeAnnouncement(heads, []));
 
     bool IOpenTopics.TryExcuseLeave()
     {
