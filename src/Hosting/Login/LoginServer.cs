@@ -1,6 +1,6 @@
-using System.Collections.Immutable;
 using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 
@@ -17,7 +17,7 @@ internal sealed class LoginServer(ILoginHost host)
 {
     // The hash of the user's id selects the queue.
     private readonly SerialQueue[] _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
-    private ImmutableList<LoginSocket> _sockets = [];
+    private readonly SocketTable _sockets = new();
     private long _loginCount;
 
     public ILoginHost Host => host;
@@ -25,13 +25,13 @@ internal sealed class LoginServer(ILoginHost host)
     /// <summary>The number of logins that this instance has stored. Cached claims may be outdated once it changes.</summary>
     public long LoginCount => Interlocked.Read(ref _loginCount);
 
-    private ImmutableList<LoginSocket> Sockets => Volatile.Read(ref _sockets);
+    public IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => _sockets.OfUser(user);
 
-    public IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => [.. Sockets.Where(socket => socket.User == user)];
+    public void Add(LoginSocket socket) => _sockets.Add(socket);
 
-    public void Add(LoginSocket socket) => ImmutableInterlocked.Update(ref _sockets, sockets => sockets.Add(socket));
+    public void OnIdentified(LoginSocket socket, KeyId device) => _sockets.SetDevice(socket, device);
 
-    public void Remove(LoginSocket socket) => ImmutableInterlocked.Update(ref _sockets, sockets => sockets.Remove(socket));
+    public void Remove(LoginSocket socket) => _sockets.Remove(socket);
 
     public void CountLogin() => Interlocked.Increment(ref _loginCount);
 
@@ -65,13 +65,13 @@ internal sealed class LoginServer(ILoginHost host)
     /// <summary>Tells the devices that have a collection open that it was deleted or has a new generation. It does not block.</summary>
     public void OnReplaced(string name)
     {
-        foreach (var socket in Sockets) socket.Session.OnReplaced(name);
+        foreach (var socket in _sockets.All) socket.Session.OnReplaced(name);
     }
 
     /// <summary>Passes a result of the app's check to the device's sockets. It does not block.</summary>
     public void Report(CheckReported report)
     {
-        foreach (var socket in Sockets.Where(socket => socket.Session.Key == report.Device)) socket.Checks.Report(report);
+        foreach (var socket in _sockets.OfDevice(report.Device)) socket.Checks.Report(report);
     }
 
     // Cookies and tokens record their time only in whole seconds, so the revocation covers all logins until the current second ends.

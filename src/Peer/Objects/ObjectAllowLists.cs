@@ -29,6 +29,10 @@ internal sealed class ObjectAllowLists(IJournal journal)
         else journal.PutSetting(StoreKeys.Audience + id, WithInviters(id, allowed).Write());
     }
 
+    /// <summary>Returns the setting that <see cref="Set"/> writes.</summary>
+    public (string Name, byte[]? Value) SettingFor(ContentHash id, IReadOnlyCollection<KeyId> allowed) =>
+        (StoreKeys.Audience + id, WithInviters(id, allowed).Write());
+
     /// <summary>Records which peers invited this device to an object, so that they are included whenever the object's allow list is set.</summary>
     public void SaveInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, WithInviters(id, peers).Write());
 

@@ -41,6 +41,9 @@ internal sealed class OpenObjects(
 
     public IJournal Journal => journal;
 
+    /// <summary>The journal's settings, for writers whose changes can share a commit. See <see cref="InOneCommit"/>.</summary>
+    public SettingsBuffer Settings { get; } = new(journal);
+
     public SecretKey Identity => identity;
 
     public EventLoop Loop => loop;
@@ -314,6 +317,9 @@ internal sealed class OpenObjects(
             return new(RejectCode.NotStored, $"the store refused: {failure.Message}");
         }
     }
+
+    /// <summary>Stores the writes of some work to <see cref="Settings"/> in one commit. Use it only for settings that a full store may lose.</summary>
+    public void InOneCommit(Action work) => TryStore(() => Settings.InOneCommit(work));
 
     /// <summary>Marks an object as having new entries for the next commit.</summary>
     public void MarkForCommit(FullCopyDriver changedObject) => _toStore.Add(changedObject);

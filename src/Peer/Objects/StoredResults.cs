@@ -28,8 +28,7 @@ internal sealed class StoredResults(OpenObjects objects)
     {
         string key = KeyOf(driver.Id, kind), ids = string.Join(' ', driver.References.Prepend(driver.Id));
         if (objects.IsOffline || Encode(ids, string.Join(' ', words), inputs) is not { } value) return false;
-        if (objects.Journal.TryGetSetting(key, out var stored) && stored.Span.SequenceEqual(value)) return true;
-        return OpenObjects.TryStore(() => objects.Journal.PutSetting(key, value)) is null;
+        return OpenObjects.TryStore(() => objects.Settings.Put(key, value)) is null;
     }
 
     /// <summary>Returns the removal of all results of an object.</summary>

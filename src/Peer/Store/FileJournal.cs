@@ -154,12 +154,20 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
         using var locked = _lock.EnterScope();
-        bool isSet = _memory.TryGetSetting(name, out var before);
         // Skip the write if the value is unchanged. Otherwise a call that changes nothing would fail on a full disk.
-        if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;
+        if (HasValue(name, value)) return;
         Write(new StoredChange.Setting(name, value));
         Apply(new StoredChange.Setting(name, value));
         CompactIfNeeded();
+    }
+
+    /// <inheritdoc/>
+    public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
+    {
+        using var locked = _lock.EnterScope();
+        var changed = changes.Reverse().DistinctBy(change => change.Key).Where(change => !HasValue(change.Key, change.Value)).ToList();
+        if (changed is [var only]) PutSetting(only.Key, only.Value);
+        else if (changed.Count > 0) Replace(LogReplacement.OfSettings(changed.Select(change => (change.Key, change.Value?.ToArray()))));
     }
 
     /// <inheritdoc/>
@@ -277,6 +285,9 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
             throw new JournalException(JournalFault.Full, failure.Message, failure);
         }
     }
+
+    private bool HasValue(string name, ReadOnlyMemory<byte>? value) =>
+        _memory.TryGetSetting(name, out var stored) ? value is { } bytes && stored.Span.SequenceEqual(bytes.Span) : value is null;
 
     private ObjectSummary WithPieces(ObjectSummary stored) =>
         _pieces.Chains.TryGetValue(stored.ObjectId, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : stored;

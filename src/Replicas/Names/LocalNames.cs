@@ -35,6 +35,9 @@ internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Nam
     /// <summary>Assigns a name to an object durably, even if another object had that name.</summary>
     public void Assign(string name, ContentHash id) => journal.PutSetting(prefix + NameNormalizer.Clean(name), Encoding.ASCII.GetBytes(id.ToString()));
 
+    /// <summary>Returns the setting that <see cref="Assign"/> writes.</summary>
+    public (string Name, byte[]? Value) SettingFor(string name, ContentHash id) => (prefix + NameNormalizer.Clean(name), Encoding.ASCII.GetBytes($"{id}"));
+
     /// <summary>Removes a name durably.</summary>
     public void Remove(string name) => journal.PutSetting(prefix + name, null);
 

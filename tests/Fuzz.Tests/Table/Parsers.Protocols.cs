@@ -87,6 +87,7 @@ internal static partial class Parsers
         new LoginMessage.Saved("boards/a", [Alice.KeyId.Hash], [Bob.KeyId.Hash]),
         new LoginMessage.Hello(2) { WantsSchemas = true }, new LoginMessage.Schema("boards/", """[{"price":{"kind":"number"}}]"""),
         new LoginMessage.LastWrite("boards/a", 8), new LoginMessage.Close("boards/a"), new LoginMessage.Keep("boards", ["boards/a", "boards/ü"], More: false),
+        new LoginMessage.Batch([new LoginMessage.Close("boards/a"), new LoginMessage.Open("boards/b")]),
     ];
 
     // The server checks the proof of whatever it has read.

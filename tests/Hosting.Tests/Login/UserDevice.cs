@@ -35,6 +35,9 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>The login messages that have come.</summary>
     public ConcurrentQueue<LoginMessage> Heard { get; } = [];
 
+    /// <summary>The batches that have come. <see cref="Heard"/> has their messages too.</summary>
+    public ConcurrentQueue<LoginMessage.Batch> Batches { get; } = [];
+
     /// <summary>Changes or drops (null) each login message from the server, after <see cref="Heard"/> has it.</summary>
     public Func<LoginMessage, LoginMessage?> Incoming { get; set; } = message => message;
 
@@ -188,7 +191,7 @@ internal sealed class UserDevice : IAsyncDisposable
         public Task SendAsync(ReadOnlyMemory<byte> frame)
         {
             if (!LoginMessage.TryRead(frame.Span, out var message)) return socket.SendAsync(frame);
-            return device.Outgoing(message) is { } changed ? socket.SendAsync(changed.ToBytes()) : Task.CompletedTask;
+            return Change(message, device.Outgoing) is { } changed ? socket.SendAsync(changed.ToBytes()) : Task.CompletedTask;
         }
 
         public async Task<byte[]?> ReceiveAsync()
@@ -198,11 +201,24 @@ internal sealed class UserDevice : IAsyncDisposable
                 byte[]? bytes = await socket.ReceiveAsync();
                 if (device.Server != server) return null;   // it was dialling when it left
                 if (!LoginMessage.TryRead(bytes, out var message)) return bytes;
-                device.Heard.Enqueue(message);
-                if (device.Incoming(message) is { } changed) return changed.ToBytes();
+                if (message is LoginMessage.Batch batch) device.Batches.Enqueue(batch);
+                if (Change(message, Hear) is { } changed) return changed.ToBytes();
             }
         }
 
         public void Close(string why) => socket.Close(why);
+
+        private LoginMessage? Hear(LoginMessage message)
+        {
+            device.Heard.Enqueue(message);
+            return device.Incoming(message);
+        }
+
+        private static LoginMessage? Change(LoginMessage message, Func<LoginMessage, LoginMessage?> change)
+        {
+            if (message is not LoginMessage.Batch batch) return change(message);
+            var kept = batch.Messages.Select(change).OfType<LoginMessage>().ToList();
+            return LoginMessage.Batch.Join(kept, LoginMessage.CurrentVersion).SingleOrDefault();
+        }
     }
 }

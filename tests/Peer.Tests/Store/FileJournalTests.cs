@@ -19,6 +19,21 @@ public sealed class FileJournalTests : JournalContract
     }
 
     [Fact]
+    public void A_crash_during_a_batch_of_settings_stores_all_of_them_or_none()
+    {
+        for (int crashAt = 1; ; crashAt++)
+        {
+            var (file, calls) = (new MemoryFile(), 0);
+            using var journal = new FileJournal(file);
+            file.Crashes = () => ++calls == crashAt;
+            bool isStored = Record.Exception(() => journal.PutSettings([new("a/1", "1"u8.ToArray()), new("a/2", "2"u8.ToArray())])) is null;
+            using var reopened = new FileJournal(new MemoryFile { Bytes = file.Bytes });
+            Assert.Equal(isStored ? 2 : 0, reopened.Settings("a/").Count);
+            if (isStored) return;
+        }
+    }
+
+    [Fact]
     public void A_crash_at_any_byte_of_a_write_keeps_all_earlier_commits()
     {
         var chain = Chain(6);

@@ -40,8 +40,7 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     {
         await _login.WelcomeAsync().ConfigureAwait(false);
         _node.Accept(this);
-        var interval = _host.Options.CheckEvery;
-        using var checks = _host.Time.CreateTimer(state => _ = _node.Scheduler.EnterAsync(CheckAsync), null, interval, interval);
+        using var checks = _host.Time.CreateTimer(state => _ = _node.Scheduler.EnterAsync(CheckAsync), null, _login.FirstCheckDelay, _host.Options.CheckEvery);
         await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _login.End("the login has expired, or the server stops");
 

@@ -16,29 +16,32 @@ internal sealed partial class KeptLists(LoginSocket socket, ILoginHost host)
     public async Task RefreshAsync()
     {
         if (socket.Version <= LoginMessage.FirstVersion) return;
+        // The lists travel together, so that the device requests their names together.
+        var messages = new List<LoginMessage>();
         foreach (var family in host.KeptFamilies)
         {
             try
             {
-                await RefreshAsync(family).ConfigureAwait(false);
+                messages.AddRange(await ReadIfChangedAsync(family).ConfigureAwait(false));
             }
             catch (Exception failure)   // The app's callback can throw anything.
             {
                 LogFailure(host.Log, failure, family.Name, failure.Message);
                 _sent.Remove(family.Name);
-                await socket.SendAsync(new LoginMessage.Trouble($"{family.Name}/", "the server cannot list your collections now")).ConfigureAwait(false);
+                messages.Add(new LoginMessage.Trouble($"{family.Name}/", "the server cannot list your collections now"));
                 if (!_isRetryScheduled) _ = RetryAsync();
             }
         }
+        await socket.SendAsync(messages).ConfigureAwait(false);
     }
 
-    private async Task RefreshAsync(ServedName family)
+    private async Task<IEnumerable<LoginMessage>> ReadIfChangedAsync(ServedName family)
     {
         await using var scope = host.CreateScope();
         var names = await scope.GetKeptNamesAsync(socket.Session.Device.Claims, family).ConfigureAwait(false);
-        if (_sent.TryGetValue(family.Name, out var before) && before.SetEquals(names)) return;
+        if (_sent.TryGetValue(family.Name, out var before) && before.SetEquals(names)) return [];
         _sent[family.Name] = [.. names];
-        foreach (var part in LoginMessage.Keep.Split(family.Name, names)) await socket.SendAsync(part).ConfigureAwait(false);
+        return LoginMessage.Keep.Split(family.Name, names);
     }
 
     private async Task RetryAsync()

@@ -13,7 +13,7 @@ namespace Hhs.Hosting;
 /// <remarks>
 /// <para>
 /// The inputs are the device's requests, a periodic timer, and the calls of <see cref="LoginServer"/> after rights or collections have changed.
-/// To open a collection, this class calls the app's access callback, and passes the result to <see cref="CollectionOpener"/>.
+/// To open a batch of collections, this class calls the app's access callback for each, and passes the results to <see cref="CollectionOpener"/>.
 /// </para>
 /// <para>
 /// The inputs come from different threads, and wait in one <see cref="RequestQueue"/>. Only queued work opens a collection.
@@ -42,6 +42,9 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     public LoginDevice Device => login with { Key = Key ?? default };
 
+    /// <summary>The keys of the user's devices that are connected to this instance.</summary>
+    public KeyId[] ConnectedKeys => [.. server.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
+
     private ILoginHost Host => server.Host;
 
     private OpenCollections Collections => socket.Collections;
@@ -50,15 +53,14 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     public void Start(PublicKey key)
     {
         _key = key;
+        server.OnIdentified(socket, key.KeyId);
         _ = Host.RunAsync(async () =>
         {
-            await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys()))).ConfigureAwait(false);
+            await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys))).ConfigureAwait(false);
             server.CountLogin();
             if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
             _queue.Start();
         });
-
-        KeyId[] ConnectedKeys() => [.. server.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
     }
 
     /// <summary>Ends the session after its socket has closed.</summary>
@@ -70,7 +72,10 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         else if (!server.SocketsOf(login.User).Any(other => other != socket && other.Session.Key == Key)) socket.Progress.Save(Device, isConnected: false);
     }
 
-    public void Open(LoginMessage.Open request) => _ = EnqueueAsync(request.Name, () => OpenAsync(request));
+    public void Open(IReadOnlyList<LoginMessage.Open> requests)
+    {
+        if (requests.Count > 0 && TakesRequests()) _queue.Add(requests, batch => RunQueuedAsync("", () => OpenAsync(batch)));
+    }
 
     /// <summary>Frees a collection's place. The right stays on record for now, because its key can still write.</summary>
     public void Close(string name) => _ = EnqueueAsync(name, async () =>
@@ -95,7 +100,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         _ = EnqueueAsync(name, () =>
         {
             _replaced.TryRemove(name, out _);
-            return Collections.ByName.TryGetValue(name, out var open) && _opener.IsOutdated(open) ? OpenAsync(open.Request) : Task.CompletedTask;
+            return Collections.ByName.TryGetValue(name, out var open) && _opener.IsOutdated(open) ? OpenAsync([open.Request]) : Task.CompletedTask;
         });
     }
 
@@ -119,26 +124,43 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     /// <summary>Answers the device's last request for a collection again, if the collection is open. Call it from queued work.</summary>
     public Task ReopenAsync(string name) =>
-        Collections.ByName.TryGetValue(name, out var open) ? OpenAsync(open.Request) : Task.CompletedTask;
+        Collections.ByName.TryGetValue(name, out var open) ? OpenAsync([open.Request]) : Task.CompletedTask;
 
     /// <summary>Queues work for a collection, or for the whole socket if the name is empty.</summary>
-    public Task EnqueueAsync(string name, Func<Task> work)
-    {
-        if (_queue.IsFull) socket.End("too many requests");
-        if (socket.IsClosed) return Task.CompletedTask;
-        return _queue.RunAsync(async () =>
-        {
-            // A change of rights is applied before the device's own requests.
-            if (Interlocked.Exchange(ref _haveRightsChanged, false)) await RunGuardedAsync("", ApplyChangedRightsAsync).ConfigureAwait(false);
-            await RunGuardedAsync(name, work).ConfigureAwait(false);
-        });
-    }
+    public Task EnqueueAsync(string name, Func<Task> work) => TakesRequests() ? _queue.RunAsync(() => RunQueuedAsync(name, work)) : Task.CompletedTask;
 
     /// <summary>Runs work under the user's lock, unless the socket has closed or the login has been revoked.</summary>
     public Task WithUserLockAsync(Func<UserRights, Task> work) => server.WithUserLockAsync(login.User, async rights =>
     {
         if (!CloseIfRevoked(rights)) await work(rights).ConfigureAwait(false);
     });
+
+    /// <summary>Tells the device of a failure, and closes the collection, or the whole socket if the name is empty.</summary>
+    /// <remarks>A failure does not revoke any right, so the device can retry its request.</remarks>
+    public async Task ReportFailureAsync(string name, Exception failure)
+    {
+        // If the request was deliberately refused, the device is told the reason.
+        // Any other exception is only logged, and the device gets a generic message.
+        bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
+        string? refusal = isRefusal ? failure.Message : null;
+        LogTrouble(Host.Log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
+        if (name.Length > 0) Collections.Remove(name);
+        await socket.SendAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now")).ConfigureAwait(false);
+        if (name.Length == 0) socket.End("refused");
+    }
+
+    private bool TakesRequests()
+    {
+        if (_queue.IsFull) socket.End("too many requests");
+        return !socket.IsClosed;
+    }
+
+    private async Task RunQueuedAsync(string name, Func<Task> work)
+    {
+        // A change of rights is applied before the device's own requests.
+        if (Interlocked.Exchange(ref _haveRightsChanged, false)) await RunGuardedAsync("", ApplyChangedRightsAsync).ConfigureAwait(false);
+        await RunGuardedAsync(name, work).ConfigureAwait(false);
+    }
 
     // In a cluster, the news of a replaced collection can be lost. Finding one costs a query, so the names take turns.
     private async Task CheckRegularlyAsync()
@@ -170,19 +192,34 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
             await RunGuardedAsync(name, async () =>
             {
                 var access = await GetAccessAsync(name, scope).ConfigureAwait(false);
-                if (access != open.Allowed || mustAnswer(open)) await _opener.AnswerAsync(open.Request, access).ConfigureAwait(false);
+                if (access != open.Allowed || mustAnswer(open)) await _opener.AnswerAsync([new(open.Request, access)]).ConfigureAwait(false);
             }).ConfigureAwait(false);
         }
         if (!socket.IsClosed) await socket.Kept.RefreshAsync().ConfigureAwait(false);
     }
 
-    private async Task OpenAsync(LoginMessage.Open request)
+    private async Task OpenAsync(IReadOnlyList<LoginMessage.Open> requests)
     {
-        request = await _opener.ReportDeletionAsync(request).ConfigureAwait(false);
-        Validate(request);
-        Access access;
-        await using (var scope = Host.CreateScope()) access = await GetAccessAsync(request.Name, scope).ConfigureAwait(false);
-        await _opener.AnswerAsync(request, access).ConfigureAwait(false);
+        var waiting = new Queue<LoginMessage.Open>(requests);
+        while (waiting.Count > 0) await _opener.AnswerAsync(await DecideAsync(waiting).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    // Asks the app about the waiting requests. It stops early if the callback is slow, so that the device gets the first answers meanwhile.
+    private async Task<List<AccessDecision>> DecideAsync(Queue<LoginMessage.Open> waiting)
+    {
+        var (decisions, start) = (new List<AccessDecision>(), Host.Time.GetTimestamp());
+        await using var scope = Host.CreateScope();
+        while (waiting.TryDequeue(out var request))
+        {
+            await RunGuardedAsync(request.Name, async () =>
+            {
+                var current = await _opener.ReportDeletionAsync(request).ConfigureAwait(false);
+                Validate(current, decisions);
+                decisions.Add(new(current, await GetAccessAsync(current.Name, scope).ConfigureAwait(false)));
+            }).ConfigureAwait(false);
+            if (Host.Time.GetElapsedTime(start) >= AnswerDelayMax) break;
+        }
+        return decisions;
     }
 
     // The callback's exception is wrapped, so that its text never reaches the device.
@@ -199,9 +236,12 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         }
     }
 
-    private void Validate(LoginMessage.Open request)
+    private void Validate(LoginMessage.Open request, List<AccessDecision> unanswered)
     {
-        bool isOverLimit = !Collections.ByName.ContainsKey(request.Name) && Collections.ByName.Count >= Host.Options.NamesMax;
+        var open = Collections.ByName;
+        int free = Host.Options.NamesMax - open.Count;
+        bool isFull = unanswered.Count >= free && unanswered.Count(other => !open.ContainsKey(other.Request.Name)) >= free;
+        bool isOverLimit = isFull && !open.ContainsKey(request.Name);
         if (isOverLimit) throw HhsException.Invalid($"this device has reached the limit of {Host.Options.NamesMax} open collections");
         if (!request.IsProvedFor(_key!.KeyId)) throw HhsException.Invalid("the writer's key is not proved");
     }
@@ -216,8 +256,6 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         return true;
     }
 
-    // Runs `work`. If it fails, the device is told, and the collection `name` is closed, or the whole socket if `name` is empty.
-    // A failure does not revoke any right, so the device can retry its request.
     private async Task RunGuardedAsync(string name, Func<Task> work)
     {
         try
@@ -226,14 +264,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         }
         catch (Exception failure)
         {
-            // If the request was deliberately refused, the device is told the reason.
-            // Any other exception is only logged, and the device gets a generic message.
-            bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
-            string? refusal = isRefusal ? failure.Message : null;
-            LogTrouble(Host.Log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
-            if (name.Length > 0) Collections.Remove(name);
-            await socket.SendAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now")).ConfigureAwait(false);
-            if (name.Length == 0) socket.End("refused");
+            await ReportFailureAsync(name, failure).ConfigureAwait(false);
         }
     }
 
@@ -247,4 +278,5 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     public const string SignedOut = "signed out";
 
     private const int GenerationsPerCheck = 20;
+    private static readonly TimeSpan AnswerDelayMax = TimeSpan.FromSeconds(1);
 }

@@ -66,6 +66,11 @@ internal sealed class LoginSocket
     /// <summary>Whether the socket takes no more requests. After a revocation, it stays connected until the files of saved writes have arrived.</summary>
     public bool IsClosed => _isClosed;
 
+    /// <summary>The delay of the first regular check. It differs between users, so that devices that connect at once are not checked at once.</summary>
+    public TimeSpan FirstCheckDelay => _server.Host.Options.CheckEvery is var interval && interval > TimeSpan.Zero
+        ? interval * (1 - (User.ToBytes()[0] / 512.0))
+        : interval;
+
     /// <summary>Adds this socket to the server, and greets the device. Call it before the sync session starts.</summary>
     public Task WelcomeAsync()
     {
@@ -101,8 +106,12 @@ internal sealed class LoginSocket
                 Checks.Recheck(recheck);
                 break;
             case LoginMessage.Open open:
-                Revocation.OnOpen(open);
-                Session.Open(open);
+                Open([open]);
+                break;
+            case LoginMessage.Batch { HasUnknown: true }:
+                throw new FrameFaultException(RejectCode.Malformed, "the batch has an invalid login message");
+            case LoginMessage.Batch batch:
+                OnBatch(batch);
                 break;
             case LoginMessage.Close close:
                 // The device leaves the collection's object and its permissions.
@@ -134,6 +143,12 @@ internal sealed class LoginSocket
         if (!await _transport.TrySendAsync(message).ConfigureAwait(false)) End("the device does not read");
     }
 
+    /// <summary>Sends login messages, in as few WebSocket messages as the device's version allows.</summary>
+    public async Task SendAsync(IReadOnlyList<LoginMessage> messages)
+    {
+        foreach (var message in LoginMessage.Batch.Join(messages, Version)) await SendAsync(message).ConfigureAwait(false);
+    }
+
     /// <summary>Closes the socket. It first withdraws all access, because the device's messages can still arrive for a moment.</summary>
     public void End(string why)
     {
@@ -146,5 +161,28 @@ internal sealed class LoginSocket
     {
         _isClosed = true;
         Collections.CloseAll();
+    }
+
+    // The requests are queued together, so that the queue cannot begin with only the first of them. Receipts do not pass the queue.
+    private void OnBatch(LoginMessage.Batch batch)
+    {
+        var requests = new List<LoginMessage.Open>();
+        foreach (var message in batch.Messages)
+        {
+            if (message is not (LoginMessage.Open or LoginMessage.Receipt))
+            {
+                Open(requests);
+                requests = [];
+            }
+            if (message is LoginMessage.Open request) requests.Add(request);
+            else OnMessage(message);
+        }
+        Open(requests);
+    }
+
+    private void Open(List<LoginMessage.Open> requests)
+    {
+        foreach (var request in requests) Revocation.OnOpen(request);
+        Session.Open(requests);
     }
 }

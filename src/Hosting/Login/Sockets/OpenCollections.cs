@@ -28,9 +28,29 @@ internal sealed class OpenCollections(ILoginTransport transport)
     /// <summary>The ids of the objects that the device may sync.</summary>
     public IReadOnlySet<string> Topics => _topics;
 
-    public void Set(OpenCollection collection) => Replace(collection.Request.Name, collection);
+    /// <summary>Adds or replaces collections, with one change of the allow list.</summary>
+    public void Set(IReadOnlyList<OpenCollection> collections)
+    {
+        lock (_lock)
+        {
+            if (_isClosed) return;
+            string[] added = CountTopics(collections, 1);
+            string[] removed = CountTopics(collections.Select(collection => ByName.GetValueOrDefault(collection.Request.Name)), -1);
+            _byName = _byName.SetItems(collections.Select(collection => KeyValuePair.Create(collection.Request.Name, collection)));
+            Publish(_topics.Union(added).Except(removed), [.. added, .. removed]);
+        }
+    }
 
-    public void Remove(string name) => Replace(name, null);
+    public void Remove(string name)
+    {
+        lock (_lock)
+        {
+            if (!_byName.TryGetValue(name, out var collection)) return;
+            string[] removed = CountTopics([collection], -1);
+            _byName = _byName.Remove(name);
+            Publish(_topics.Except(removed), removed);
+        }
+    }
 
     public void CloseAll()
     {
@@ -42,17 +62,9 @@ internal sealed class OpenCollections(ILoginTransport transport)
         }
     }
 
-    private void Replace(string name, OpenCollection? collection)
-    {
-        lock (_lock)
-        {
-            if (_isClosed) return;
-            string[] added = [.. TopicsOf(collection).Where(topic => AddToCount(topic, 1) == 1)];
-            string[] removed = [.. TopicsOf(ByName.GetValueOrDefault(name)).Where(topic => AddToCount(topic, -1) == 0)];
-            _byName = collection is null ? _byName.Remove(name) : _byName.SetItem(name, collection);
-            Publish(_topics.Union(added).Except(removed), [.. added, .. removed]);
-        }
-    }
+    // Returns the topics that have got their first name, or lost their last.
+    private string[] CountTopics(IEnumerable<OpenCollection?> collections, int amount) =>
+        [.. collections.SelectMany(TopicsOf).Where(topic => AddToCount(topic, amount) == Math.Max(amount, 0))];
 
     private int AddToCount(string topic, int amount)
     {

@@ -83,7 +83,10 @@ internal sealed class ProgressTracker(ILoginHost host)
         {
             var records = new LoginRecords(host.Journal);
             if (records.FindDevice(device.User, device.Key) is null) return;
-            var versions = (Read() ?? records.ProgressOf(device))?.Versions ?? new Dictionary<ContentHash, ContentHash>();
+            var stored = records.ProgressOf(device);
+            var versions = (Read() ?? stored)?.Versions ?? new Dictionary<ContentHash, ContentHash>();
+            // A device that has reconnected often announces the versions of its previous connection.
+            if (isConnected && !host.IsShared && stored?.HasVersions(versions) == true) return;
             records.SetProgress(device, new(lastSeen, isConnected, versions));
             // The device can have been deleted meanwhile, because the user's lock is not held.
             if (records.FindDevice(device.User, device.Key) is null) records.SetProgress(device, null);

@@ -22,5 +22,8 @@ internal sealed record DeviceProgress(DateTimeOffset LastSeen, bool IsConnected,
         return new(new(long.Parse(parts[0], CultureInfo.InvariantCulture), TimeSpan.Zero), parts[1] == "1", versions);
     }
 
+    public bool HasVersions(IReadOnlyDictionary<ContentHash, ContentHash> versions) =>
+        versions.Count == Versions.Count && versions.All(pair => Versions.TryGetValue(pair.Key, out var own) && own == pair.Value);
+
     public string ToText() => $"{LastSeen.UtcTicks} {(IsConnected ? 1 : 0)}{string.Concat(Versions.Select(pair => $" {pair.Key} {pair.Value}"))}";
 }

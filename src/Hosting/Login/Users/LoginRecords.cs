@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
@@ -34,11 +35,50 @@ internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object
 internal sealed record ReplayPermit(KeyId Device, string Name, KeyId Writer);
 
 /// <summary>Stores devices and their rights. Each record is a separate setting in the store, so cluster nodes never overwrite each other's records.</summary>
+/// <remarks>Any thread may call this class, except between <see cref="StartBuffering"/> and <see cref="StopBuffering"/>.</remarks>
 internal sealed class LoginRecords(IJournal journal)
 {
+    private readonly SettingsBuffer _settings = new(journal);
+    private bool _hasSnapshot;   // True if the user's rights before the next commit are saved.
+
+    private RecordsByName ByName => field ??= new(_settings);
+
+    /// <summary>Collects the following writes into one commit, and reads each record only once.</summary>
+    public void StartBuffering() => _settings.Start();
+
+    /// <summary>Reads the records that storing these rights will need, in one round trip.</summary>
+    public void Prefetch(ContentHash user, IEnumerable<DeviceRight> rights) => _settings.Prefetch(rights.SelectMany(right => (string[])
+    [
+        StoreKeys.Login + KeyOfRight(user, right.Name, right.Device),
+        $"{StoreKeys.Login}owner/{right.Writer}",
+        $"{StoreKeys.Login}author/{right.Object}/{right.Writer}",
+        $"{StoreKeys.Login}collection/{right.Object}",
+        CheckKeys.Mark(right.Object),
+        StoreKeys.AttachmentsIn + right.Object,
+    ]));
+
+    /// <summary>Stores the collected writes, and goes on collecting.</summary>
+    public void Commit()
+    {
+        _settings.Commit();
+        _hasSnapshot = false;
+    }
+
+    /// <summary>Stores the collected writes. Each further write has a commit of its own.</summary>
+    public void StopBuffering()
+    {
+        _settings.Stop();
+        _hasSnapshot = false;
+    }
+
     public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. ReadAll($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
     public LoginDevice? FindDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is { } text ? ReadDevice(user, $"{key}", text) : null;
+
+    public bool HasDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is not null;
+
+    /// <summary>Returns true if a device is stored with exactly this login and time.</summary>
+    public bool Holds(LoginDevice device) => Get($"device/{device.User}/{device.Key}") == WriteDevice(device);
 
     public void Put(LoginDevice device) => Put($"device/{device.User}/{device.Key}", WriteDevice(device));
 
@@ -73,15 +113,16 @@ internal sealed class LoginRecords(IJournal journal)
     public IReadOnlyList<ReplayPermit> PermitsOf(ContentHash user, string? name = null) =>
         [.. ReadByCollection($"replay/{user}/", name).Select(found => new ReplayPermit(KeyId.Parse(found.Text), found.Name, found.Key))];
 
-    public void Put(ContentHash user, ReplayPermit permit) => Put($"replay/{user}/{permit.Name}\t{permit.Writer}", $"{permit.Device}");
+    public void Put(ContentHash user, ReplayPermit permit) => ByName.Put($"replay/{user}/{permit.Name}\t{permit.Writer}", $"{permit.Device}");
 
-    public void Delete(ContentHash user, ReplayPermit permit) => Put($"replay/{user}/{permit.Name}\t{permit.Writer}", null);
+    public void Delete(ContentHash user, ReplayPermit permit) => ByName.Put($"replay/{user}/{permit.Name}\t{permit.Writer}", null);
 
     public ContentHash? OwnerOf(KeyId key) => Get($"owner/{key}") is { } user ? ContentHash.Parse(user) : null;
 
     public void SetOwner(KeyId key, ContentHash? user)
     {
-        if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held) SnapshotRights(owner, held);
+        if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held && NeedsSnapshot(held))
+            SnapshotRights(owner);
         Put($"owner/{key}", user?.ToString());
     }
 
@@ -92,13 +133,14 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void DeleteName(ContentHash objectId) => Put($"collection/{objectId}", null);
 
+    public void SetChecked(ContentHash objectId, bool isChecked) => CheckedObjects.Mark(_settings, objectId, isChecked);
+
     /// <summary>Deletes the records about a dropped object.</summary>
     public void DeleteRecordsOf(ContentHash objectId)
     {
-        foreach (string kind in (string[])["author", "check", "collection", "copied", "missing", "readable"])
-        {
-            foreach (var (key, _) in journal.Settings($"{StoreKeys.Login}{kind}/{objectId}")) journal.PutSetting(key, null);
-        }
+        string[] kinds = ["author", "check", "collection", "copied", "missing", "readable"];
+        var records = kinds.SelectMany(kind => _settings.Settings($"{StoreKeys.Login}{kind}/{objectId}"));
+        _settings.Write(records.Select(record => (record.Key, (byte[]?)null)));
     }
 
     /// <summary>Returns the id of the user who wrote to an object with a key, or null if it is unknown. The record outlasts the key's permission.</summary>
@@ -126,18 +168,22 @@ internal sealed class LoginRecords(IJournal journal)
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
         [.. ReadByCollection($"right/{user}/", name).Select(found => ReadRight(found.Key, found.Name, found.Text))];
 
+    public DeviceRight? FindRight(ContentHash user, string name, KeyId device) =>
+        Get(KeyOfRight(user, name, device)) is { } text ? ReadRight(device, name, text) : null;
+
     public void Put(ContentHash user, DeviceRight right)
     {
         var (key, text) = (KeyOfRight(user, right.Name, right.Device), WriteRight(right));
-        bool isChange = Get(key) is { } old ? old != text : RightsOf(user, right.Name).All(other => other.Object != right.Object);
-        if (isChange) SnapshotRights(user, right);
-        Put(key, text);
+        string? old = Get(key);
+        if (old == text) return;
+        if (NeedsSnapshot(right) && (old is not null || RightsOf(user, right.Name).All(other => other.Object != right.Object))) SnapshotRights(user);
+        ByName.Put(key, text);
     }
 
     public void Delete(ContentHash user, DeviceRight right)
     {
-        SnapshotRights(user, right);
-        Put(KeyOfRight(user, right.Name, right.Device), null);
+        if (NeedsSnapshot(right)) SnapshotRights(user);
+        ByName.Put(KeyOfRight(user, right.Name, right.Device), null);
     }
 
     public void MarkClosed(LoginDevice device, string name, DateTimeOffset now)
@@ -149,19 +195,17 @@ internal sealed class LoginRecords(IJournal journal)
     /// <summary>Points all users' rights in a collection to the object that has replaced its former one.</summary>
     public void MoveRights(string name, ContentHash oldId, ContentHash newId)
     {
-        foreach (var (key, text) in ReadOfAllUsers("right/", name).Where(found => found.Text.StartsWith($"{oldId}", StringComparison.Ordinal)))
+        foreach (var (key, text) in ByName.Read("right/", name).Where(found => found.Text.StartsWith($"{oldId}", StringComparison.Ordinal)))
             ReplaceIfUnchanged(key, text, $"{newId}{text[ContentHash.TextLength..]}");
     }
 
     /// <summary>Deletes all users' rights in the objects of a deleted collection, and their replay permits.</summary>
     public void DeleteRights(string name, IReadOnlyCollection<ContentHash> ids)
     {
-        foreach (var (key, _) in ReadOfAllUsers("replay/", name)) Put(key, null);
-        foreach (var (key, text) in ReadOfAllUsers("right/", name))
-        {
-            var id = ContentHash.Parse(text.AsSpan(0, ContentHash.TextLength));
-            if (ids.Contains(id) || !journal.Contains(id, id)) Put(key, null);
-        }
+        var obsolete = ByName.Read("right/", name).Where(right => IsObsolete(ContentHash.Parse(right.Text.AsSpan(0, ContentHash.TextLength))));
+        ByName.Delete(ByName.Read("replay/", name).Concat(obsolete).Select(record => record.Key));
+
+        bool IsObsolete(ContentHash id) => ids.Contains(id) || !journal.Contains(id, id);
     }
 
     /// <summary>
@@ -187,12 +231,14 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
 
-    // Saves the user's current rights before `right` changes.
-    // The saved rights later show whether the user was allowed to copy a file reference.
-    // Nothing is saved if the collection of `right` has no attached files.
-    private void SnapshotRights(ContentHash user, DeviceRight right)
+    // The rights of one commit change together, so they need only one snapshot. A collection without attached files needs none.
+    private bool NeedsSnapshot(DeviceRight changing) => !_hasSnapshot && _settings.Get(StoreKeys.AttachmentsIn + changing.Object) is not null;
+
+    // Saves the user's current rights before one of them changes. They later show whether the user was allowed to copy a file reference.
+    private void SnapshotRights(ContentHash user)
     {
-        if (ReferenceMarkers.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
+        new RightsHistory(journal).Snapshot(RightsOf(user));
+        _hasSnapshot = _settings.IsStarted;
     }
 
     // Encodes a device with the claims of its login.
@@ -236,13 +282,6 @@ internal sealed class LoginRecords(IJournal journal)
         };
     }
 
-    // Reads the records of one collection. Their keys begin with the user, so this visits the records of all collections.
-    private IEnumerable<(string Key, string Text)> ReadOfAllUsers(string prefix, string name)
-    {
-        string filter = $"/{name}\t";
-        return ReadAll(prefix).Where(found => found.Name.AsSpan(ContentHash.TextLength).StartsWith(filter)).Select(found => (prefix + found.Name, found.Text));
-    }
-
     // Reads records whose keys end in a collection's name, a tab and a key id.
     private IEnumerable<(string Name, KeyId Key, string Text)> ReadByCollection(string prefix, string? name)
     {
@@ -258,15 +297,10 @@ internal sealed class LoginRecords(IJournal journal)
 
     private static long? ParseNumber(string? text) => long.TryParse(text, out long number) ? number : null;
 
-    private string? Get(string key) => journal.TryGetSetting(StoreKeys.Login + key, out var value) ? Encoding.UTF8.GetString(value.Span) : null;
+    private string? Get(string key) => _settings.Get(StoreKeys.Login + key) is { } value ? Encoding.UTF8.GetString(value.Span) : null;
 
-    private IEnumerable<(string Name, string Text)> ReadAll(string prefix) => journal.Settings(StoreKeys.Login + prefix)
+    private IEnumerable<(string Name, string Text)> ReadAll(string prefix) => _settings.Settings(StoreKeys.Login + prefix)
         .Select(found => (found.Key[(StoreKeys.Login.Length + prefix.Length)..], Encoding.UTF8.GetString(found.Value.Span)));
 
-    private void Put(string key, string? text)
-    {
-        if (Get(key) == text) return;   // Skip an unchanged value, because each write waits for the disk.
-        if (text is null) journal.PutSetting(StoreKeys.Login + key, null);
-        else journal.PutSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(text));
-    }
+    private void Put(string key, string? text) => _settings.Put(StoreKeys.Login + key, text is null ? null : Encoding.UTF8.GetBytes(text));
 }

@@ -18,6 +18,7 @@ namespace Hhs.Hosting;
 internal sealed class UserRights(ILoginHost host, ContentHash user)
 {
     private readonly LoginRecords _records = new(host.Journal);
+    private readonly List<DeviceRight> _recorded = [];   // The rights of the current batch.
 
     private ReplayPermits Permits => new(_records, user);
 
@@ -32,11 +33,44 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     public async Task BindAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)
     {
         RequireOwnKey(device.Key);
-        var others = _records.DevicesOf(user).Where(other => other.Key != device.Key).ToList();
+        var devices = _records.DevicesOf(user);
+        var others = devices.Where(other => other.Key != device.Key).ToList();
         var evicted = RightsRules.ChooseEvicted(others, connected, host.Options.DevicesMax)
             ?? throw HhsException.Invalid($"you have {host.Options.DevicesMax} devices connected: close one of them");
         foreach (var other in evicted) await RetireAsync(other).ConfigureAwait(false);
-        Register(device);
+        _records.StartBuffering();
+        if (!IsRecordCurrent(device, devices)) _records.Put(device);
+        _records.SetOwner(device.Key, user);
+        _records.DeleteRetired(device);
+        _records.StopBuffering();
+    }
+
+    /// <summary>Begins a series of calls of <see cref="ApplyAsync"/>, whose records wait for <see cref="CommitAsync"/>.</summary>
+    /// <param name="device">The device.</param>
+    /// <param name="connected">The user's connected devices.</param>
+    /// <param name="requested">The rights that the device requests.</param>
+    /// <inheritdoc cref="BindAsync" path="/exception"/>
+    public async Task BeginBatchAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected, IEnumerable<DeviceRight> requested)
+    {
+        // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
+        if (!_records.HasDevice(user, device.Key)) await BindAsync(device, connected).ConfigureAwait(false);
+        _records.StartBuffering();
+        _records.Prefetch(user, requested);
+    }
+
+    /// <summary>Stores the batch's records. Returns the names that a deletion or a move has overtaken: apply their requests again.</summary>
+    public async Task<List<string>> CommitAsync()
+    {
+        _records.StopBuffering();
+        var frozen = FrozenObjects.Among(host.Journal, _recorded.ConvertAll(right => right.Object));
+        var overtaken = _recorded.FindAll(right => frozen.Contains(right.Object));
+        foreach (var right in overtaken)
+        {
+            // The step's cleanup may have missed these records. Wait for its end, and remove them. The next try corrects the right.
+            await host.FindAsync(right.Name).ConfigureAwait(false);
+            _records.DeleteNameAndAuthor(right);
+        }
+        return overtaken.ConvertAll(right => right.Name);
     }
 
     /// <summary>Removes a device whose user keeps all rights. The device, or a copy of it, can return and repeat its unsaved writes.</summary>
@@ -80,7 +114,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         _records.DeleteUser(user);
     }
 
-    /// <summary>Sets a device's access to a collection. Returns the response for the device.</summary>
+    /// <summary>Sets a device's access to a collection. Returns the response, which must not leave before <see cref="CommitAsync"/>.</summary>
     /// <param name="device">The device.</param>
     /// <param name="request">The device's request, whose writer is set.</param>
     /// <param name="access">The access to give. It is none if the collection does not exist.</param>
@@ -89,9 +123,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, LoginMessage.Open request, Access access, ServedCollection collection)
     {
         var (name, writer) = (request.Name, request.Writer!);
-        // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
-        if (_records.FindDevice(user, device.Key) is null) Register(device);
-        var old = _records.RightsOf(user, name).FirstOrDefault(held => held.Device == device.Key);
+        var old = _records.FindRight(user, name, device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
         var permissions = await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false);
@@ -105,12 +137,13 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         await type.PrepareAsync(host, id).ConfigureAwait(false);
         var former = access == Access.Write ? await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false) : null;
         var right = new DeviceRight(device.Key, name, id, access == Access.Write ? writer.KeyId : null) { FormerWriter = former };
-        await RecordAsync(right, device.UserId!, type.IsChecked).ConfigureAwait(false);
+        Record(right, device.UserId!, type.IsChecked);
         if (access == Access.Write && permissions is not null)
         {
             _records.SetOwner(writer.KeyId, user);
             // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
             bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
+            if (!hasGrant) CommitBeforeGrant(id);
             if (!hasGrant) await permissions.GrantAsync(writer).ConfigureAwait(false);
         }
         // A space holds its own permissions.
@@ -150,26 +183,27 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         return null;
     }
 
-    private void Register(LoginDevice device)
-    {
-        RequireOwnKey(device.Key);
-        _records.Put(device);
-        _records.SetOwner(device.Key, user);
-        _records.DeleteRetired(device);
-    }
+    // The time of a reconnect is not worth a commit, unless it changes the order in which the user's devices are evicted.
+    private bool IsRecordCurrent(LoginDevice device, IReadOnlyList<LoginDevice> devices) =>
+        devices.MaxBy(other => other.Used) is { } latest
+        && latest.Key == device.Key
+        && device.Used - latest.Used < UsedPrecision
+        && _records.Holds(device with { Used = latest.Used });
 
-    private async Task RecordAsync(DeviceRight right, string userId, bool isChecked)
+    private void Record(DeviceRight right, string userId, bool isChecked)
     {
         _records.Put(user, right);
         if (right.Writer is { } writer) _records.SetUserId(right.Object, writer, userId);
         if (isChecked) _records.SetName(right.Object, right.Name);
-        if (!FrozenObjects.Contains(host.Journal, right.Object)) return;
+        // The object may run on another instance, which must know of the check before an entry arrives.
+        if (host.IsShared) _records.SetChecked(right.Object, isChecked);
+        _recorded.Add(right);
+    }
 
-        // A deletion or a move has overtaken this request, and its cleanup may have missed these records.
-        // Wait for its end, and remove them. The caller's next try corrects the right.
-        await host.FindAsync(right.Name).ConfigureAwait(false);
-        _records.DeleteNameAndAuthor(right);
-        throw new HhsException(FrozenObjects.Refusal);
+    private void CommitBeforeGrant(ContentHash id)
+    {
+        _records.Commit();
+        if (FrozenObjects.Contains(host.Journal, id)) throw new HhsException(FrozenObjects.Refusal);
     }
 
     private Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay) => ForEachAsync(rights, async right =>
@@ -235,6 +269,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     // The collection is found by its name, because it may have moved to another object since the grant.
     private Task RevokeWriterAsync(DeviceRight right, KeyId writer, bool mayReplay) => WritePermissions.RetryIfReplacedAsync(async () =>
     {
+        // A revocation depends on the order of its records, and on reading the changes of deletions and moves.
+        _records.StopBuffering();
         if (host.RegistrationOf(right.Name) is null) return;
         var collection = await host.FindAsync(right.Name).ConfigureAwait(false);
         if (await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false) is not { } permissions) return;
@@ -253,4 +289,6 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         bool isForeign = key == host.Identity.KeyId || (_records.OwnerOf(key) is { } owner && owner != user);
         if (isForeign) throw HhsException.Invalid("this device belongs to another user");
     }
+
+    private static readonly TimeSpan UsedPrecision = TimeSpan.FromHours(1);
 }

@@ -23,16 +23,28 @@ internal sealed class CleanCopies(CollectionTable collections, ServerLink link, 
     {
         ServerCollection[] changed = [.. _changed];
         _changed.Clear();
-        foreach (var collection in changed) TryMark(collection);
+        objects.InOneCommit(() =>
+        {
+            foreach (var collection in changed) TryMarkWithCheckpoint(collection);
+        });
     }
 
     /// <summary>Prepares the unloading of an object. Returns false if it is a collection that has to stay loaded.</summary>
     public bool TryRelease(ContentHash id)
     {
         if (!collections.ById.TryGetValue(id, out var collection)) return true;
-        if (states.IsRefreshing(collection) || !TryMark(collection)) return false;
+        if (states.IsRefreshing(collection)) return false;
+        // Collections that have arrived together are unloaded together, so their marks share one commit.
+        if (_changed.Contains(collection)) MarkChanged();
+        if (!TryMark(collection)) return false;
         states.OnUnloading(collection);
         return true;
+    }
+
+    // The next connection needs a checkpoint of this version. Storing it now spares that connection a commit.
+    private void TryMarkWithCheckpoint(ServerCollection collection)
+    {
+        if (TryMark(collection)) collection.Voided.Dismiss(objects.FindOpen(collection.Id!.Value)!.Local!.Replica.Log.Frontier);
     }
 
     private bool TryMark(ServerCollection collection)

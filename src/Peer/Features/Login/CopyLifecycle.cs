@@ -56,6 +56,23 @@ internal sealed class CopyLifecycle(
         return null;
     }
 
+    /// <summary>Stores the settings of new collections in one commit, so that <see cref="OnOpened"/> finds them written.</summary>
+    /// <remarks>An error is ignored, because <see cref="OnOpened"/> then meets it again.</remarks>
+    public void StoreFirstAnswers(IEnumerable<LoginMessage.Opened> answers)
+    {
+        var settings = new List<(string Name, byte[]? Value)>();
+        foreach (var opened in answers)
+        {
+            if (opened.Objects is not [var id, ..] || collections.Find(opened.Name) is not { Phase: CopyPhase.Requested } collection) continue;
+            long generation = collection.Answer.GenerationOf(id) ?? collection.Generation;
+            var stored = collection.StoredAs(id) with { Kind = opened.Kind, Access = opened.Access, Generation = generation };
+            settings.AddRange(opened.Objects.Select(objectId => objects.AllowLists.SettingFor(objectId, [link.Server])));
+            // A crash can leave the first settings only. So the one that makes the collection exist comes last.
+            settings.AddRange(Enumerable.Reverse(stored.ToSettings(opened.Name)));
+        }
+        OpenObjects.TryStore(() => objects.Settings.Write(settings));
+    }
+
     /// <summary>Begins to sync the objects that the server has named for a collection.</summary>
     public Reject? OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {

@@ -172,11 +172,17 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
         if (!link.IsConnected || link.IsSignedOut) return;
         foreach (var family in Active.Where(family => !_awaited.ContainsKey(family.Name))) CloseLeaving(family);
         _toClose.Clear();
+        // Each batch of requests costs the server a commit, so the next one waits until half of the places are free.
+        if (_opening.Count <= OpeningMax / 2) RequestMissing();
+        Signals.SignalStore();
+    }
+
+    private void RequestMissing()
+    {
         while (_opening.Count < OpeningMax && _toOpen.TryDequeue(out string? name))
         {
             if (NeedsRequest(name) && _opening.Add(name)) link.RequestOpen(collections.GetOrAdd(name));
         }
-        Signals.SignalStore();
     }
 
     private void CloseLeaving(KeptFamily family)
@@ -194,6 +200,6 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
     }
 
     private const string NoList = "the server has no list for this family: add Keep to its registration";
-    private const int OpeningMax = 32, NamesMax = 100_000;
+    private const int OpeningMax = 64, NamesMax = 100_000;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 }

@@ -6,6 +6,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
@@ -293,6 +294,9 @@ internal sealed class LoginClient
             case null:
                 OnDisconnected();
                 break;
+            case LoginMessage.Batch batch:
+                OnBatch(socket, batch.Messages);
+                return;
             case LoginMessage.Gone gone:
                 DisconnectOn(Copies.OnGone(gone));
                 break;
@@ -310,8 +314,8 @@ internal sealed class LoginClient
                 collection.Answer.OnLastWrite(last);
                 return;
             // These messages are frequent, so they do not refresh the states of other collections.
-            case LoginMessage.Receipt receipt when Find(receipt.Name) is { } collection:
-                OnReceipt(collection, receipt);
+            case LoginMessage.Receipt receipt:
+                OnReceipts([receipt]);
                 return;
             case LoginMessage.Held held when Find(held.Name) is { } collection:
                 Order.OnHeld(collection, held.Entry);
@@ -352,6 +356,17 @@ internal sealed class LoginClient
         RefreshStates();
     }
 
+    private void OnBatch(LoginFrames socket, IReadOnlyList<LoginMessage> messages)
+    {
+        if (messages.All(message => message is LoginMessage.Receipt))
+        {
+            OnReceipts(messages.Cast<LoginMessage.Receipt>());
+            return;
+        }
+        Copies.StoreFirstAnswers(messages.TakeWhile(message => message is LoginMessage.Opened).Cast<LoginMessage.Opened>());
+        foreach (var message in messages) OnMessage(socket, message);
+    }
+
     private void OnWelcome(LoginFrames socket, LoginMessage.Welcome welcome)
     {
         if (!CheckOwner(welcome) || IsSignedOut)
@@ -363,8 +378,14 @@ internal sealed class LoginClient
         _link.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
         _scrubber.StartAll();
         foreach (var collection in _collections.All) collection.OnConnected();
-        foreach (var collection in _collections.All) _states.AddCheckpoint(collection);
+        // If the store is full, the checkpoints stay in memory, so that the sync can continue.
+        _objects.InOneCommit(() =>
+        {
+            foreach (var collection in _collections.All) _states.AddCheckpoint(collection);
+        });
         foreach (var collection in _collections.All) RequestOpen(collection);
+        // A server that has revoked the login reports only on the names that it gets before the handshake ends.
+        _link.Flush();
     }
 
     private void OnDisconnected()
@@ -396,13 +417,19 @@ internal sealed class LoginClient
     }
 
     // The entries that a receipt covers follow it on the socket. They must not be stored without it, so a full store ends the connection.
-    private void OnReceipt(ServerCollection collection, LoginMessage.Receipt receipt)
+    private void OnReceipts(IEnumerable<LoginMessage.Receipt> receipts)
     {
         _objects.Commit();   // Only stored entries may make an older receipt unnecessary.
-        if (collection.Id is { } copy && _objects.Unloaded.Find(copy) is { } unloaded && collection.Receipts.TryAdd(receipt, unloaded.Heads)) return;
-        var log = collection.Id is { } id ? _objects.Find(id)?.Local?.Replica.Log : null;
-        bool coversNewEntries = log is null || !receipt.Heads.All(log.Contains);
-        if (collection.Receipts.Add(receipt, log) is { } error && coversNewEntries) _connections.Pause(error);
+        var added = new List<(ServerCollection Collection, Position Heads)>();
+        foreach (var receipt in receipts)
+        {
+            if (Find(receipt.Name) is not { } collection) continue;
+            collection.AddReceipt(receipt);
+            added.Add((collection, receipt.Heads));
+        }
+        if (StoredReceipts.Store(_objects.Settings, added.Select(each => each.Collection.Receipts)) is not { } error) return;
+        bool coversNewEntries = added.Exists(each => each.Collection.Id is not { } id || !each.Heads.All(head => Journal.Contains(id, head)));
+        if (coversNewEntries) _connections.Pause(error);
     }
 
     private void OnLoginRevoked()

@@ -275,11 +275,28 @@ internal sealed class SyncStateTracker(
     {
         var (id, progress) = (collection.Id!.Value, ProgressOf(collection));
         var state = progress is { IsSynced: true } ? ComputeState(collection) : null;
-        if (state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
+        if (state?.Access == collection.Access) StoreNames(collection);
         // Each entry that arrives causes a refresh. But a large download also waits for a pause, and no event reports that.
         else if (progress is not null && collection is { Answer.IsReceived: true, Access: not Access.None } && _recheckPending.Add(collection))
             Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         return state is not null || collection.Published.Latest is not null;
+    }
+
+    // Collections that have arrived together wait for their refreshes together. Their names share one commit.
+    private void StoreNames(ServerCollection finished)
+    {
+        var waiting = _refreshPending.Where(other => other != finished && other.Published.Latest is null && IsOpen(other)).ToList();
+        var arrived = waiting.FindAll(other => !IsDownloaded(other) && HasArrived(other));
+        objects.Settings.Write(arrived.Append(finished).Select(each => new LocalNames(Journal).SettingFor(each.Name, each.Id!.Value)));
+
+        bool HasArrived(ServerCollection other) => ProgressOf(other) is { IsSynced: true } && ComputeState(other)?.Access == other.Access;
+    }
+
+    private void SaveChanged()
+    {
+        var changed = _savePending.Where(IsOpen).ToList();
+        _savePending.Clear();
+        objects.InOneCommit(() => changed.ForEach(collection => collection.Save()));
     }
 
     private static bool LacksGrant(ServerCollection collection, CopyState? state) =>
@@ -298,8 +315,8 @@ internal sealed class SyncStateTracker(
         if (LacksGrant(collection, state) && _grantPending.Add(collection)) Loop.Schedule(GrantTimeout, () => AskForGrant(collection));
         bool isLoaded = objects.FindOpen(collection.Id!.Value) is not null;
         if (isLoaded && state.IsAllSaved) FoundSaved?.Invoke(collection);
-        if (isLoaded && collection.Access == Access.Write && !ReferenceEquals(state, published.Latest) && _savePending.Add(collection))
-            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection) && IsOpen(collection)) collection.Save(); });
+        bool mustSave = isLoaded && collection.Access == Access.Write && !ReferenceEquals(state, published.Latest);
+        if (mustSave && _savePending.Add(collection) && _savePending.Count == 1) Loop.Schedule(SaveDelay, SaveChanged);
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
         if (!state.IsAllSaved && published.Latest is { IsAllSaved: true }) published.ShowUnsaved(state);

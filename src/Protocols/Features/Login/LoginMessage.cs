@@ -192,12 +192,29 @@ internal abstract record LoginMessage
         private const int NamesMax = 128;
     }
 
+    /// <summary>Several messages in one WebSocket message. A batch contains no batch.</summary>
+    public sealed record Batch(IReadOnlyList<LoginMessage> Messages) : LoginMessage
+    {
+        /// <summary>True if the parser has left out a message that it does not know.</summary>
+        public bool HasUnknown { get; init; }
+
+        /// <summary>Returns the messages to send to a peer of the given version: batches if it reads them.</summary>
+        public static IEnumerable<LoginMessage> Join(IEnumerable<LoginMessage> messages, int version) =>
+            version < MinVersion ? messages : messages.Chunk(CountMax).Select(part => part is [var only] ? only : new Batch(part));
+
+        /// <summary>The first protocol version that reads batches.</summary>
+        public const int MinVersion = 4;
+
+        /// <summary>The maximum number of messages in a batch.</summary>
+        public const int CountMax = 128;
+    }
+
     public byte[] ToBytes() => LoginMessageCodec.Write(this);
 
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out LoginMessage? message) => LoginMessageCodec.TryRead(bytes, out message);
 
-    /// <summary>The first byte of a WebSocket message, which distinguishes a login message from a frame of the sync session.</summary>
-    public const byte Mark = 1, FrameMark = 0;
+    /// <summary>The first byte of a WebSocket message, which distinguishes a login message, a frame of the sync session, and a batch.</summary>
+    public const byte Mark = 1, FrameMark = 0, BatchMark = 2;
 
     /// <summary>The protocol version of a peer that names none.</summary>
     public const int FirstVersion = 1;

@@ -12,14 +12,67 @@ namespace Hhs.Protocols.Login;
 /// <summary>Writes and parses a <see cref="LoginMessage"/>. Source: docs/protocol/login.md.</summary>
 internal static class LoginMessageCodec
 {
-    public static byte[] Write(LoginMessage message) => [Mark, .. JsonText.Write(new Literal.Array([.. PartsOf(message).Select(part => (Literal)part)]))];
+    public static byte[] Write(LoginMessage message) =>
+        message is Batch batch ? Join(BatchMark, batch.Messages.Select(ToJson)) : [Mark, .. ToJson(message)];
+
+    /// <summary>Writes messages as batches that are no larger than the largest single message, so that every server's frame limit admits them.</summary>
+    public static IEnumerable<byte[]> WriteBatches(IEnumerable<LoginMessage> messages)
+    {
+        var (lines, size) = (new List<byte[]>(), 0);
+        foreach (byte[] line in messages.Select(ToJson))
+        {
+            if (lines.Count == Batch.CountMax || (lines.Count > 0 && size + line.Length > ListBytesMax))
+            {
+                yield return Join(BatchMark, lines);
+                (lines, size) = ([], 0);
+            }
+            lines.Add(line);
+            size += line.Length + 1;
+        }
+        if (lines.Count > 0) yield return Join(lines.Count == 1 ? Mark : BatchMark, lines);
+    }
 
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out LoginMessage? message)
     {
-        message = null;
-        if (bytes is not [Mark, .. { Length: <= ListBytesMax } json] || !LiteralReader.TryRead(json, out var read, out _)) return false;
-        if (read is not Literal.Array list || !Array.TrueForAll(list.Items.ToArray(), part => part is Literal.String)) return false;
-        message = Array.ConvertAll(list.Items.ToArray(), part => ((Literal.String)part).Value) switch
+        message = bytes switch
+        {
+            [Mark, .. var json] => ReadOne(json),
+            [BatchMark, .. var lines] => ReadBatch(lines),
+            _ => null,
+        };
+        return message is not null;
+    }
+
+    private static byte[] ToJson(LoginMessage message) => JsonText.Write(new Literal.Array([.. PartsOf(message).Select(part => (Literal)part)]));
+
+    private static byte[] Join(byte mark, IEnumerable<byte[]> lines)
+    {
+        List<byte> bytes = [mark];
+        foreach (byte[] line in lines)
+        {
+            if (bytes.Count > 1) bytes.Add(Separator);
+            bytes.AddRange(line);
+        }
+        return [.. bytes];
+    }
+
+    private static Batch? ReadBatch(ReadOnlySpan<byte> lines)
+    {
+        int count = lines.Count(Separator) + 1;
+        if (count > Batch.CountMax) return null;
+        var messages = new List<LoginMessage>();
+        foreach (var line in lines.Split(Separator))
+        {
+            if (ReadOne(lines[line]) is { } message) messages.Add(message);
+        }
+        return messages.Count == 0 ? null : new(messages) { HasUnknown = messages.Count < count };
+    }
+
+    private static LoginMessage? ReadOne(ReadOnlySpan<byte> json)
+    {
+        if (json.Length > ListBytesMax || !LiteralReader.TryRead(json, out var read, out _)) return null;
+        if (read is not Literal.Array list || !Array.TrueForAll(list.Items.ToArray(), part => part is Literal.String)) return null;
+        LoginMessage? message = Array.ConvertAll(list.Items.ToArray(), part => ((Literal.String)part).Value) switch
         {
             ["welcome", var user, var key, .. var rest] when KeyId.TryParse(key, out var server) =>
                 new Welcome(user, server) { Version = ReadVersion(rest) ?? FirstVersion, KeptFamilies = [.. rest.Skip(1)] },
@@ -55,7 +108,7 @@ internal static class LoginMessageCodec
             _ => null,
         };
         if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Saved or Keep or Schema)) message = null;
-        return message is not null;
+        return message;
     }
 
     private static int? ReadVersion(string[] parts) =>
@@ -128,6 +181,7 @@ internal static class LoginMessageCodec
         _ => ["ended"],
     };
 
+    private const byte Separator = (byte)'\n';
     private const int BytesMax = 4096, ListBytesMax = 52 << 10;
     private const int ProofUnits = 128, MacUnits = 44, KeyUnitsMax = Model.Types.Record.RecordPayloads.NameUnitsMax;
 }

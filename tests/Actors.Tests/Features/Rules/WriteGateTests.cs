@@ -228,11 +228,11 @@ public sealed class WriteGateTests : IDisposable
     {
         var chain = _log.Chain(Ann, "1");
         _log.Restart(CheckedObjects.RequireUnchecked);
-        CheckedObjects.Mark(_log.Journal, _log.Machine.Local.Replica.Id, isChecked: true);
+        CheckedObjects.Mark(new(_log.Journal), _log.Machine.Local.Replica.Id, isChecked: true);
         _log.Offer(Ann, chain);
         Assert.Empty(_log.Texts);
 
-        CheckedObjects.Mark(_log.Journal, _log.Machine.Local.Replica.Id, isChecked: false);
+        CheckedObjects.Mark(new(_log.Journal), _log.Machine.Local.Replica.Id, isChecked: false);
         _log.Offer(Ann, chain);
         Assert.Equal(["1"], _log.Texts);
     }

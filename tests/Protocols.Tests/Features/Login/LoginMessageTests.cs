@@ -57,6 +57,38 @@ public sealed class LoginMessageTests
     }
 
     [Fact]
+    public void A_batch_has_one_line_for_each_message_and_round_trips()
+    {
+        LoginMessage[] messages = [new LoginMessage.Trouble("a", "two\nlines"), new LoginMessage.Open("b")];
+        byte[] bytes = new LoginMessage.Batch(messages).ToBytes();
+        Assert.Equal(LoginMessage.BatchMark, bytes[0]);
+        Assert.Equal("""["open","b"]""", Encoding.UTF8.GetString(bytes).Split('\n')[1]);
+        Assert.True(LoginMessage.TryRead(bytes, out var read));
+        Assert.Equal(messages, Assert.IsType<LoginMessage.Batch>(read).Messages);
+    }
+
+    [Fact]
+    public void Parsing_a_batch_reports_an_unknown_message_and_refuses_too_many_messages()
+    {
+        Assert.True(LoginMessage.TryRead([LoginMessage.BatchMark, .. "[\"new\"]\n[\"ended\"]"u8], out var read));
+        Assert.True(read is LoginMessage.Batch { HasUnknown: true, Messages: [LoginMessage.Ended] });
+        var tooMany = new LoginMessage.Batch([.. Enumerable.Repeat(new LoginMessage.Ended(), LoginMessage.Batch.CountMax + 1)]);
+        Assert.False(LoginMessage.TryRead(tooMany.ToBytes(), out _));
+        Assert.False(LoginMessage.TryRead([LoginMessage.BatchMark], out _));
+    }
+
+    [Theory]
+    [InlineData(1), InlineData(3000)]
+    public void Many_messages_are_written_as_readable_batches_of_a_limited_size(int nameLength)
+    {
+        LoginMessage[] messages = [.. Enumerable.Range(0, 300).Select(number => new LoginMessage.Open(new string('a', nameLength) + number))];
+        var batches = LoginMessageCodec.WriteBatches(messages).ToList();
+        Assert.InRange(batches.Count, 3, 20);
+        Assert.All(batches, bytes => Assert.InRange(bytes.Length, 1, 1 + (52 << 10)));
+        Assert.Equal(messages, batches.SelectMany(bytes => LoginMessage.TryRead(bytes, out var read) ? ((LoginMessage.Batch)read).Messages : []));
+    }
+
+    [Fact]
     public void The_proof_that_a_device_owns_a_writer_key_in_a_login_message_is_valid_for_that_device_only()
     {
         Assert.True(LoginMessage.TryRead(LoginMessage.Open.By("boards/a", Writer, Device.KeyId).ToBytes(), out var read));

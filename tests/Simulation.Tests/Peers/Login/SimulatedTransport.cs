@@ -58,8 +58,11 @@ internal sealed class SimulatedTransport : ILoginTransport
     public Task<bool> TrySendAsync(LoginMessage message)
     {
         if (!_host.IsAlive) return Task.FromResult(false);
-        Server.Trace($"tells {Device.Name}: {Describe(message)}");
-        _world.Rights.OnSent(this, message);
+        foreach (var each in (message as LoginMessage.Batch)?.Messages ?? [message])
+        {
+            Server.Trace($"tells {Device.Name}: {Describe(each)}");
+            _world.Rights.OnSent(this, each);
+        }
         _frames.Send(message);
         return Task.FromResult(true);
     }

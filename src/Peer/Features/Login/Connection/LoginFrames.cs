@@ -10,7 +10,14 @@ internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, Logi
 {
     public PeerRole RemoteRole { get; init; } = PeerRole.Server;
 
-    public void Send(LoginMessage message) => socket.SendAsync(message.ToBytes()).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
+    public void Send(LoginMessage message) => Send(message.ToBytes());
+
+    /// <summary>Sends messages in as few WebSocket messages as the peer's version allows.</summary>
+    public void Send(IEnumerable<LoginMessage> messages, int version)
+    {
+        var encoded = version < LoginMessage.Batch.MinVersion ? messages.Select(message => message.ToBytes()) : LoginMessageCodec.WriteBatches(messages);
+        foreach (byte[] bytes in encoded) Send(bytes);
+    }
 
     public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync((byte[])[LoginMessage.FrameMark, .. frame.Span]);
 
@@ -30,4 +37,6 @@ internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, Logi
         socket.Close(why);
         _ = onMessage(this, null);
     }
+
+    private void Send(byte[] bytes) => socket.SendAsync(bytes).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
 }

@@ -10,7 +10,10 @@ namespace Hhs.Peer.Login;
 /// <remarks>Only the <see cref="LoginClient"/> changes the state. Use the class on the event loop.</remarks>
 internal sealed class ServerLink(OpenObjects objects, Connections connections, Replayers replayers)
 {
-    private bool _isServerCurrent;
+    private List<LoginMessage> _outbox = [];
+
+    /// <summary>The protocol version of the server, according to its last welcome.</summary>
+    public int ServerVersion { get; private set; } = LoginMessage.FirstVersion;
 
     /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
     public LoginMessage.Welcome? Owner { get; private set; } = ReadOwner(objects.Journal);
@@ -50,7 +53,7 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     public void OnLoginConfirmed() => Failure = null;
 
     public void OnConnected(LoginFrames socket, LoginMessage.Welcome welcome) =>
-        (Socket, Failure, _isServerCurrent) = (socket, null, welcome.Version > LoginMessage.FirstVersion);
+        (Socket, Failure, ServerVersion, _outbox) = (socket, null, welcome.Version, []);
 
     public void OnDisconnected() => Socket = null;
 
@@ -62,25 +65,37 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     public void SignOut()
     {
         IsSignedOut = true;
-        Socket?.Send(new LoginMessage.Ended());
+        _outbox.Add(new LoginMessage.Ended());
+        Flush();
     }
 
     /// <summary>Sends a message of the current protocol version, if a server that understands it is connected.</summary>
     public void Send(LoginMessage message)
     {
-        if (_isServerCurrent) Socket?.Send(message);
+        if (IsServerCurrent) _outbox.Add(message);
+        Flush();
     }
 
-    /// <summary>Asks the server for the access to a collection, if there is a connection.</summary>
+    /// <summary>Asks the server for the access to a collection, if there is a connection. The requests of one moment travel together.</summary>
     public void RequestOpen(ServerCollection collection)
     {
         if (collection.Phase == CopyPhase.Requested) collection.Answer.Reset();
         if (Socket is null) return;
         replayers.Of(collection).OnConnected();
-        foreach (var receipt in collection.Receipts.All) Send(receipt);
-        var copy = _isServerCurrent ? collection.DescribeCopy() : null;
-        Socket.Send(LoginMessage.Open.By(collection.Name, collection.Keys.Current, objects.Identity.KeyId) with { Copy = copy });
+        var copy = IsServerCurrent ? collection.DescribeCopy() : null;
+        if (_outbox.Count == 0) objects.Loop.Post(Flush);
+        if (IsServerCurrent) _outbox.AddRange(collection.Receipts.All);
+        _outbox.Add(LoginMessage.Open.By(collection.Name, collection.Keys.Current, objects.Identity.KeyId) with { Copy = copy });
     }
+
+    /// <summary>Sends the waiting requests now.</summary>
+    public void Flush()
+    {
+        (var messages, _outbox) = (_outbox, []);
+        Socket?.Send(messages, ServerVersion);
+    }
+
+    private bool IsServerCurrent => ServerVersion > LoginMessage.FirstVersion;
 
     private static LoginMessage.Welcome? ReadOwner(IJournal journal) =>
         journal.TryGetSetting(OwnerKey, out var stored) && LoginMessage.TryRead(stored.Span, out var message) ? message as LoginMessage.Welcome : null;

@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
@@ -16,6 +17,9 @@ internal sealed class ServerAnswer
 
     /// <summary>Whether the server has reported the saved writes, because the user has lost all access.</summary>
     public bool HasFinalReport { get; private set; }
+
+    /// <summary>Returns the generation that the server has announced for an object, or null.</summary>
+    public long? GenerationOf(ContentHash id) => _announcedMove?.Id == id ? _announcedMove.Generation : null;
 
     public void OnConnected() => HasFinalReport = false;
 

@@ -114,14 +114,11 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
 
     public RefusedWrites Refused => _refused ??= new(Id!.Value, Journal);
 
-    public VoidedWrites Voided => _voided ??= new(Id!.Value, Journal, author => Keys.RoleOf(author) != KeyRole.Foreign);
+    public VoidedWrites Voided => _voided ??= new(Id!.Value, objects.Settings, author => Keys.RoleOf(author) != KeyRole.Foreign);
 
     public WriteTally Tally => _tally ??= new(this);
 
-    public StoredCollection Stored => new(Id!.Value, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
-    {
-        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = _hasForgottenGrant,
-    };
+    public StoredCollection Stored => StoredAs(Id!.Value);
 
     /// <summary>Whether the collection is not loaded, and is known to have no unsaved and no rejected writes.</summary>
     public bool IsUnloadedAndClean => !MayBeOnlyCopy && CleanMark is not null;
@@ -145,6 +142,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         (bool)new WriterMessages.MayWrite(key.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
 
     public KeyRole RoleOf(ReplicatedObject target, int entry) => Keys.RoleOf(Rules.AuthorOf(target, entry));
+
+    /// <summary>Returns the state to store if the copy is the given object.</summary>
+    public StoredCollection StoredAs(ContentHash id) => new(id, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
+    {
+        ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = _hasForgottenGrant,
+    };
 
     // The following methods change the phase.
 
@@ -194,6 +197,13 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Records the objects of the server's answer, once they are allowed to sync.</summary>
     public void OnSyncing(IReadOnlyList<ContentHash> opened) => OpenedObjects = opened;
 
+    /// <summary>Adds a receipt in memory. The log is loaded only if its heads do not show which receipts are still needed.</summary>
+    public void AddReceipt(LoginMessage.Receipt receipt)
+    {
+        if (Id is { } copy && objects.Unloaded.Find(copy) is { } unloaded && Receipts.TryAdd(receipt, unloaded.Heads)) return;
+        Receipts.Add(receipt, Id is { } id ? objects.Find(id)?.Local?.Replica.Log : null);
+    }
+
     public void OnKeyRetired(LoginMessage.Retired retired)
     {
         if (retired.Writer == Keys.Current.KeyId) Keys.Retire(retired.MayReplay && Access == Access.Write);
@@ -239,15 +249,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     public Reject? Save()
     {
         if (Phase is CopyPhase.Requested or CopyPhase.Removed) return null;
-        return Stored.ToSettings(name).Where(IsChanged).ToList() switch
+        return Stored.ToSettings(name).Where(setting => !objects.Settings.Holds(setting.Name, setting.Value)).ToList() switch
         {
             [] => null,
-            [(var key, { } value)] => OpenObjects.TryStore(() => Journal.PutSetting(key, value)),   // Earlier releases can read this form.
+            [(var key, { } value)] => OpenObjects.TryStore(() => objects.Settings.Put(key, value)),   // Earlier releases can read this form.
             var changed => OpenObjects.TryStore(() => ((IReplacingJournal)Journal).Replace(LogReplacement.OfSettings(changed))),
         };
-
-        bool IsChanged((string Name, byte[]? Value) setting) =>
-            Journal.TryGetSetting(setting.Name, out var stored) ? !stored.Span.SequenceEqual(setting.Value) : setting.Value is not null;
     }
 
     /// <summary>Records that the loaded collection has no unsaved and no rejected writes. Returns false if that cannot be stored now.</summary>

@@ -19,24 +19,32 @@ internal sealed class StoredReceipts(string name, IJournal journal)
     /// <summary>The receipts, oldest first.</summary>
     public IReadOnlyList<LoginMessage.Receipt> All => _receipts;
 
-    /// <summary>Stores a receipt, and drops those that are no longer needed. Returns the store's error, or null on success.</summary>
-    /// <param name="receipt">The new receipt.</param>
-    /// <param name="log">The collection's log, or null if it has not arrived.</param>
-    public Reject? Add(LoginMessage.Receipt receipt, DagLog? log)
+    /// <summary>Stores the added receipts of several collections in one commit. Returns the store's error, or null on success.</summary>
+    public static Reject? Store(SettingsBuffer settings, IEnumerable<StoredReceipts> collections)
     {
-        if (!_receipts.Contains(receipt)) (_receipts, _isStored) = (Prune([.. _receipts, receipt], log ?? new()), false);
-        return Store();
+        var changed = collections.Where(each => !each._isStored).Distinct().ToList();
+        var error = OpenObjects.TryStore(() => settings.Write(changed.Select(each => each.Setting)));
+        foreach (var each in changed) each._isStored = error is null;
+        return error;
     }
 
-    /// <summary>Stores a receipt for a log of which only the heads are known. If it returns false, load the log and call <see cref="Add"/>.</summary>
+    /// <summary>Adds a receipt, and drops those that are no longer needed. Call <see cref="Store"/> afterwards.</summary>
+    /// <param name="receipt">The new receipt.</param>
+    /// <param name="log">The collection's log, or null if it has not arrived.</param>
+    public void Add(LoginMessage.Receipt receipt, DagLog? log)
+    {
+        if (!_receipts.Contains(receipt)) (_receipts, _isStored) = (Prune([.. _receipts, receipt], log ?? new()), false);
+    }
+
+    /// <summary>Adds a receipt for a log of which only the heads are known. If it returns false, load the log and call <see cref="Add"/>.</summary>
     public bool TryAdd(LoginMessage.Receipt receipt, Position heads)
     {
-        if (_receipts.Contains(receipt)) return _isStored;
+        if (_receipts.Contains(receipt)) return true;
         // A receipt for the heads proves the whole log, so the older ones are not needed.
         List<LoginMessage.Receipt> needed = [.. _receipts.Append(receipt).SkipWhile(each => !each.Heads.Equals(heads))];
         if (needed.Count is 0 or > AwaitedMax) return false;
         (_receipts, _isStored) = (needed, false);
-        return Store() is null;
+        return true;
     }
 
     /// <summary>Returns the part of a log that the receipts prove.</summary>
@@ -50,13 +58,7 @@ internal sealed class StoredReceipts(string name, IJournal journal)
         ? Removal
         : (Prefix + name, ToBytes(_receipts.Where(receipt => receipt.Heads.Any(log.Contains) || receipt == _receipts[^1])));
 
-    private Reject? Store()
-    {
-        if (_isStored) return null;
-        var error = OpenObjects.TryStore(() => journal.PutSetting(Prefix + name, ToBytes(_receipts)));
-        _isStored = error is null;
-        return error;
-    }
+    private (string Name, byte[]? Value) Setting => (Prefix + name, ToBytes(_receipts));
 
     private static byte[] ToBytes(IEnumerable<LoginMessage.Receipt> receipts) => [.. receipts.SelectMany(each => each.ToBytes().Append(Separator))];
 

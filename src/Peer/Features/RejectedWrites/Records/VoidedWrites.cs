@@ -19,9 +19,9 @@ namespace Hhs.Peer.Login;
 /// A write that came too late was never in effect, so it is never reported.
 /// An older checkpoint is kept until the user dismisses its voided writes.</para>
 /// </remarks>
-internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string?, bool> isOwnKey)
+internal sealed class VoidedWrites(ContentHash id, SettingsBuffer settings, Func<string?, bool> isOwnKey)
 {
-    private Position[] _checkpoints = journal.TryGetSetting(Prefix + id, out var stored) ? Parse(stored.Span) : [];
+    private Position[] _checkpoints = settings.Get(Prefix + id) is { } stored ? Parse(stored.Span) : [];
     private (int[] Advances, int[] Entries)? _cache;
 
     /// <summary>
@@ -74,7 +74,7 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
         if (checkpoints.SequenceEqual(_checkpoints)) return;
         (_checkpoints, _cache) = (checkpoints, null);
         byte[] bytes = Encoding.UTF8.GetBytes(string.Join('\n', checkpoints.Select(checkpoint => string.Join(' ', checkpoint))));
-        OpenObjects.TryStore(() => journal.PutSetting(Prefix + id, bytes));
+        OpenObjects.TryStore(() => settings.Put(Prefix + id, bytes));
     }
 
     private static Position[] Parse(ReadOnlySpan<byte> bytes) =>

@@ -8,12 +8,7 @@ namespace Hhs.Actors.Objects;
 internal static class CheckedObjects
 {
     /// <summary>Records whether an object has a check. Call it before a device may sync the object.</summary>
-    public static void Mark(IJournal journal, ContentHash id, bool isChecked)
-    {
-        if (IsMarked(journal, id) == isChecked) return;
-        if (isChecked) journal.PutSetting(CheckKeys.Mark(id), "1"u8.ToArray());
-        else journal.PutSetting(CheckKeys.Mark(id), null);
-    }
+    public static void Mark(SettingsBuffer settings, ContentHash id, bool isChecked) => settings.Put(CheckKeys.Mark(id), isChecked ? "1"u8.ToArray() : null);
 
     /// <summary>The <see cref="FindCheck"/> of a node without the app's rules. It throws for a marked object, which then takes no entries.</summary>
     public static IObjectCheck? RequireUnchecked(ReplicatedObject target, IJournal journal, SecretKey _) => IsMarked(journal, target.Id)

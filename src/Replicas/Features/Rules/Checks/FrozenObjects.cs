@@ -12,6 +12,13 @@ internal static class FrozenObjects
 
     public static bool Contains(IJournal journal, ContentHash id) => journal.TryGetSetting(Prefix + id, out _);
 
+    /// <summary>Returns the frozen ones of several objects.</summary>
+    public static List<ContentHash> Among(IJournal journal, List<ContentHash> ids)
+    {
+        var marks = journal.GetSettings(ids.ConvertAll(id => Prefix + id));
+        return marks.Count == 0 ? [] : ids.FindAll(id => marks.ContainsKey(Prefix + id));
+    }
+
     public static void Add(IJournal journal, ContentHash id)
     {
         if (!Contains(journal, id)) journal.PutSetting(Prefix + id, "1"u8.ToArray());

@@ -23,9 +23,6 @@ internal sealed class RightsCheck(ServerWorld world)
     private readonly Dictionary<(KeyId Device, string Name), (AppLogin Login, KeyGrant? Grant)> _answers = [];
     private readonly Dictionary<string, string> _namesByTopic = [];
 
-    /// <summary>True if a copy of a device has signed out. The connected original then registers again, even beyond the limit.</summary>
-    public bool MayExceedDeviceLimit { get; set; }
-
     public List<KeyGrant> GrantsOf(AppUser user) => _grants.FindAll(grant => grant.Socket.Login.User == user);
 
     /// <summary>Returns the key that a device may write with, according to the last answer to its present login. Returns null if there is none.</summary>
@@ -110,6 +107,6 @@ internal sealed class RightsCheck(ServerWorld world)
     private void RequireDeviceLimit(AppUser user)
     {
         int count = new LoginRecords(world.Server.Peer.Journal).DevicesOf(user.Id).Count;
-        if (count > world.Options.DevicesMax && !MayExceedDeviceLimit) Fail("devices", $"{user.Name} has {count} devices");
+        if (count > world.Options.DevicesMax) Fail("devices", $"{user.Name} has {count} devices");
     }
 }

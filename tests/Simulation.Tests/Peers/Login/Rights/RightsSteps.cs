@@ -31,7 +31,7 @@ internal sealed class RightsSteps(ServerWorld world, SimulatedDevice device, Ran
 
     private void SignOutCopy()
     {
-        (device.WasRetired, world.Rights.MayExceedDeviceLimit) = (true, true);
+        device.WasRetired = true;
         world.App.SignOutCopyOf(device);
     }
 
