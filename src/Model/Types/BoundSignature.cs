@@ -30,9 +30,12 @@ namespace Hhs.Model.Types.Authority;
     }
 
     /// <summary>Returns the bytes to sign.</summary>
-    public static byte[] MessageOf(Literal.Map payload, ObjectScope scope, string typeId, Position prevEntryHashes) => CanonicalJson.Write(Literal.Map.Of(
+    public static byte[] MessageOf(Literal.Map payload, ObjectScope scope, string typeId, Position prevEntryHashes) =>
+        MessageOf(payload, scope.Id, typeId, prevEntryHashes);
+
+    internal static byte[] MessageOf(Literal.Map payload, ContentHash objectId, string typeId, Position prevEntryHashes) => CanonicalJson.Write(Literal.Map.Of(
         // The fields are listed in key order, so that the map need not sort them.
-        ("object", scope.Id.ToString()),
+        ("object", objectId.ToString()),
         ("payload", payload.Without(SignedPayload.Signature)),
         ("prevEntryHashes", prevEntryHashes.ToLiteral()),
         ("protocol", "hhs-actors/v1"),

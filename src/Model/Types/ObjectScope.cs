@@ -150,6 +150,7 @@ public sealed class ObjectScope
     /// </summary>
     internal DagVersion RevisionBoundOf(ObjectAuthority? authority, DagVersion start, DagVersion end)
     {
+        if (ExternalPermissions is null && SoleAuthority(authority)?.FindBoundWithDeferredGrants(start, end) is { } tight) return tight;
         var bound = ExternalPermissions?.BoundOf(start, end) ?? ObjectDelta.BoundOf(Log, start, end);
         if (authority is not null) bound = authority.BoundOf(bound, start, end);
         for (var each = Container; each is not null; each = each.Scope.Container)
@@ -157,6 +158,17 @@ public sealed class ObjectScope
             if (each.Authority is { } outer) bound = outer.BoundOf(bound, start, end);
         }
         return bound;
+    }
+
+    // Returns the permissions of this object or of a container, if exactly one of them has any.
+    private ObjectAuthority? SoleAuthority(ObjectAuthority? own)
+    {
+        for (var each = Container; each is not null; each = each.Scope.Container)
+        {
+            if (each.Authority is not null && own is not null) return null;
+            own ??= each.Authority;
+        }
+        return own;
     }
 
     /// <summary>

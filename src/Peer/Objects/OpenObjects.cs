@@ -87,6 +87,7 @@ internal sealed class OpenObjects(
         Checks = environment.Checks,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
         WriterOf = id => WriterOf is null ? identity : WriterOf(id),
+        BeforeWrite = (local, commands) => BeforeWrite?.Invoke(local, commands) ?? commands,
         BeforeUndo = (local, undo) => BeforeUndo?.Invoke(local, undo),
         StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasStoppedWaiting = sender => sender is TaskCompletionSource<object> { Task.IsCompleted: true },
@@ -109,6 +110,9 @@ internal sealed class OpenObjects(
 
     /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
     public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
+
+    /// <inheritdoc cref="ObjectMachineSetup.BeforeWrite"/>
+    public Func<LocalObject, IReadOnlyList<IObjectCommand>, IReadOnlyList<IObjectCommand>>? BeforeWrite { get; set; }
 
     /// <inheritdoc cref="ObjectMachineSetup.BeforeUndo"/>
     public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; set; }

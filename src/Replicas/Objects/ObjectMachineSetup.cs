@@ -20,6 +20,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns the signing key for an object, or null to refuse writes to it. If this is not set, <see cref="Identity"/> signs all writes.</summary>
     public Func<ContentHash, SecretKey?>? WriterOf { get; init; }
 
+    /// <summary>Called before a permitted write to a full copy. It may append entries, and returns the commands to write. Optional.</summary>
+    public Func<LocalObject, IReadOnlyList<IObjectCommand>, IReadOnlyList<IObjectCommand>>? BeforeWrite { get; init; }
+
     /// <summary>Called before an undo, revert or restore is written. If it returns a reason, the request is refused. Optional.</summary>
     public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; init; }
 

@@ -78,6 +78,10 @@ internal static partial class Parsers
     [
         new LoginMessage.Welcome("user", Alice.KeyId), new LoginMessage.Open("boards/ü"), LoginMessage.Open.By("boards/a", Bob, Alice.KeyId),
         new LoginMessage.Opened("boards/a", Access.None, "", []), new LoginMessage.Opened("boards/a", Access.Write, "map", [Alice.KeyId.Hash, Bob.KeyId.Hash]),
+        new LoginMessage.Opened("boards/a", Access.Write, "map", [Alice.KeyId.Hash, Bob.KeyId.Hash])
+        {
+            Grant = new(Convert.ToBase64String(Alice.Sign([1])), Convert.ToBase64String(Alice.Sign([2])), Convert.ToBase64String(Alice.Sign([3]))),
+        },
         new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
         new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
         new LoginMessage.Held("boards/a", Bob.KeyId.Hash), new LoginMessage.Recheck("boards/a", Position.Of([Bob.KeyId.Hash])),

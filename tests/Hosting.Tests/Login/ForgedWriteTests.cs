@@ -114,6 +114,8 @@ public sealed class ForgedWriteTests
         await using (var device = await UserDevice.LogInAsync(server, user, journal))
         {
             await device.SeesAsync("before");
+            // An editor's grant enters the log with her first write.
+            if (server.Rights[(user, "boards/a")] == Access.Write) await device.SaveAsync("before");
             var id = device.IdOf("boards/a");
             var stored = server.Node.Journal;
             await Eventually.Holds(() => journal.ReadIndex(id).Count() == stored.ReadIndex(id).Count(), "the device has the whole board");

@@ -157,9 +157,12 @@ public sealed class HandoverTests
     // The server stores the offline device's entries, as if the connection had broken before its answer and before any file.
     private static async Task DeliverWithoutAnswerAsync(UserDevice device, TeamServer server)
     {
-        var id = device.IdOf(Map);
-        var entries = await (await device.Peer.FollowAsync(id)).LogAsync().Where(entry => !server.Node.Journal.Contains(id, entry.Hash)).ToListAsync();
-        await (await server.Node.OpenAsync(id)).SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(entries));
+        // The permissions come first, because a first write needs its grant.
+        foreach (var id in ReplicaStorage.References(device.IdOf(Map), device.Peer.Journal).Append(device.IdOf(Map)))
+        {
+            var entries = await (await device.Peer.FollowAsync(id)).LogAsync().Where(entry => !server.Node.Journal.Contains(id, entry.Hash)).ToListAsync();
+            if (entries.Count > 0) await (await server.Node.OpenAsync(id)).SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(entries));
+        }
     }
 
     private static Task<TeamServer> StartInAsync(DataFolder folder, bool wipes, int fetchMax) =>

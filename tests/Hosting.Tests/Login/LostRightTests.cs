@@ -15,7 +15,7 @@ public sealed class LostRightTests
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
         await using var vic = await UserDevice.LogInAsync(server, "vic");
-        await ann.OpenAsync();
+        await ann.SaveAsync("first");
         var permissions = new CapabilitiesHandle(await ann.Peer.FollowAsync(ann.Heard.OfType<LoginMessage.Opened>().First().Objects[1]));
         var (own, viewer) = (ann.Peer.Identity.KeyId, vic.Peer.Identity.PublicKey);
 

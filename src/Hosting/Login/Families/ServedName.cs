@@ -35,6 +35,17 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
 
     public bool IsChecked => Rule is not null;
 
+    /// <summary>True for a list whose order the server creates before a device opens it.</summary>
+    public bool NeedsOrder => Kind == "list" && IsChecked;
+
+    /// <summary>The data type of the collection's object, unless that is a space.</summary>
+    public string TypeId => Kind switch
+    {
+        "log" => LogType.Id,
+        "text" => TextType.Id,
+        _ => RecordType.Id,
+    };
+
     public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;
 
     public Literal.Map Create(string seed, PublicKey server) => Kind switch
@@ -48,7 +59,7 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     /// <summary>Completes the collection's object. Call it before a device gets access.</summary>
     public async Task PrepareAsync(IServerObjects objects, ContentHash id)
     {
-        var prepare = Kind == "list" && IsChecked ? CreateOrderAsync : Prepare;
+        var prepare = NeedsOrder ? CreateOrderAsync : Prepare;
         if (prepare is not null) await prepare(await objects.OpenAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
     }
 

@@ -40,7 +40,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     /// <summary>The key of the device. It is known to all queued work.</summary>
     public PublicKey PublicKey => _key!;
 
-    public LoginDevice Device => login with { Key = Key ?? default };
+    public LoginDevice Device => login with { Key = Key ?? default, Version = socket.Version };
 
     /// <summary>The keys of the user's devices that are connected to this instance.</summary>
     public KeyId[] ConnectedKeys => [.. server.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];

@@ -17,6 +17,9 @@ internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal 
 {
     /// <summary>The user's id as the app knows it. It is null in a device that was read from the store.</summary>
     public string? UserId { get; init; }
+
+    /// <summary>The device's protocol version. It is 0 in a device that was read from the store.</summary>
+    public int Version { get; init; }
 }
 
 /// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>
@@ -27,6 +30,9 @@ internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object
 
     /// <summary>The time when the device closed the collection, or null if it has a copy.</summary>
     public DateTimeOffset? ClosedAt { get; init; }
+
+    /// <summary>The device's public key in Base64, if the device may hold a deferred grant for it. A revocation needs the key to rebuild that grant.</summary>
+    public string? DeferredKey { get; init; }
 
     public IEnumerable<KeyId> Writers => new[] { FormerWriter, Writer }.OfType<KeyId>();
 }
@@ -135,10 +141,15 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetChecked(ContentHash objectId, bool isChecked) => CheckedObjects.Mark(_settings, objectId, isChecked);
 
+    /// <summary>Returns true if a list is known to have its order.</summary>
+    public bool HasOrder(ContentHash objectId) => Get($"ordered/{objectId}") is not null;
+
+    public void SetHasOrder(ContentHash objectId) => Put($"ordered/{objectId}", "1");
+
     /// <summary>Deletes the records about a dropped object.</summary>
     public void DeleteRecordsOf(ContentHash objectId)
     {
-        string[] kinds = ["author", "check", "collection", "copied", "missing", "readable"];
+        string[] kinds = ["author", "check", "collection", "copied", "missing", "ordered", "readable"];
         var records = kinds.SelectMany(kind => _settings.Settings($"{StoreKeys.Login}{kind}/{objectId}"));
         _settings.Write(records.Select(record => (record.Key, (byte[]?)null)));
     }
@@ -161,6 +172,7 @@ internal sealed class LoginRecords(IJournal journal)
     public void DeleteNameAndAuthor(DeviceRight right)
     {
         DeleteName(right.Object);
+        Put($"ordered/{right.Object}", null);
         if (right.Writer is { } writer) Put($"author/{right.Object}/{writer}", null);
     }
 
@@ -262,7 +274,8 @@ internal sealed class LoginRecords(IJournal journal)
 
     private static string KeyOfRight(ContentHash user, string name, KeyId device) => $"right/{user}/{name}\t{device}";
 
-    private static string WriteRight(DeviceRight right) => $"{right.Object} {right.Writer}" + $" {right.FormerWriter} {right.ClosedAt?.UtcTicks}".TrimEnd();
+    private static string WriteRight(DeviceRight right) =>
+        $"{right.Object} {right.Writer}" + $" {right.FormerWriter} {right.ClosedAt?.UtcTicks} {right.DeferredKey}".TrimEnd();
 
     // Moves and deletions change rights without the users' locks, so a right that has just changed must not be overwritten.
     private void ReplaceIfUnchanged(string key, string expected, string text)
@@ -279,6 +292,7 @@ internal sealed class LoginRecords(IJournal journal)
         {
             FormerWriter = ids is [_, _, { Length: > 0 } former, ..] ? KeyId.Parse(former) : null,
             ClosedAt = ParseTime(ids.ElementAtOrDefault(3)),
+            DeferredKey = ids.ElementAtOrDefault(4),
         };
     }
 

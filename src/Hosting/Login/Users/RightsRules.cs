@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
@@ -21,6 +22,10 @@ internal static class RightsRules
 {
     /// <summary>Returns true if a login began before the user's revocation. A login without a time could be older, so it counts too.</summary>
     public static bool IsLoginRevoked(DateTimeOffset? issued, DateTimeOffset? revokedAt) => revokedAt is not null && (issued is null || issued < revokedAt);
+
+    /// <summary>Returns true if a key's grant can stay with its device until the first write.</summary>
+    /// <remarks>A later key gets its grant through the log, because that shows its device that the earlier key's revocation has arrived too.</remarks>
+    public static bool TakesDeferredGrant(LoginDevice device, KeyId writer) => device.Version >= LoginMessage.Opened.GrantMinVersion && writer == device.Key;
 
     /// <summary>Returns true if the server has not acted on a device's lower access yet.</summary>
     /// <param name="access">The device's access: read-only or none.</param>

@@ -4,6 +4,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
@@ -126,7 +127,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var old = _records.FindRight(user, name, device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
-        var permissions = await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false);
+        var permissions = WritePermissions.Find(host, name, collection);
         if (permissions is not null && await FindRetiredAsync(permissions, request, access).ConfigureAwait(false) is { } retired) return retired;
         if (access == Access.None) return new LoginMessage.Opened(name, Access.None, "", []);
 
@@ -134,20 +135,26 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
         if (permissions is null && type.IsChecked) throw HhsException.Invalid($"'{name}' was made without permissions, so its writes cannot be checked");
         RequireOwnKey(writer.KeyId);
-        await type.PrepareAsync(host, id).ConfigureAwait(false);
+        await PrepareAsync(type, id).ConfigureAwait(false);
         var former = access == Access.Write ? await KeepFormerWriterAsync(old, writer.KeyId).ConfigureAwait(false) : null;
-        var right = new DeviceRight(device.Key, name, id, access == Access.Write ? writer.KeyId : null) { FormerWriter = former };
+        bool isDeferred = access == Access.Write && permissions is { IsSpace: false } && RightsRules.TakesDeferredGrant(device, writer.KeyId);
+        var right = new DeviceRight(device.Key, name, id, access == Access.Write ? writer.KeyId : null)
+        {
+            FormerWriter = former,
+            DeferredKey = isDeferred ? writer.ToBase64() : old?.DeferredKey,
+        };
         Record(right, device.UserId!, type.IsChecked);
+        DeferredGrant? grant = null;
         if (access == Access.Write && permissions is not null)
         {
             _records.SetOwner(writer.KeyId, user);
             // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
             bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
-            if (!hasGrant) CommitBeforeGrant(id);
-            if (!hasGrant) await permissions.GrantAsync(writer).ConfigureAwait(false);
+            if (!hasGrant && isDeferred) grant = permissions.SignGrant(writer);
+            else if (!hasGrant) await GrantInLogAsync(permissions, id, writer).ConfigureAwait(false);
         }
         // A space holds its own permissions.
-        return new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]);
+        return new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]) { Grant = grant };
     }
 
     /// <summary>
@@ -200,10 +207,18 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         _recorded.Add(right);
     }
 
-    private void CommitBeforeGrant(ContentHash id)
+    private Task GrantInLogAsync(WritePermissions permissions, ContentHash id, PublicKey writer)
     {
         _records.Commit();
-        if (FrozenObjects.Contains(host.Journal, id)) throw new HhsException(FrozenObjects.Refusal);
+        return FrozenObjects.Contains(host.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : permissions.GrantAsync(writer);
+    }
+
+    // A list's order is created once, so a record saves loading the list at each opening. The members of a space can change with the app.
+    private async Task PrepareAsync(ServedName type, ContentHash id)
+    {
+        if (type.NeedsOrder && _records.HasOrder(id)) return;
+        await type.PrepareAsync(host, id).ConfigureAwait(false);
+        if (type.NeedsOrder) _records.SetHasOrder(id);
     }
 
     private Task RemoveAsync(IEnumerable<DeviceRight> rights, bool mayReplay) => ForEachAsync(rights, async right =>
@@ -273,11 +288,13 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         _records.StopBuffering();
         if (host.RegistrationOf(right.Name) is null) return;
         var collection = await host.FindAsync(right.Name).ConfigureAwait(false);
-        if (await WritePermissions.OpenAsync(host, collection).ConfigureAwait(false) is not { } permissions) return;
+        if (WritePermissions.Find(host, right.Name, collection) is not { } permissions) return;
         HasRevoked = true;
+        var deferred = writer == right.Device && PublicKey.TryDecodeBase64(right.DeferredKey, out var key, out _) ? key : null;
+        if (deferred is not null) await permissions.AppendDeferredGrantAsync(deferred).ConfigureAwait(false);
         // The permit comes first, because a device on another instance can learn of the revocation at once.
         if (mayReplay && await permissions.HasAsync(writer).ConfigureAwait(false)) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
-        await permissions.RevokeAsync(writer).ConfigureAwait(false);
+        await permissions.RevokeAsync(writer, mayBeDeferred: deferred is not null).ConfigureAwait(false);
         // A move during the revocation can have applied the earlier permissions to the new object.
         if ((await host.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
             await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);

@@ -2,20 +2,25 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Hosting;
 
 /// <summary>The replicated write permissions of one collection, which every replica enforces. Each change can be repeated.</summary>
-internal sealed class WritePermissions(ILoginHost host, ContentHash collection, CapabilitiesHandle permissions)
+internal sealed class WritePermissions(ILoginHost host, string name, ContentHash collection, ContentHash permissions)
 {
-    /// <summary>Opens the permissions. Returns null if the collection does not exist, or was made without permissions.</summary>
+    /// <summary>True if the collection is a space, which holds its own permissions.</summary>
+    public bool IsSpace => permissions == collection;
+
+    /// <summary>Finds the permissions, without loading them. Returns null if the collection does not exist, or was made without permissions.</summary>
     /// <exception cref="HhsException">A deletion or a forgetting has dropped the object. Call it inside <see cref="RetryIfReplacedAsync"/>.</exception>
-    public static async Task<WritePermissions?> OpenAsync(ILoginHost host, ServedCollection collection)
+    public static WritePermissions? Find(ILoginHost host, string name, ServedCollection collection)
     {
         if (collection is not { Id: { } id, Permissions: { } permissions }) return null;
-        if (host.Journal.Contains(id, id)) return new(host, id, new(await host.OpenAsync(permissions).ConfigureAwait(false)));
+        if (host.Journal.Contains(id, id)) return new(host, name, id, permissions);
         return FrozenObjects.Contains(host.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
     }
 
@@ -36,33 +41,70 @@ internal sealed class WritePermissions(ILoginHost host, ContentHash collection, 
         }
     }
 
-    public Task<bool> HasAsync(KeyId writer) => permissions.HasAsync(writer, WriterMessages.Permission);
+    public Task<bool> HasAsync(KeyId writer) => AskAsync(permissions, new CapabilityMessages.HasCapability(writer, WriterMessages.Permission));
 
     public async Task<bool> IsRetiredAsync(KeyId writer) =>
-        await permissions.Object.AskAsync<bool>(new WriterMessages.IsEnrolled(writer)).ConfigureAwait(false) && !await HasAsync(writer).ConfigureAwait(false);
+        MayHaveRevoke(writer) && await AskAsync(permissions, new WriterMessages.IsRetired(writer)).ConfigureAwait(false);
 
+    /// <summary>Signs a grant that the device keeps until its first write. It reads and writes nothing.</summary>
+    public DeferredGrant SignGrant(PublicKey writer) => DeferredGrant.Sign(TermsFor(writer), host.Identity);
+
+    /// <summary>Writes a grant into the logs.</summary>
     public async Task GrantAsync(PublicKey writer)
     {
         if (!await HasAsync(writer.KeyId).ConfigureAwait(false))
         {
             IObjectCommand[] grant = [new CapabilityMessages.AddIdentity(writer), new CapabilityMessages.Grant(writer.KeyId, WriterMessages.Permission)];
-            await permissions.Object.ApplyAllAsync(grant).ConfigureAwait(false);
+            var handle = await host.OpenAsync(permissions).ConfigureAwait(false);
+            await handle.ApplyAllAsync(grant).ConfigureAwait(false);
         }
-        await AdvanceAsync(writer.KeyId, mayWrite: true).ConfigureAwait(false);
+        await AdvanceUntilAsync(new WriterMessages.MayWrite(writer.KeyId), expected: true).ConfigureAwait(false);
     }
 
-    public async Task RevokeAsync(KeyId writer)
+    /// <summary>Appends a key's deferred grant to the permissions, before the key is revoked.</summary>
+    /// <remarks>A revoke that is concurrent with the grant would also void the writes that the server saves until the revoke is applied.</remarks>
+    public async Task AppendDeferredGrantAsync(PublicKey writer)
     {
-        if (await HasAsync(writer).ConfigureAwait(false)) await permissions.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
-        await AdvanceAsync(writer, mayWrite: false).ConfigureAwait(false);
+        if (await IsRetiredAsync(writer.KeyId).ConfigureAwait(false)) return;
+        var entries = SignGrant(writer).ToEntries(TermsFor(writer), host.Identity.KeyId);
+        var handle = await host.OpenAsync(permissions).ConfigureAwait(false);
+        await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take([entries.Identity, entries.Grant])).ConfigureAwait(false);
     }
 
-    // Waits until the collection reflects that `writer` has gained or lost the write permission.
+    /// <param name="writer">The key.</param>
+    /// <param name="mayBeDeferred">True if the device may still upload a grant. The collection then needs the revoke even if the key cannot write now.</param>
+    public async Task RevokeAsync(KeyId writer, bool mayBeDeferred)
+    {
+        if (await HasAsync(writer).ConfigureAwait(false))
+        {
+            var handle = new CapabilitiesHandle(await host.OpenAsync(permissions).ConfigureAwait(false));
+            await handle.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
+        }
+        if (mayBeDeferred) await AdvanceUntilAsync(new WriterMessages.IsRetired(writer), expected: true).ConfigureAwait(false);
+        else await AdvanceUntilAsync(new WriterMessages.MayWrite(writer), expected: false).ConfigureAwait(false);
+    }
+
+    private GrantTerms TermsFor(PublicKey writer) => new(collection, host.RegistrationOf(name)!.TypeId, permissions, writer, WriterMessages.Permission);
+
+    // Reading a small log from the store costs less than loading its object. A large one belongs to a shared collection, which stays loaded.
+    private bool MayHaveRevoke(KeyId writer)
+    {
+        if (IsSpace || !host.Journal.TryGetSummary(permissions, out var summary) || summary.EntryCount > ReadEntriesMax) return true;
+        if (summary.EntryCount == 1) return false;
+        var keys = new TagCode.KeyPool();
+        var tags = host.Journal.ReadIndex(permissions).Select(entry => ReplicaStorage.DecodeTags(permissions, entry.Header, entry.Tags, keys));
+        return tags.Any(ofEntry => WriterMessages.IsRevokeOf(writer, ofEntry));
+    }
+
+    private async Task<bool> AskAsync(ContentHash id, IObjectQuery query) =>
+        await (await host.OpenAsync(id).ConfigureAwait(false)).AskAsync<bool>(query).ConfigureAwait(false);
+
+    // Waits until the collection reflects that a key has gained or lost the write permission.
     // Permissions are stored in a separate object. In a cluster, the node that runs the collection may receive the change a moment later.
-    private async Task AdvanceAsync(KeyId writer, bool mayWrite)
+    private async Task AdvanceUntilAsync(IObjectQuery query, bool expected)
     {
         var handle = await host.OpenAsync(collection).ConfigureAwait(false);
-        for (int tries = 0; await handle.AskAsync<bool>(new WriterMessages.MayWrite(writer)).ConfigureAwait(false) != mayWrite; tries++)
+        for (int tries = 0; await handle.AskAsync<bool>(query).ConfigureAwait(false) != expected; tries++)
         {
             if (tries == TriesMax) throw new HhsException(new(RejectCode.TimedOut, $"the new permissions have not reached object {collection}"));
             await host.DelayAsync(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);
@@ -70,5 +112,5 @@ internal sealed class WritePermissions(ILoginHost host, ContentHash collection, 
         }
     }
 
-    private const int TriesMax = 8;
+    private const int TriesMax = 8, ReadEntriesMax = 32;
 }

@@ -1,4 +1,5 @@
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
@@ -20,6 +21,7 @@ public sealed class ObjectAuthority
     private readonly ReplicatedObject _owner;
     private readonly ContentHash? _reference;
     private readonly bool _isBound;
+    private AdvanceIndex? _index;
 
     /// <summary>Creates the permission checks of an object.</summary>
     /// <param name="owner">The protected object.</param>
@@ -78,6 +80,7 @@ public sealed class ObjectAuthority
             // whose data was checked before the snapshot was made.
             if (Log.IsOfBase(entry) || AuthorTag(entry) is not { } by) return true;
             if (!Rules.Requirements.TryGetValue(by.Action, out string? capability)) return true;
+            if (FindIndex() is { } index) return index.HoldsAt(entry, by.Author, capability, from);
             caps ??= Capabilities();
             refFrom ??= Resolve(caps, from, from);
             if (_owner.Scope.Rules.JudgesRefAdvances) advances ??= new(this, caps, from, refFrom);
@@ -105,6 +108,26 @@ public sealed class ObjectAuthority
 
     internal ObjectScope Scope => _owner.Scope;
 
+    /// <summary>Returns the ref-advances between two versions that may change whether an entry counts, in the order of the log.</summary>
+    internal IReadOnlyList<int> RevisingAdvances(DagVersion after, DagVersion upTo) => FindIndex() is { } index
+        ? [.. index.Revoking.Where(advance => Log.Includes(upTo, advance) && !Log.Includes(after, advance))]
+        : Log.EntriesBetween(after, upTo, TagFilter.OfKeys(_owner.Scope.Tag(RefVersionKey, "").Key));
+
+    /// <summary>Returns true if the permissions that apply at a version include a revoke of an identity's capability.</summary>
+    internal bool HasAppliedRevoke(string keyId, string capability, DagVersion at)
+    {
+        if (Capabilities() is not ReplicatedCapabilities caps) return false;
+        var revokes = caps.Index.RevokesOf(ReplicatedCapabilities.PairOf(keyId, capability));
+        return revokes.Any(revoke => caps.Scope.Log.Includes(Resolve(caps, at, at), revoke));
+    }
+
+    /// <summary>
+    /// Returns the version from which two versions must be compared, if the object has deferred grants. Returns null if the general rule applies.
+    /// That rule would compare the whole history after each such grant.
+    /// </summary>
+    internal DagVersion? FindBoundWithDeferredGrants(DagVersion start, DagVersion end) =>
+        FindIndex() is { HasLateAdvance: true } index ? index.BoundOf(start, end) : null;
+
     /// <summary>Builds an operation without effect, which applies the permissions version that is already in use.</summary>
     internal Literal.Map NoOpAdvance(DagVersion at)
     {
@@ -123,6 +146,7 @@ public sealed class ObjectAuthority
     internal Verdict? CheckReadable(DagVersion at)
     {
         if (Find(out var caps) is { } missing) return missing;
+        if (FindIndex() is not null) return null;
         return Resolve(caps, at, at, out _) is { } missingEntry ? new Verdict.Waiting(missingEntry) : null;
     }
 
@@ -137,8 +161,7 @@ public sealed class ObjectAuthority
     internal Condition? HoldsCondition(Literal argument) => TryReadHolds(argument, out string keyId, out string capability)
         ? new((at, from) =>
         {
-            var caps = Capabilities();
-            bool holds = caps.HasCapability(keyId, capability, Resolve(caps, at, from), Resolve(caps, from, from));
+            bool holds = Holds(keyId, capability, at, from);
             return (holds, holds);
         }, _ => false)
         : null;
@@ -164,10 +187,8 @@ public sealed class ObjectAuthority
     internal Reject? WhyNotAllowed(Literal.Map payload, DagVersion at)
     {
         if (!Rules.Requirements.TryGetValue(payload.Text("action")!, out string? capability)) return null;
-        var caps = Capabilities();
-        var version = Resolve(caps, at, at);
         string author = payload.Text(SignedPayload.Author)!;
-        return caps.HasCapability(author, capability, version, version) ? null : Invalid($"author '{author}' does not have capability '{capability}'");
+        return Holds(author, capability, at, at) ? null : Invalid($"author '{author}' does not have capability '{capability}'");
     }
 
     /// <summary>
@@ -272,6 +293,23 @@ public sealed class ObjectAuthority
             bound = below;
         }
         return DagVersion.Empty;
+    }
+
+    private bool Holds(string keyId, string capability, DagVersion at, DagVersion from)
+    {
+        if (at == from && FindIndex() is { } index) return index.Holds(keyId, capability, at);
+        var caps = Capabilities();
+        var version = Resolve(caps, at, from);
+        return caps.HasCapability(keyId, capability, version, at == from ? version : Resolve(caps, from, from));
+    }
+
+    // Returns the index if it can answer for the whole log now. Only creators may advance then, so no writer can make it large.
+    private AdvanceIndex? FindIndex()
+    {
+        if (!_isBound || Rules.RefAdvance.Count > 0 || Scope is not { Parent: null, IsLive: null, PartialData: null } || Log.TrustsAllEntries) return null;
+        if (Find(out var found) is not null || found is not ReplicatedCapabilities caps) return null;
+        if (_index?.Capabilities != caps) _index = new(this, caps);
+        return _index.TryCatchUp() ? _index : null;
     }
 
     // Validates an entry that switches to a newer permissions version.

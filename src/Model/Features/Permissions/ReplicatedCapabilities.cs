@@ -24,6 +24,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal CapabilityIndex Index { get; } = new(scope);
 
+    internal SimpleCapabilities Simple => field ??= new(this);
+
     // A concurrent revoke applies to a version only if it is concurrent with every head of that version.
     // A writer could escape a revoke by adding an old ancestor as an extra head, because that ancestor precedes the revoke.
     // This library's own type therefore drops such redundant heads. The TypeScript-compatible type does not.

@@ -105,15 +105,17 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => RevisionBoundOf(start, end);
 
-    // Returns the log filters that find permission changes. They cover this object and each object that contains it.
+    // Returns true if the permissions of this object, or of an object that contains it, may have changed between two versions.
     // A permission change can alter which operations are ignored.
-    internal IEnumerable<TagFilter> AuthorityFilters()
+    internal bool HavePermissionsChanged(DagVersion before, DagVersion after)
     {
-        if (Scope.ExternalPermissions is not null) yield return TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey);
+        if (Scope.ExternalPermissions is not null && Scope.Log.EntriesBetween(before, after, TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey)).Count > 0)
+            return true;
         for (GuardedObject? each = this; each is not null; each = each.Scope.Container)
         {
-            if (each.Authority is not null) yield return TagFilter.OfKeys(each.Scope.Tag(ObjectAuthority.RefVersionKey, "").Key);
+            if (each.Authority?.RevisingAdvances(before, after).Count > 0) return true;
         }
+        return false;
     }
 
     internal Tag MoveTag(ElementId element) => Scope.Tag(MovesKey, element.ToString());

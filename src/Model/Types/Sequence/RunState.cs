@@ -60,8 +60,7 @@ internal sealed class RunState
     }
 
     /// <summary>Returns true if permissions may have changed between two versions, so that different operations may be ignored.</summary>
-    public bool HavePermissionsChanged(DagVersion before, DagVersion after) =>
-        _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
+    public bool HavePermissionsChanged(DagVersion before, DagVersion after) => _runs.HavePermissionsChanged(before, after);
 
     /// <summary>
     /// Returns a bit for each place (a numbered slot that an insert or move created). The bit is set if that slot shows an element at the version.

@@ -86,7 +86,7 @@ internal sealed class GenerationMover(
     private bool IsFetched(ServerCollection collection, FullCopyDriver next)
     {
         if (ServerCollection.ReadableObjectOf(next) is not { } target || next.Sync?.AnnouncedBy(link.Server) is not { } heads) return false;
-        return heads.All(target.Scope.Log.Contains) && (collection.Access != Access.Write || ServerCollection.MayWrite(target, collection.Keys.Current));
+        return heads.All(target.Scope.Log.Contains) && (collection.Access != Access.Write || collection.CanWrite(target, collection.Keys.Current));
     }
 
     private Reject? Finish(ServerCollection collection, LoginMessage.Moved move, FullCopyDriver next)
@@ -100,7 +100,8 @@ internal sealed class GenerationMover(
         {
             if (ServerCollection.ReadableObjectOf(old) is not { } source) return new(RejectCode.Declined, "the permissions have not arrived");
             undos = new(objects.Journal, source);
-            rejected.AddRange(Replay(collection, source, move, undos, new(copy, collection.Keys.Current)));
+            rejected.AddRange(Replay(collection, source, move, undos, copy));
+            if (objects.Commit() is { } grantNotStored) return grantNotStored;
         }
 
         var state = new StoredCollection(next.Id, collection.Kind, collection.Access, collection.Keys.Ids.Count, 0, log.Frontier)
@@ -133,15 +134,16 @@ internal sealed class GenerationMover(
 
     // Writes the entries that the server's copy lacks, and returns those that are rejected.
     private static IEnumerable<RejectedWrite> Replay(
-        ServerCollection collection, ReplicatedObject source, LoginMessage.Moved move, UndoRecords undos, ReplayWriter writer)
+        ServerCollection collection, ReplicatedObject source, LoginMessage.Moved move, UndoRecords undos, LocalObject target)
     {
-        var old = new OldCopy(collection, source, undos);
+        var (old, writer) = (new OldCopy(collection, source, undos), new ReplayWriter(target, collection.Keys.Current));
         // An unknown head was written by a copy of this store. It may follow unconfirmed writes, so a replay could count them twice.
         // But no copy has saved a write that is newer than all saved writes of this device.
         var missing = old.MissingFrom(source.Scope.Log.TryVersion(move.Heads, out var copied) ? copied : old.Confirmed);
         int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
         var uncertain = missing[..uncertainCount];
         var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
+        if (byRight[true].Any() && collection.Keys.Ids.Count == 1) collection.Grants.Append(target);
         var replayedIds = Enumerable.Range(0, writer.Target.Scope.Log.Count)
             .Where(entry => collection.RoleOf(writer.Target, entry) != KeyRole.Foreign)
             .Select(entry => collection.Rules.WriteIdOf(writer.Target, entry));

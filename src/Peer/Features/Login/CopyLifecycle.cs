@@ -67,6 +67,7 @@ internal sealed class CopyLifecycle(
             long generation = collection.Answer.GenerationOf(id) ?? collection.Generation;
             var stored = collection.StoredAs(id) with { Kind = opened.Kind, Access = opened.Access, Generation = generation };
             settings.AddRange(opened.Objects.Select(objectId => objects.AllowLists.SettingFor(objectId, [link.Server])));
+            if (opened.Grant is { } grant) settings.Add(DeferredGrants.SettingFor(id, grant));
             // A crash can leave the first settings only. So the one that makes the collection exist comes last.
             settings.AddRange(Enumerable.Reverse(stored.ToSettings(opened.Name)));
         }
@@ -95,6 +96,7 @@ internal sealed class CopyLifecycle(
         if (mustMove) error ??= mover.Begin(collection, move!);
         else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
         if (error is not null) return error;
+        if (opened.Grant is { } grant) collection.Grants.Add(id, grant);
         collection.OnSyncing(opened.Objects);
         foreach (var objectId in opened.Objects.Where(objectId => objects.Unloaded.Find(objectId) is null)) objects.Request(objectId);
         // A request without a copy names no former keys. The server needs them for the heads of a later move.

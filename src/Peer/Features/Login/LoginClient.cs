@@ -257,6 +257,7 @@ internal sealed class LoginClient
         _objects.OnSyncActivity += Order.OnSyncActivity;
         _objects.Loading.TryRelease = Clean.TryRelease;
         _objects.WriterOf = WriterOf;
+        _objects.BeforeWrite = (local, commands) => Collections.GetValueOrDefault(local.Replica.Id)?.SigningGrants?.PrepareWrite(local, commands) ?? commands;
         _objects.BeforeUndo = RecordUndo;
         _objects.TryHoldRequest = (id, submit) => Collections.TryGetValue(id, out var collection) && Replayers.Of(collection).TryHold(submit);
     }

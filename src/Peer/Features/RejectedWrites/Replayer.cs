@@ -62,7 +62,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     public bool TryHold(Action submit)
     {
         if (!IsAwaitingGrant || _heldRequests.Count >= HeldRequestsMax || FindReadable() is not { Object: { } target }) return false;
-        if (ServerCollection.MayWrite(target, collection.Keys.Signing)) return false;
+        if (collection.CanWrite(target, collection.Keys.Signing)) return false;
         _heldRequests.Add(submit);
         return true;
     }
@@ -85,7 +85,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
 
     // A user who may write must not lose writes only because the log does not show the grant of her key yet.
     private bool IsKeySettled(FullCopyDriver driver) =>
-        collection.Access != Access.Write || ServerCollection.MayWrite(driver.Object!, collection.Keys.Current);
+        collection.Access != Access.Write || collection.CanWrite(driver.Object!, collection.Keys.Current);
 
     // This store may be a restored backup whose writes were replayed and saved before. The replay recognizes them only if they have arrived.
     private bool HasEarlierReplays(FullCopyDriver driver)

@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Protocols.Login;
 
@@ -81,6 +82,12 @@ internal abstract record LoginMessage
     {
         /// <summary>True if the device has no access, and its copy has a grant that this server has not revoked. Only a restore causes that.</summary>
         public bool IsGrantUnknown { get; init; }
+
+        /// <summary>The grant that the device appends before its first write, or null. It needs write access, and the ids of two objects.</summary>
+        public DeferredGrant? Grant { get; init; }
+
+        /// <summary>The first protocol version whose devices take a <see cref="Grant"/>.</summary>
+        public const int GrantMinVersion = 4;
     }
 
     /// <summary>

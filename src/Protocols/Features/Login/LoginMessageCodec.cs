@@ -5,6 +5,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
 using static Hhs.Protocols.Login.LoginMessage;
 
 namespace Hhs.Protocols.Login;
@@ -86,6 +87,9 @@ internal static class LoginMessageCodec
             ["opened", var name, "0", .. var rest] => new Opened(name, Access.None, "", []) { IsGrantUnknown = rest is ["", "1", ..] },
             ["opened", var name, ("1" or "2") and var access, var kind, .. { Length: > 0 } ids] when ReadHashes(ids) is { } objects =>
                 new Opened(name, access == "1" ? Access.Read : Access.Write, kind, objects),
+            ["granted", var name, var kind, var id, var permissions, var identity, var grant, var advance, ..]
+                when ReadHashes([id, permissions]) is { } objects && AreSignatures(identity, grant, advance) =>
+                new Opened(name, Access.Write, kind, objects) { Grant = new(identity, grant, advance) },
             ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
                 new Retired(name, writer) { MayReplay = rest is ["1", ..] },
             ["held", var name, var hash, ..] when ContentHash.TryParse(hash, out var entry) => new Held(name, entry),
@@ -143,6 +147,9 @@ internal static class LoginMessageCodec
     private static ContentHash[]? ReadHashes(string[] texts) =>
         texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
 
+    private static bool AreSignatures(params string[] texts) =>
+        Array.TrueForAll(texts, text => BoundSignature.IsCanonicalBase64(text, new byte[BoundSignature.SignatureBytes]));
+
     private static string Shorten(string reason)
     {
         if (reason.Length <= ReasonUnitsMax) return reason;
@@ -161,6 +168,8 @@ internal static class LoginMessageCodec
         Open(var name, var writer, var proof) { Copy: { } copy } => ["open", name, writer?.ToBase64() ?? "", proof, .. PartsOf(copy)],
         Open(var name, var writer, var proof) => writer is null ? ["open", name] : ["open", name, writer.ToBase64(), proof],
         Opened { IsGrantUnknown: true } opened => ["opened", opened.Name, "0", "", "1"],
+        Opened(var name, _, var kind, [var id, var permissions]) { Grant: var (identity, grant, advance) } =>
+            ["granted", name, kind, $"{id}", $"{permissions}", identity, grant, advance],
         Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
         Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
         Retired(var name, var writer) => ["retired", name, $"{writer}"],

@@ -11,6 +11,7 @@ namespace Hhs.Protocols.Tests.Login;
 public sealed class LoginMessageTests
 {
     private static readonly SecretKey Device = SecretKey.FromSeed(new byte[32]), Writer = SecretKey.FromSeed([.. Enumerable.Repeat((byte)1, 32)]);
+    private static readonly string Signature = Convert.ToBase64String(Device.Sign([]));
 
     [Fact]
     public void Each_login_message_has_the_documented_format_and_round_trips()
@@ -24,6 +25,8 @@ public sealed class LoginMessageTests
             (new LoginMessage.Opened("boards/a", Access.None, "", []), """["opened","boards/a","0",""]"""),
             (new LoginMessage.Opened("boards/a", Access.None, "", []) { IsGrantUnknown = true }, """["opened","boards/a","0","","1"]"""),
             (new LoginMessage.Retired("boards/a", Writer.KeyId), $"""["retired","boards/a","{Writer.KeyId}"]"""),
+            (new LoginMessage.Opened("boards/a", Access.Write, "map", [id, id]) { Grant = new(Signature, Signature, Signature) },
+                $"""["granted","boards/a","map","{id}","{id}","{Signature}","{Signature}","{Signature}"]"""),
             (new LoginMessage.Trouble("", "busy"), """["trouble","","busy"]"""),
             (new LoginMessage.Welcome("u", Device.KeyId) { Version = 2 }, $"""["welcome","u","{Device.KeyId}","2"]"""),
             (new LoginMessage.Hello(2), """["hello","2"]"""),

@@ -4,6 +4,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
+using Hhs.Peer.Objects;
 using Hhs.Protocols.Tests.Sync;
 using Hhs.Protocols.Wire;
 
@@ -17,6 +18,7 @@ internal sealed class ForgingDevice(ServerWorld world) : SimulatedDevice(world, 
     public void Forge(Random random) => Post(() =>
     {
         if (!IsOpen || Copy?.Replica.Object is not { } target || Peer.Sessions is not [{ IsOpen: true } session]) return;
+        if (Collection!.SigningGrants?.Append(Copy) is not null) Peer.Replicas.MarkForCommit((FullCopyDriver)Peer.Replicas.GetOrOpen(target.Id));
         bool isRepeated = _sent.Count > 0 && random.Next(6) == 0;
         var entry = isRepeated ? _sent[random.Next(_sent.Count)] : NewEntry(target, random);
         _sent.Add(entry);

@@ -35,6 +35,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     private RefusedWrites? _refused;
     private WriteTally? _tally;
     private StoredReceipts? _receipts;
+    private DeferredGrants? _grants;
     // Whether the server denies writing without having retired this device's key, because its backup is older than the key's grant.
     private bool _hasForgottenGrant;
 
@@ -106,6 +107,11 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
 
     public WriterKeys Keys { get; } = new(name, objects.Identity);
 
+    public DeferredGrants Grants => _grants ??= new(objects);
+
+    /// <summary>The <see cref="Grants"/> if they are for the key that signs new writes, and otherwise null.</summary>
+    public DeferredGrants? SigningGrants => Keys.Signing.KeyId == objects.Identity.KeyId ? Grants : null;
+
     public IReplayRules Rules => Kind == "space" ? SpaceRules : CollectionRules;
 
     public StoredReceipts Receipts => _receipts ??= new(name, Journal);
@@ -140,6 +146,9 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Returns whether the local log lets a key write. The server can report an access before the log shows it.</summary>
     public static bool MayWrite(ReplicatedObject target, SecretKey key) =>
         (bool)new WriterMessages.MayWrite(key.KeyId).Answer(target, target.Scope.Log.FrontierVersion);
+
+    /// <summary>Returns whether a key can write now, by the log or by a deferred grant.</summary>
+    public bool CanWrite(ReplicatedObject target, SecretKey key) => MayWrite(target, key) || (key.KeyId == objects.Identity.KeyId && Grants.CanUse(target));
 
     public KeyRole RoleOf(ReplicatedObject target, int entry) => Keys.RoleOf(Rules.AuthorOf(target, entry));
 
@@ -275,16 +284,17 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         (Phase, Id, IncomingId, Kind, Generation) = (phase, stored.Id, stored.IncomingId, stored.Kind, stored.Generation);
         (Access, _hasForgottenGrant, DismissedUpTo, Saved) = (stored.Access, stored.HasForgottenGrant, stored.DismissedUpTo, stored.Saved);
         Keys.Load(stored.KeyCount, stored.ReplacedKeys);
-        _receipts = null;
+        (_receipts, _grants) = (null, null);
         Published.Outdate();
     }
 
     private bool HasPermissions() => objects.Find(Id!.Value) is not { Object: GuardedObject { Authority: null } };
 
-    // Returns whether the log has a grant for the current key, even one that was revoked later.
+    // Returns whether the device has a grant for the current key, even one that was revoked later.
     private bool HasGrant()
     {
         if (!MayHaveWritten || IsMoving) return false;
+        if (Keys.Ids.Count == 1 && Grants.Has(Id!.Value)) return true;
         if (CleanMark is [var hasGrant]) return bool.Parse(hasGrant);
         if (objects.Find(Id!.Value) is not { } driver || ReadableObjectOf(driver) is not { } target) return false;
         if (target is ReplicatedSpace) return (bool)new WriterMessages.IsEnrolled(Keys.Current.KeyId).Answer(target, target.Scope.Log.FrontierVersion);

@@ -35,7 +35,7 @@ internal sealed class WriteTally(ServerCollection collection)
         var unsaved = log.EntriesBetween(saved, log.FrontierVersion)
             .Where(entry => (!hasAuthors || RoleOf(entry) != KeyRole.Foreign) && !IsRejected(entry));
         // While the key changes, the server may have stored writes that are ignored. They are unsaved until their replays arrive.
-        bool lacksGrant = collection.Access == Access.Write && !ServerCollection.MayWrite(target, collection.Keys.Current);
+        bool lacksGrant = collection.Access == Access.Write && !collection.CanWrite(target, collection.Keys.Current);
         bool awaitsReplay = collection.Keys.ReplacedCount > 0;
         if (lacksGrant || awaitsReplay)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
@@ -88,11 +88,12 @@ internal sealed class WriteTally(ServerCollection collection)
     {
         var (log, keys, authority) = (target.Scope.Log, collection.Keys, (target as GuardedObject)?.Authority);
         int[] voided = authority is null ? [] : collection.Voided.Find(authority);
+        bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
+        if (!mayHaveRejected) return;
         var advances = authority is null ? null : log.PositionOf([.. authority.Advances(log.FrontierVersion)]);
         var savedWithoutAccess = collection.Access == Access.None ? collection.Saved : null;
         var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided, savedWithoutAccess);
-        bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
-        if (!mayHaveRejected || cacheKey.Equals(_cacheKey)) return;
+        if (cacheKey.Equals(_cacheKey)) return;
 
         var entries = Enumerable.Range(0, log.Count).ToLookup(isRejected);
         _rejected = [.. entries[true].Where(entry => entry >= collection.DismissedUpTo).Concat(voided).Order()];

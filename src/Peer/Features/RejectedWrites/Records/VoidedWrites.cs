@@ -30,7 +30,7 @@ internal sealed class VoidedWrites(ContentHash id, SettingsBuffer settings, Func
     /// </summary>
     public int[] Find(ObjectAuthority authority)
     {
-        int[] advances = [.. authority.Advances(authority.Scope.Log.FrontierVersion)];
+        int[] advances = [.. authority.RevisingAdvances(DagVersion.Empty, authority.Scope.Log.FrontierVersion)];
         if (_cache is not { } cache || !cache.Advances.AsSpan().SequenceEqual(advances))
             _cache = cache = (advances, _checkpoints.SelectMany(checkpoint => VoidedSince(checkpoint, authority)).Distinct().ToArray());
         return cache.Entries;
@@ -62,7 +62,7 @@ internal sealed class VoidedWrites(ContentHash id, SettingsBuffer settings, Func
         // Evaluating permissions is slow, so narrow down the entries first.
         // A permission update can make an existing entry ignored only if the two are concurrent.
         // Such entries are rare unless the server was restored from a backup.
-        var concurrent = log.EntriesBetween(then, now, authority.AdvanceFilter).SelectMany(advance => log.EntriesBetween(log.VersionOf(advance), then));
+        var concurrent = authority.RevisingAdvances(then, now).SelectMany(advance => log.EntriesBetween(log.VersionOf(advance), then));
         var (countedThen, countsNow) = (authority.Counts(then), authority.Counts(now));
         return concurrent.Distinct().Where(entry => !isOwnKey(authority.AuthorOf(entry)) && !countsNow(entry) && countedThen(entry));
     }

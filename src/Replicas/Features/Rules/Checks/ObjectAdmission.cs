@@ -99,6 +99,7 @@ internal sealed class ObjectAdmission(
     private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
     {
         var judged = local.Judge(offered, admit);
+        PermissionHeads.MergeIfMany(local, setup.Identity);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         store(ObjectEffect.Store.AtOnce);
     }

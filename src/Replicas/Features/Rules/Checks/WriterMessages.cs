@@ -31,5 +31,25 @@ internal static class WriterMessages
             ((target as ReplicatedSpace)?.Capabilities ?? (ReplicatedCapabilities)target).View(at).IsIdentity($"{Key}");
     }
 
+    /// <summary>A query for whether a key has lost the permission: in a permissions object, in a space, or in the permissions applied to an object.</summary>
+    public sealed record IsRetired(KeyId Key) : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => target switch
+        {
+            GuardedObject { Authority: { } authority } => authority.HasAppliedRevoke($"{Key}", Permission, at) && !(bool)new MayWrite(Key).Answer(target, at),
+            // An enrollment proves nothing here, because a device can upload it ahead of its deferred grant.
+            ReplicatedCapabilities caps =>
+                caps.Index.RevokesOf(PairOf(Key)).Any(revoke => caps.Scope.Log.Includes(at, revoke)) && !caps.View(at).HasCapability($"{Key}", Permission),
+            ReplicatedSpace => (bool)new IsEnrolled(Key).Answer(target, at) && !(bool)new MayWrite(Key).Answer(target, at),
+            _ => false,
+        };
+    }
+
+    /// <summary>Returns true if the tags of a permissions object's entry show a revoke of a key.</summary>
+    public static bool IsRevokeOf(KeyId key, IReadOnlyList<Tag> tags) =>
+        tags.Any(tag => tag.Key == CapabilityTags.Barrier) && tags.Contains(new Tag(CapabilityTags.Grants, PairOf(key)));
+
+    private static string PairOf(KeyId key) => ReplicatedCapabilities.PairOf($"{key}", Permission);
+
     public const string Permission = "write";
 }

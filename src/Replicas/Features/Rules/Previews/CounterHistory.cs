@@ -80,7 +80,7 @@ internal sealed class CounterHistory
         var before = _heads;
         if (!Log.Includes(heads, before)) return false;
         if (Log.Includes(before, heads)) return true;
-        if (_record.Authority is { } authority && Log.EntriesBetween(before, heads, authority.AdvanceFilter).Count > 0) return false;
+        if (_record.Authority?.RevisingAdvances(before, heads).Count > 0) return false;
         (_heads, _isEffective) = (heads, _record.Counts(heads));
         var added = Sum(before, heads);
         for (int i = 0; i < _tallies.Count; i++) _tallies[i] = (_tallies[i].Version, _tallies[i].Tally.Plus(added));

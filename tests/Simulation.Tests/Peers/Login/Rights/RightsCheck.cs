@@ -12,7 +12,11 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 /// <param name="Name">The collection's name.</param>
 /// <param name="Permissions">The collection's permissions, which last until it is deleted.</param>
 /// <param name="Writer">The key.</param>
-internal sealed record KeyGrant(SimulatedTransport Socket, string Name, ContentHash Permissions, KeyId Writer);
+internal sealed record KeyGrant(SimulatedTransport Socket, string Name, ContentHash Permissions, KeyId Writer)
+{
+    /// <summary>The object for which the device may hold a deferred grant, or null if the server has written the grant itself.</summary>
+    public ContentHash? DeferredIn { get; init; }
+}
 
 /// <summary>Compares the server's messages and permissions with the app's database: reading, writing, replaying and the number of devices.</summary>
 /// <remarks>A change in the database binds the server once the app's call has completed. Nothing is checked after a restore of the server.</remarks>
@@ -30,9 +34,13 @@ internal sealed class RightsCheck(ServerWorld world)
         _answers.TryGetValue((device.Key, name), out var answer) && answer.Login == device.Login ? answer.Grant : null;
 
     /// <summary>Returns true if the server's collection accepts new writes by a key.</summary>
-    public bool MayWrite(KeyGrant grant) => world.Server.Find(grant.Name) is { Id: { } id } collection
-        && collection.Permissions == grant.Permissions
-        && world.Server.Ask(id, new WriterMessages.MayWrite(grant.Writer));
+    public bool MayWrite(KeyGrant grant)
+    {
+        if (world.Server.Find(grant.Name) is not { Id: { } id } collection || collection.Permissions != grant.Permissions) return false;
+        if (world.Server.Ask(id, new WriterMessages.MayWrite(grant.Writer))) return true;
+        // The device can upload a deferred grant at any time, so only a revoke that the collection has applied stops it.
+        return grant.DeferredIn == id && !world.Server.Ask(id, new WriterMessages.IsRetired(grant.Writer));
+    }
 
     public void OnSyncing(SimulatedTransport socket, string topic)
     {
@@ -84,6 +92,7 @@ internal sealed class RightsCheck(ServerWorld world)
         RequireAccess(socket, name, opened.Access);
         RequireDeviceLimit(socket.Login.User);
         var grant = opened.Access == Access.Write ? new KeyGrant(socket, name, opened.Objects[^1], open.Request.Writer?.KeyId ?? socket.Key) : null;
+        if (grant?.Writer == socket.Key && opened.Objects is [var collection, _]) grant = grant with { DeferredIn = collection };
         _answers[(socket.Key, name)] = (socket.Login, grant);
         if (open.Allowed != Access.Write) OnLowered(socket.Device, socket.Key, name);
         if (grant is null) return;
