@@ -25,6 +25,9 @@ internal sealed class LoginServer(ILoginHost host)
     /// <summary>The number of logins that this instance has stored. Cached claims may be outdated once it changes.</summary>
     public long LoginCount => Interlocked.Read(ref _loginCount);
 
+    /// <summary>Lets each user cause scans of 100,000 entries at once, and of 1,000 entries a second in the long run.</summary>
+    public LogScanBudget LogScans { get; set; } = new(costPerEntry: TimeSpan.FromMilliseconds(1));
+
     public IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => _sockets.OfUser(user);
 
     public void Add(LoginSocket socket) => _sockets.Add(socket);

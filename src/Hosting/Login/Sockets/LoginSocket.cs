@@ -31,7 +31,7 @@ internal sealed class LoginSocket
         Checks = new(this, host);
         Kept = new(this, host);
         Progress = new(host);
-        LostAccess = new(this, host);
+        LostAccess = new(this, host, server);
         Revocation = new(this, server);
         Session = new(this, login, server);
     }

@@ -13,7 +13,7 @@ namespace Hhs.Hosting;
 /// Such a device no longer syncs the collection, so it gets no confirmation there, and the node's downloader does not ask it for files.
 /// Nothing is stored: each connection gets a new report. Any thread may call this class. Source: docs/protocol/login.md#when-a-right-ends.
 /// </remarks>
-internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
+internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host, LoginServer server)
 {
     private readonly ConcurrentDictionary<string, Report> _reports = new(StringComparer.Ordinal);
     private readonly SerialQueue _transfers = new(host);
@@ -33,16 +33,18 @@ internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
         if (host.RegistrationOf(name) is null) return;
         var collection = await host.FindAsync(name).ConfigureAwait(false);
         var earlier = _reports.GetValueOrDefault(name);
-        if (earlier is { IsStalled: false } && earlier.Collection.Id == collection.Id) return;
+        if (earlier is not null && earlier.Collection.Id == collection.Id)
+        {
+            if (earlier.IsStalled) await SendAndFetchAsync(earlier).ConfigureAwait(false);
+            return;
+        }
 
-        var saved = await new SavedWritesFinder(host, socket.Session.Device).FindAsync(request, collection).ConfigureAwait(false);
+        var saved = await new SavedWritesFinder(host, socket.Session.Device, SpendScanBudgetAsync).FindAsync(request, collection).ConfigureAwait(false);
         // An empty report lets the device free the files that an earlier one has listed. A revoked login gets no other answer that does so.
         if (earlier is not null || (socket.IsClosed && collection.Generation.IsDeleted)) saved ??= SavedWrites.None;
         if (saved is null) return;
         await CancelAsync(name).ConfigureAwait(false);
-        var report = _reports[name] = new(name, collection, saved);
-        await socket.SendAsync(report.ToMessage()).ConfigureAwait(false);
-        report.Fetch = FetchAsync(report);
+        await SendAndFetchAsync(_reports[name] = new(name, collection, saved)).ConfigureAwait(false);
     }
 
     /// <summary>Forgets a collection's report, because the device has access again or has closed the collection.</summary>
@@ -61,6 +63,24 @@ internal sealed class LostAccessReporter(LoginSocket socket, ILoginHost host)
     {
         _isStopped = true;
         foreach (var report in _reports.Values.OrderBy(report => report.Name, StringComparer.Ordinal)) _ = EndTransfersAsync(report);
+    }
+
+    // A device repeats a refused request. Waiting instead would also delay the changes of its user's other rights, which use the same queue.
+    // A revoked login has no other rights, and gets only one report, so that report waits.
+    private async Task SpendScanBudgetAsync(ContentHash id)
+    {
+        long entries = host.Journal.TryGetSummary(id, out var summary) ? summary.EntryCount : 0;
+        while (!server.LogScans.TrySpend(socket.User, entries, host.Elapsed))
+        {
+            if (!socket.IsClosed || _isStopped) throw HhsException.Invalid("you have asked too often which of your writes are saved: try again later");
+            await host.DelayAsync(UpdateInterval).ConfigureAwait(false);
+        }
+    }
+
+    private async Task SendAndFetchAsync(Report report)
+    {
+        await socket.SendAsync(report.ToMessage()).ConfigureAwait(false);
+        report.Fetch = FetchAsync(report);
     }
 
     // Cancelling resumes the waiting transfers, which must not run on the caller's thread.

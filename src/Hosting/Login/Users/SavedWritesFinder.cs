@@ -9,7 +9,10 @@ namespace Hhs.Hosting;
 
 /// <summary>Finds the saved writes of a user who has lost all access to a collection, and those of their files that the server lacks.</summary>
 /// <remarks>The user's keys come from the server's own records, because a device could name another user's keys as its former ones.</remarks>
-internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice device)
+/// <param name="objects">The server's store and objects.</param>
+/// <param name="device">The device that asks.</param>
+/// <param name="beforeScan">Called with an object's id before its whole log is read. It may wait or throw.</param>
+internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice device, Func<ContentHash, Task> beforeScan)
 {
     private readonly LoginRecords _records = new(objects.Journal);
 
@@ -21,6 +24,7 @@ internal sealed class SavedWritesFinder(IServerObjects objects, LoginDevice devi
         var forgotten = ForgottenHeadsOf(request, collection.Generation, isKnownWriter: query.Keys.Count > 0);
         if (query is { Keys: [], EarlierFiles: [] }) return forgotten.Length == 0 ? null : new(forgotten, []);
 
+        await beforeScan(id).ConfigureAwait(false);
         var handle = await objects.OpenAsync(id).ConfigureAwait(false);
         var saved = await handle.AskAsync<SavedWrites>(query).ConfigureAwait(false);
         return new([.. forgotten, .. saved.Heads], [.. saved.Files.Where(file => IsMissing(file.Id, id)).OrderBy(file => file.Size)]);
