@@ -56,6 +56,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddSingleton<HostedNode>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNode>(provider => provider.GetRequiredService<HostedNode>()));
         services.TryAddSingleton<ServedObjects>();
+        services.TryAddSingleton(_ => ConnectionAdmission.ForThisMachine());
         services.TryAddSingleton<INamedObjects>(provider => provider.GetRequiredService<ServedObjects>());
         services.TryAddSingleton(provider => new HhsUsers(provider,
             provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));

@@ -1,6 +1,9 @@
 using System.Buffers.Text;
+using System.Net;
+using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
@@ -10,13 +13,14 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
 /// <summary>
 /// The endpoint of <c>MapHhs</c>. A plain HTTP request returns the logged-in user, and a WebSocket request syncs. Source: docs/protocol/login.md.
 /// </summary>
-internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, IHostApplicationLifetime lifetime)
+internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, ConnectionAdmission admission, IHostApplicationLifetime lifetime)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -38,43 +42,77 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, IHostApplic
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
         else if (!isOriginAllowed) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
         else if (!isSocket) await WriteLoginInfoAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
-        else if (users.SocketsOf(user).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
         else
         {
             var began = await LoginTimes.FindAsync(http, users.Options).ConfigureAwait(false);
-            await SyncAsync(http, node, new(user, default, http.User, began, now) { UserId = id }, login?.ExpiresUtc - now).ConfigureAwait(false);
+            await AdmitAsync(http, node, new(user, default, http.User, began, now) { UserId = id }, login?.ExpiresUtc).ConfigureAwait(false);
         }
     }
 
     private static async Task WriteLoginInfoAsync(HttpContext http, ContentHash user, HhsNode node, string pass, TimeSpan? remaining)
     {
         var since = await LoginTimes.FindIssuedAsync(http).ConfigureAwait(false);
-        var response = new Dictionary<string, string>
+        // Unlike a dictionary, a JsonObject needs no serializer, whose first use would delay every device after a restart.
+        var response = new JsonObject
         {
             ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{since?.ToUnixTimeSeconds()}",
             ["expiresIn"] = $"{(long?)remaining?.TotalSeconds}",
         };
-        await http.Response.WriteAsJsonAsync(response, JsonSerializerOptions.Default).ConfigureAwait(false);
+        http.Response.ContentType = "application/json; charset=utf-8";
+        using (var writer = new Utf8JsonWriter(http.Response.BodyWriter)) response.WriteTo(writer);
+        await http.Response.BodyWriter.FlushAsync().ConfigureAwait(false);
+    }
+
+    private async Task AdmitAsync(HttpContext http, HhsNode node, LoginDevice login, DateTimeOffset? expires)
+    {
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
+        using var place = await admission.EnterAsync(login.User, abandoned.Token).ConfigureAwait(false);
+        if (http.RequestAborted.IsCancellationRequested) return;
+        if (place is null) await TurnAwayAsync(http, node).ConfigureAwait(false);
+        else if (users.SocketsOf(login.User).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
+        else await SyncAsync(http, node, login, expires - users.Time.GetUtcNow(), place).ConfigureAwait(false);
+    }
+
+    // A browser hides the status of a refused WebSocket, so a page would take 503 for a failure, as would released apps.
+    // After a socket that opens and closes, all devices dial again with their back-off, and report nothing.
+    private async Task TurnAwayAsync(HttpContext http, HhsNode node)
+    {
+        LogTurnedAway(users.ListenOn(node).Host.Log, http.Connection.RemoteIpAddress);
+        using var socket = await AcceptAsync(http, node).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(CloseTimeout);
+        await socket.CloseAsync(TryAgainLater, "the server is busy", timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // Accepts the WebSocket and syncs over it. Authentication happens only when a socket opens.
     // So the socket is closed after SocketLifeMax even if the login lasts longer, which forces the device to authenticate again.
-    private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? remaining)
+    private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? remaining, ConnectionAdmission.Place place)
     {
-        using var expiry = new CancellationTokenSource(remaining < SocketLifeMax ? remaining.Value : SocketLifeMax, users.Time);
+        // The login can have expired while the connection waited for its place.
+        var life = TimeSpan.FromTicks(Math.Clamp((remaining ?? SocketLifeMax).Ticks, 0, SocketLifeMax.Ticks));
+        using var expiry = new CancellationTokenSource(life, users.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, lifetime.ApplicationStopping);
-        var accept = new WebSocketAcceptContext { SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null };
-        accept.KeepAliveInterval = node.Limits.KeepAlive;
-        using var socket = await http.WebSockets.AcceptWebSocketAsync(accept).ConfigureAwait(false);
+        using var socket = await AcceptAsync(http, node).ConfigureAwait(false);
         // Let the server download attached files of any size, unless the app has set its own limit.
         // The device that has a file is often offline, so other devices must be able to get the file from the server.
         if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
-        await new LoginWebSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users.ListenOn(node)).RunAsync(end.Token).ConfigureAwait(false);
+        var connection = new LoginWebSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users.ListenOn(node));
+        _ = place.ReleaseAfterAsync(connection.Session.FirstOpening, () => connection.Session.IsBusy);
+        await connection.RunAsync(end.Token).ConfigureAwait(false);
     }
+
+    private static Task<WebSocket> AcceptAsync(HttpContext http, HhsNode node) => http.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext
+    {
+        SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null,
+        KeepAliveInterval = node.Limits.KeepAlive,
+    });
 
     private static Task RefuseAsync(HttpContext http, int status, string why) => Results.Text(why, statusCode: status).ExecuteAsync(http);
 
-    private static readonly TimeSpan SocketLifeMax = TimeSpan.FromHours(1);
+    [LoggerMessage(13, LogLevel.Information, "Too many devices are connecting, so the one at {Address} has to come back later")]
+    private static partial void LogTurnedAway(ILogger log, IPAddress? address);
+
+    private const WebSocketCloseStatus TryAgainLater = (WebSocketCloseStatus)1013;
+    private static readonly TimeSpan SocketLifeMax = TimeSpan.FromHours(1), CloseTimeout = TimeSpan.FromSeconds(2);
 }
 
 /// <summary>

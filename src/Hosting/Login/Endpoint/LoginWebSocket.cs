@@ -32,6 +32,8 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
         _login = new(this, login, server);
     }
 
+    public LoginSession Session => _login.Session;
+
     // A collection has one object for its data, and one for its permissions.
     public long TopicsMax => 2L * _host.Options.NamesMax;
 

@@ -30,6 +30,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     private readonly RequestQueue _queue = new(server.Host);
     private readonly CollectionOpener _opener = new(socket, server.Host);
     private readonly ConcurrentDictionary<string, bool> _replaced = new(StringComparer.Ordinal);   // The names whose reopening is queued.
+    private readonly TaskCompletionSource _firstOpening = new();
     private int _regularChecks, _closes;
     private PublicKey? _key;
     private bool _haveRightsChanged;   // True if the user's rights have changed, and the open collections have not been rechecked yet.
@@ -44,6 +45,12 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
 
     /// <summary>The keys of the user's devices that are connected to this instance.</summary>
     public KeyId[] ConnectedKeys => [.. server.SocketsOf(login.User).Select(other => other.Session.Key).OfType<KeyId>()];
+
+    /// <summary>Completes when the device's first requests to open have been answered.</summary>
+    public Task FirstOpening => _firstOpening.Task;
+
+    /// <summary>True while the device waits for the server. Requests that precede the handshake's end wait for the device instead.</summary>
+    public bool IsBusy => _key is not null && !_queue.IsEmpty;
 
     private ILoginHost Host => server.Host;
 
@@ -202,6 +209,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     {
         var waiting = new Queue<LoginMessage.Open>(requests);
         while (waiting.Count > 0) await _opener.AnswerAsync(await DecideAsync(waiting).ConfigureAwait(false)).ConfigureAwait(false);
+        _firstOpening.TrySetResult();
     }
 
     // Asks the app about the waiting requests. It stops early if the callback is slow, so that the device gets the first answers meanwhile.

@@ -23,6 +23,8 @@ internal sealed class RequestQueue
         _rateLimit = TokenBucket.Allowing(Burst, RequestInterval);
     }
 
+    public bool IsEmpty => Volatile.Read(ref _length) == 0;
+
     /// <summary>True if more requests wait than an honest device causes.</summary>
     public bool IsFull => Volatile.Read(ref _length) >= 2L * Burst;
 
