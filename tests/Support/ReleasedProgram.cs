@@ -12,6 +12,14 @@ internal static class ReleasedProgram
         return program;
     }
 
+    /// <summary>The program of tests/Support/BoardApp, built with the release's assemblies. HHS_RELEASED_APP names it.</summary>
+    public static string BoardApp()
+    {
+        string? program = Environment.GetEnvironmentVariable("HHS_RELEASED_APP");
+        Assert.SkipUnless(program is { Length: > 0 }, "HHS_RELEASED_APP names no app that was built with a released version: see .ci/released");
+        return program;
+    }
+
     /// <summary>One that lacks a feature, which came with version 0.1.<paramref name="commits"/>.</summary>
     public static string Before(int commits, string feature)
     {

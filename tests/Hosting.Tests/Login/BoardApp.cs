@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>A process of tests/Support/BoardApp, which is a server or a device.</summary>
+internal sealed class BoardApp : IDisposable
+{
+    private readonly ConcurrentQueue<string?> _log = new();
+    private readonly Process _process;
+
+    private BoardApp(string program, params string[] arguments)
+    {
+        _process = Process.Start(new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+        })!;
+        _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data);
+        _process.BeginErrorReadLine();
+    }
+
+    /// <summary>The program that was built with today's sources.</summary>
+    public static string Current
+    {
+        get
+        {
+            var built = new DirectoryInfo(AppContext.BaseDirectory);
+            return Path.GetFullPath($"../../../../Support/BoardApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.BoardApp", built.FullName);
+        }
+    }
+
+    /// <summary>The server's endpoint.</summary>
+    public Uri Address { get; private set; } = null!;
+
+    public static async Task<BoardApp> StartServerAsync(string program, string folder)
+    {
+        var server = new BoardApp(program, "server", folder);
+        server.Address = new(await server.ReadLineAsync());
+        return server;
+    }
+
+    public static BoardApp StartDevice(string program, string folder, BoardApp server, string user) => new(program, "device", folder, $"{server.Address}", user);
+
+    public async Task<string> AskAsync(string command)
+    {
+        await _process.StandardInput.WriteLineAsync(command);
+        return await ReadLineAsync();
+    }
+
+    /// <summary>Sends SIGKILL, and waits until the process has ended.</summary>
+    public void Kill()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _process.Dispose();
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', _log));
+    }
+
+    private async Task<string> ReadLineAsync() => await _process.StandardOutput.ReadLineAsync().WaitAsync(Hang.Wait)
+        ?? throw new InvalidOperationException($"the process has ended: {string.Join('\n', _log)}");
+}
