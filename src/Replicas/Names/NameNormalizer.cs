@@ -34,8 +34,12 @@ internal static class NameNormalizer
 
     /// <summary>Returns a name without the invisible characters that come with text copied from a web page.</summary>
     /// <remarks>It trims and collapses white space, and removes direction marks, zero-width spaces and soft hyphens.</remarks>
-    public static string Clean(string name) =>
-        string.Join(' ', string.Concat(name.Where(unit => !InvisibleChars.Contains(unit))).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    public static string Clean(string name)
+    {
+        // A server cleans each name several times for each request, and most names have nothing to remove.
+        if (!name.AsSpan().ContainsAnyExceptInRange('!', '~')) return name;
+        return string.Join(' ', string.Concat(name.Where(unit => !InvisibleChars.Contains(unit))).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    }
 
     // The invisible characters that are removed from names. The zero-width joiner and non-joiner are kept, because emoji and Persian words need them.
     private const string InvisibleChars = "\u00ad\u200b\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\u2066\u2067\u2068\u2069\ufeff";

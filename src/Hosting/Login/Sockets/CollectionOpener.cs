@@ -1,9 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
@@ -14,8 +11,8 @@ internal sealed record AccessDecision(LoginMessage.Open Request, Access Allowed)
 /// <summary>Answers one device's requests for collections, after the app's access callback has decided.</summary>
 /// <remarks>
 /// <para>
-/// It finds or creates the collection, has <see cref="UserRights"/> grant or revoke the write permission, and compares the device's copy
-/// with the collection's generation. The outputs are a change of the <see cref="OpenCollections"/>, and the responses to the device.
+/// It finds or creates each collection, and has <see cref="UserRights"/> grant or revoke the write permission.
+/// <see cref="OpenResponder"/> then changes the <see cref="OpenCollections"/>, and sends the responses.
 /// </para>
 /// <para>
 /// A batch of requests takes one turn of the user's lock, one commit before any response, and one change of the allow list.
@@ -27,7 +24,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 {
     private readonly LoginRecords _records = new(host.Journal);
     private readonly GenerationStore _generations = new(host.Journal);
-    private readonly HashSet<string> _sentSchemas = new(StringComparer.Ordinal);
+    private readonly OpenResponder _responder = new(socket, host);
     private volatile IReadOnlyList<AccessDecision> _answering = [];
 
     private LoginSession Session => socket.Session;
@@ -39,15 +36,8 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     public bool IsOutdated(OpenCollection open) =>
         OpeningRules.IsOutdated(open.Allowed, open.Request.Copy?.Generation, open.Generation, _generations.Read(open.Request.Name));
 
-    /// <summary>Tells the device to erase its copy if the collection was deleted. Returns the request that describes the device afterwards.</summary>
-    /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
-    public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request)
-    {
-        if (socket.Version <= LoginMessage.FirstVersion || request.Copy is null) return request;
-        if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, _generations.Read(request.Name))) return request;
-        await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
-        return request with { Copy = null };
-    }
+    /// <inheritdoc cref="OpenResponder.ReportDeletionAsync"/>
+    public Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request) => _responder.ReportDeletionAsync(request);
 
     /// <summary>Answers requests for different names.</summary>
     public async Task AnswerAsync(IReadOnlyList<AccessDecision> decisions)
@@ -145,11 +135,11 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
             if (opening.Response is LoginMessage.Opened opened)
             {
                 var open = new OpenCollection(opening.Request, opened, opening.Allowed, opening.Collection.Generation);
-                prepared.Add(await PrepareAsync(open, opening.Type).ConfigureAwait(false));
+                prepared.Add(await _responder.PrepareAsync(open, opening.Type).ConfigureAwait(false));
             }
             else if (opening.Response is { } refusal) await RefuseAsync(opening.Request.Name, refusal).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        await OpenAsync(prepared).ConfigureAwait(false);
+        await _responder.OpenAsync(prepared).ConfigureAwait(false);
     }
 
     private string? WhyCannotSync(LoginMessage.Open request, ServedName type, NameGeneration generation) =>
@@ -175,76 +165,6 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         return socket.SendAsync(response);
     }
 
-    // Sends the messages that precede the response, and returns the collection as it is open afterwards.
-    private async Task<OpenCollection> PrepareAsync(OpenCollection open, ServedName? type)
-    {
-        var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
-        var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
-        if (id is not null) await OpenReceiptsAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
-        if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
-        if (id is null) await socket.LostAccess.ReportAsync(request).ConfigureAwait(false);
-        else await socket.LostAccess.CancelAsync(name).ConfigureAwait(false);
-        if (type is not null && WhyErase(open) is { } why)
-        {
-            request = request with { Copy = null };
-            await socket.SendAsync(new LoginMessage.Gone(name, why)).ConfigureAwait(false);
-        }
-        if (id is not null && generation != (request.Copy?.Generation ?? 0)) await SendMoveAsync(request, generation, id.Value).ConfigureAwait(false);
-
-        // The request is answered again after each change, so it must describe the copy that the device now downloads.
-        if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
-        socket.Progress.SetOpen(name, id);
-        return open with { Request = request };
-    }
-
-    private async Task OpenAsync(List<OpenCollection> collections)
-    {
-        socket.Collections.Set(collections);
-        await socket.SendAsync(collections.ConvertAll(ResponseTo)).ConfigureAwait(false);
-        foreach (var open in collections)
-        {
-            if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(open.Request.Name).ConfigureAwait(false);
-        }
-    }
-
-    // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.
-    private LoginMessage ResponseTo(OpenCollection open) =>
-        open is { Response.Access: Access.None, Request.Copy.HasGrant: true } && host.RegistrationOf(open.Request.Name) is not null
-            ? open.Response with { IsGrantUnknown = true }
-            : open.Response;
-
-    private Task SendSchemaAsync(ServedName type)
-    {
-        string name = type.IsFamily ? $"{type.Name}/" : type.Name;
-        if (!socket.WantsSchemas || type.Schema is null || !_sentSchemas.Add(name)) return Task.CompletedTask;
-        return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value));
-    }
-
-    private string? WhyErase(OpenCollection open) =>
-        OpeningRules.FindEraseReason(open.Allowed, host.Options.WipeOnLostAccess, open.Request.Copy?.Generation, open.Generation) switch
-        {
-            EraseReason.AccessLost => AccessLost,
-            EraseReason.Deleted => Deleted,
-            _ => null,
-        };
-
-    private async Task SendMoveAsync(LoginMessage.Open request, long generation, ContentHash id)
-    {
-        var (name, copy) = (request.Name, request.Copy);
-        KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? Session.PublicKey).KeyId];
-        var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
-        await socket.SendAsync(new LoginMessage.Moved(name, generation, id, heads) { From = copy?.Generation }).ConfigureAwait(false);
-        if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
-            await socket.SendAsync(new LoginMessage.LastWrite(name, time)).ConfigureAwait(false);
-    }
-
-    // The object must know of the device's receipts before an entry arrives.
-    private async Task OpenReceiptsAsync(string name, ContentHash id, bool isChecked)
-    {
-        var shown = socket.ShownReceipts.Take(name);
-        if (isChecked) await socket.Receipts.OpenAsync(name, id, Session.Device.Key, shown).ConfigureAwait(false);
-    }
-
     // One attempt to answer a request.
     private sealed class Opening(AccessDecision decision, ServedName? type)
     {
@@ -263,8 +183,6 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 
         public Exception? Failure { get; set; }
     }
-
-    public const string Deleted = "it was deleted", AccessLost = "you no longer have access to it";
 
     private const int TriesMax = 8;
     private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";

@@ -23,7 +23,7 @@ internal enum EraseReason
     Deleted,
 }
 
-/// <summary>The pure rules that <see cref="CollectionOpener"/> carries out. Source: docs/protocol/login.md#opening.</summary>
+/// <summary>The pure rules that <see cref="CollectionOpener"/> and <see cref="OpenResponder"/> carry out. Source: docs/protocol/login.md#opening.</summary>
 internal static class OpeningRules
 {
     public static SyncObstacle FindObstacle(int deviceVersion, bool isChecked, long? copyGeneration, NameGeneration current)

@@ -82,14 +82,14 @@ internal sealed class ProgressTracker(ILoginHost host)
         try
         {
             var records = new LoginRecords(host.Journal);
-            if (records.FindDevice(device.User, device.Key) is null) return;
+            if (!records.HasDevice(device.User, device.Key)) return;
             var stored = records.ProgressOf(device);
             var versions = (Read() ?? stored)?.Versions ?? new Dictionary<ContentHash, ContentHash>();
             // A device that has reconnected often announces the versions of its previous connection.
             if (isConnected && !host.IsShared && stored?.HasVersions(versions) == true) return;
             records.SetProgress(device, new(lastSeen, isConnected, versions));
             // The device can have been deleted meanwhile, because the user's lock is not held.
-            if (records.FindDevice(device.User, device.Key) is null) records.SetProgress(device, null);
+            if (!records.HasDevice(device.User, device.Key)) records.SetProgress(device, null);
         }
         catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
         {

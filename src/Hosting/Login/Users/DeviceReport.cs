@@ -9,8 +9,7 @@ internal sealed class DeviceReport(LoginServer server, ContentHash user)
 {
     private readonly LoginRecords _records = new(server.Host.Journal);
     private readonly LocalNames _names = new(server.Host.Journal);
-    private readonly Dictionary<ContentHash, ContentHash> _versions = server.Host.Journal.Objects
-        .Where(summary => summary.Frontier is not null).ToDictionary(summary => summary.ObjectId, summary => DeviceProgress.HashOf(summary.Frontier!));
+    private readonly Dictionary<string, ContentHash?> _versions = new(StringComparer.Ordinal);
 
     private ILoginHost Host => server.Host;
 
@@ -60,5 +59,10 @@ internal sealed class DeviceReport(LoginServer server, ContentHash user)
         return missing;
     }
 
-    private ContentHash? VersionOf(string name) => _names.TryFind(name, out var id) && _versions.TryGetValue(id, out var version) ? version : null;
+    private ContentHash? VersionOf(string name)
+    {
+        if (_versions.TryGetValue(name, out var known)) return known;
+        var heads = _names.TryFind(name, out var id) && Host.Journal.TryGetSummary(id, out var summary) ? summary.Frontier : null;
+        return _versions[name] = heads is null ? null : DeviceProgress.HashOf(heads);
+    }
 }

@@ -1,0 +1,98 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Sends one device the responses of its <see cref="CollectionOpener"/>, and tells it first whether to erase or move its copies.</summary>
+/// <remarks>All work runs in the device's request queue. Source: docs/protocol/login.md#opening.</remarks>
+internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
+{
+    private readonly GenerationStore _generations = new(host.Journal);
+    private readonly HashSet<string> _sentSchemas = new(StringComparer.Ordinal);
+
+    /// <summary>Tells the device to erase its copy if the collection was deleted. Returns the request that describes the device afterwards.</summary>
+    /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
+    public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request)
+    {
+        if (socket.Version <= LoginMessage.FirstVersion || request.Copy is null) return request;
+        if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, _generations.Read(request.Name))) return request;
+        await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
+        return request with { Copy = null };
+    }
+
+    /// <summary>Sends the messages that precede a response, and returns the collection as it is open afterwards.</summary>
+    public async Task<OpenCollection> PrepareAsync(OpenCollection open, ServedName? type)
+    {
+        var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
+        var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
+        if (id is not null) await OpenReceiptsAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
+        if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
+        if (id is null) await socket.LostAccess.ReportAsync(request).ConfigureAwait(false);
+        else await socket.LostAccess.CancelAsync(name).ConfigureAwait(false);
+        if (type is not null && WhyErase(open) is { } why)
+        {
+            request = request with { Copy = null };
+            await socket.SendAsync(new LoginMessage.Gone(name, why)).ConfigureAwait(false);
+        }
+        if (id is not null && generation != (request.Copy?.Generation ?? 0)) await SendMoveAsync(request, generation, id.Value).ConfigureAwait(false);
+
+        // The request is answered again after each change, so it must describe the copy that the device now downloads.
+        if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
+        socket.Progress.SetOpen(name, id);
+        return open with { Request = request };
+    }
+
+    /// <summary>Lets the device sync prepared collections, and sends their responses together.</summary>
+    public async Task OpenAsync(List<OpenCollection> collections)
+    {
+        socket.Collections.Set(collections);
+        await socket.SendAsync(collections.ConvertAll(ResponseTo)).ConfigureAwait(false);
+        foreach (var open in collections)
+        {
+            if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(open.Request.Name).ConfigureAwait(false);
+        }
+    }
+
+    // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.
+    private LoginMessage ResponseTo(OpenCollection open) =>
+        open is { Response.Access: Access.None, Request.Copy.HasGrant: true } && host.RegistrationOf(open.Request.Name) is not null
+            ? open.Response with { IsGrantUnknown = true }
+            : open.Response;
+
+    private Task SendSchemaAsync(ServedName type)
+    {
+        string name = type.IsFamily ? $"{type.Name}/" : type.Name;
+        if (!socket.WantsSchemas || type.Schema is null || !_sentSchemas.Add(name)) return Task.CompletedTask;
+        return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value));
+    }
+
+    private string? WhyErase(OpenCollection open) =>
+        OpeningRules.FindEraseReason(open.Allowed, host.Options.WipeOnLostAccess, open.Request.Copy?.Generation, open.Generation) switch
+        {
+            EraseReason.AccessLost => AccessLost,
+            EraseReason.Deleted => Deleted,
+            _ => null,
+        };
+
+    private async Task SendMoveAsync(LoginMessage.Open request, long generation, ContentHash id)
+    {
+        var (name, copy) = (request.Name, request.Copy);
+        KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? socket.Session.PublicKey).KeyId];
+        var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
+        await socket.SendAsync(new LoginMessage.Moved(name, generation, id, heads) { From = copy?.Generation }).ConfigureAwait(false);
+        if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
+            await socket.SendAsync(new LoginMessage.LastWrite(name, time)).ConfigureAwait(false);
+    }
+
+    // The object must know of the device's receipts before an entry arrives.
+    private async Task OpenReceiptsAsync(string name, ContentHash id, bool isChecked)
+    {
+        var shown = socket.ShownReceipts.Take(name);
+        if (isChecked) await socket.Receipts.OpenAsync(name, id, socket.Session.Device.Key, shown).ConfigureAwait(false);
+    }
+
+    public const string Deleted = "it was deleted", AccessLost = "you no longer have access to it";
+}
