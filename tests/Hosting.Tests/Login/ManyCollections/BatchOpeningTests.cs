@@ -8,7 +8,7 @@ using static Hhs.Protocols.Login.LoginMessage;
 
 namespace Hhs.Hosting.Tests.Login.ManyCollections;
 
-/// <summary>A device opens many collections at once. Ann may read the boards 0 to 19.</summary>
+/// <summary>A device opens many collections at once. Ann may read the boards 0 to 9, and write to the boards 10 to 19.</summary>
 public sealed class BatchOpeningTests
 {
     private const string Rights = "login/right/";
@@ -192,7 +192,7 @@ public sealed class BatchOpeningTests
             .Configure<HhsLoginOptions>(options => (options.NamesMax, options.CheckEvery) = (namesMax, TimeSpan.FromDays(1))));
         foreach (string name in Names)
         {
-            server.Rights[("ann", name)] = Access.Read;
+            server.Rights[("ann", name)] = Names[..10].Contains(name) ? Access.Read : Access.Write;
             await server.Boards[name["boards/".Length..]].AddAsync(new(name));
         }
         return server;
