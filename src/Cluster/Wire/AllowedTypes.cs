@@ -33,7 +33,7 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
         ["Hhs.Cluster"] = ["Hhs.Cluster.Wire.FacadeSerializer+"],
         ["Hhs.Model"] = ["Hhs.Model."],
-        ["Hhs.Protocols"] = ["Hhs.Protocols.Sync."],
+        ["Hhs.Protocols"] = ["Hhs.Protocols.Login.BacklogBounds", "Hhs.Protocols.Sync."],
         ["Hhs.Replicas"] = ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces."],
     };
 

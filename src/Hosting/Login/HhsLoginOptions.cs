@@ -33,6 +33,12 @@ public sealed class HhsLoginOptions
     public int? CreatedMax { get; set; }
 
     /// <summary>
+    /// The maximum number of bytes that one user's devices can add to the store in a day, including attachments. The default is 2 GiB.
+    /// Further writes stay unsaved on the devices until midnight UTC.
+    /// </summary>
+    public long DailyBytesMax { get; set; } = 2L << 30;
+
+    /// <summary>
     /// Makes a device erase its copy of a collection when the access callback denies all access to it, and all its copies when its login is revoked.
     /// A callback that fails and a login that expires erase nothing.
     /// </summary>

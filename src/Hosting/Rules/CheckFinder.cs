@@ -10,34 +10,42 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
 
-/// <summary>Finds the app's check for an object that the node has loaded. The node knows only the object's id, while checks belong to names.</summary>
+/// <summary>Finds the app's check and quota for an object that the node has loaded. The node knows only its id, while checks belong to names.</summary>
 /// <remarks>It needs only the registrations and the store, so it also works before <c>MapHhs</c>, and on an instance without any socket.</remarks>
 internal sealed class CheckFinder
 {
     private readonly IServiceProvider _services;
     private readonly ServedName[] _checked;
     private readonly bool _isCluster;
+    private readonly WriteQuota _quota;
     private ILookup<ContentHash, string>? _olderNames;
 
-    private CheckFinder(IServiceProvider services, ServedName[] names, bool isCluster) => (_services, _checked, _isCluster) = (services, names, isCluster);
+    private CheckFinder(IServiceProvider services, ServedName[] names, bool isCluster) =>
+        (_services, _checked, _isCluster, _quota) = (services, names, isCluster, new(services));
 
-    /// <summary>Returns the finder for the node's settings, or null if no object can have a check.</summary>
+    /// <summary>Returns the finder for the node's settings.</summary>
     /// <exception cref="InvalidOperationException">A check takes a service that is not registered.</exception>
-    public static FindCheck? Create(IServiceProvider services, bool isCluster)
+    public static FindCheck Create(IServiceProvider services, bool isCluster)
     {
         ServedName[] names = [.. services.GetServices<ServedName>().Where(served => served.IsChecked)];
         foreach (var served in names) served.Rule!.RequireServices(services);
-        return names.Length > 0 || isCluster ? new CheckFinder(services, names, isCluster).Find : null;
+        return new CheckFinder(services, names, isCluster).Find;
     }
 
-    private IObjectCheck? Find(ReplicatedObject target, IJournal journal, SecretKey identity)
+    private ObjectRules Find(ReplicatedObject target, IJournal journal, SecretKey identity)
+    {
+        bool mayBeChecked = _checked.Length > 0 && target is not (ReplicatedCapabilities or AttachmentObject);
+        var check = mayBeChecked ? CheckOf(target.Id, journal) : null;
+        // Another instance may already run a version of the app that checks this object.
+        if (check is null && _isCluster) CheckedObjects.RequireUnchecked(target, journal, identity);
+        return new(check, _quota);
+    }
+
+    private CollectionCheck? CheckOf(ContentHash id, IJournal journal)
     {
         var records = new LoginRecords(journal);
-        bool mayBeCollection = target is not (ReplicatedCapabilities or AttachmentObject);
-        string? name = mayBeCollection ? records.NameOf(target.Id) ?? FindOlderName(target.Id, journal) : null;
-        if (name is not null && RuleOf(name) is { } rule) return new CollectionCheck(name, target.Id, rule, records, _services);
-        // Another instance may already run a version of the app that checks this object.
-        return _isCluster ? CheckedObjects.RequireUnchecked(target, journal, identity) : null;
+        string? name = records.NameOf(id) ?? FindOlderName(id, journal);
+        return name is not null && RuleOf(name) is { } rule ? new(name, id, rule, records, _services) : null;
     }
 
     // Earlier releases stored no name under an object's id. All names are read once to find their collections.

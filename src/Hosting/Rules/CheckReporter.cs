@@ -1,44 +1,48 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because the app's check fails.</summary>
+/// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because of a failing check or the quota.</summary>
 /// <remarks>All work runs in the device's request queue, so two rounds of refusals never interleave.</remarks>
 internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
 {
-    // The time of the last failure of each collection's check.
-    private readonly Dictionary<string, DateTimeOffset> _failedAt = new(StringComparer.Ordinal);
+    // The reason why each collection's writes stay unsaved, and the time until which it is repeated.
+    private readonly Dictionary<string, (string Why, DateTimeOffset Until)> _failures = new(StringComparer.Ordinal);
 
     public void Report(CheckReported report) => _ = socket.Session.EnqueueAsync(report.Name, () => report.Outcome switch
     {
         CheckOutcome.Refused => SendRefusalsAsync(report.Name, RefusalRound.FromBytes(report.Round)),
+        CheckOutcome.RefusedWithMore => SendRefusalsAsync(report.Name, RefusalRound.FromBytes(report.Round) with { HasMore = true }),
         CheckOutcome.Held => SendHeldAsync(report.Name, ContentHash.FromDigest(report.Round)),
-        CheckOutcome.Failed => SendFailureAsync(report.Name),
+        CheckOutcome.Failed => SendFailureAsync(report.Name, CheckFails, host.Time.GetUtcNow() + FailureLifetime),
+        CheckOutcome.OverQuota => SendOverQuotaAsync(ContentHash.FromDigest(report.Round)),
         _ => SendRecoveryAsync(report.Name),
     });
 
     /// <summary>Passes the device's answer about a held write to the collection.</summary>
-    public void Recheck(LoginMessage.Recheck answer) => _ = socket.Session.EnqueueAsync(answer.Name, () => RecheckAsync(answer.Name, answer.InOrder));
+    public void Recheck(LoginMessage.Recheck answer) => _ = socket.Session.EnqueueAsync(answer.Name, () => RecheckAsync(answer.Name, answer));
 
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
-    public Task RepeatFailureAsync(string name) => IsFailing(name) ? socket.SendAsync(new LoginMessage.Trouble(name, CheckFails)) : Task.CompletedTask;
+    public Task RepeatFailureAsync(string name) =>
+        FindFailure(name) is { } why ? socket.SendAsync(new LoginMessage.Trouble(name, why)) : Task.CompletedTask;
 
     // An older device cannot report on its earlier writes, so its refusals do not wait.
     private Task SendHeldAsync(string name, ContentHash entry) =>
-        socket.Version >= LoginMessage.Held.MinVersion ? socket.SendAsync(new LoginMessage.Held(name, entry)) : RecheckAsync(name, inOrder: null);
+        socket.Version >= LoginMessage.Held.MinVersion ? socket.SendAsync(new LoginMessage.Held(name, entry)) : RecheckAsync(name, answer: null);
 
-    private async Task RecheckAsync(string name, Position? inOrder)
+    private async Task RecheckAsync(string name, LoginMessage.Recheck? answer)
     {
         if (socket.Collections.ByName.GetValueOrDefault(name)?.Response.Objects is not [var id, ..]) return;
         try
         {
             var handle = await host.OpenAsync(id).ConfigureAwait(false);
-            var request = new ObjectProtocol.Recheck(socket.Session.Device.Key, inOrder);
+            var request = new ObjectProtocol.Recheck(socket.Session.Device.Key, answer?.InOrder, answer?.Bounds);
             await handle.SendAsync<ObjectProtocol.Applied>(request, CancellationToken.None).ConfigureAwait(false);
         }
         catch (HhsException)
@@ -51,25 +55,42 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
     {
         // The device must learn first whether it may repeat these writes with a new key.
         if (round.IsKeyRetired) await socket.Session.ReopenAsync(name).ConfigureAwait(false);
-        socket.ExpectLeave();
+        if (!round.HasMore) socket.ExpectLeave();
         foreach (var (index, (entry, key, reason)) in round.Refusals.Index())
-            await socket.SendAsync(new LoginMessage.Refused(name, entry, key, reason, More: index < round.Refusals.Count - 1)).ConfigureAwait(false);
+        {
+            bool hasMore = round.HasMore || index < round.Refusals.Count - 1;
+            await socket.SendAsync(new LoginMessage.Refused(name, entry, key, reason, hasMore)).ConfigureAwait(false);
+        }
     }
 
-    private Task SendFailureAsync(string name)
+    // A device knows only collections, so an attachment is reported for the collections that refer to it.
+    private async Task SendOverQuotaAsync(ContentHash objectId)
     {
-        bool isKnown = IsFailing(name);
-        _failedAt[name] = host.Time.GetUtcNow();
+        HashSet<ContentHash> ids = [objectId];
+        if (new AttachmentRecords(host.Journal).Find(objectId) is { } file) ids.UnionWith(file.Referrers);
+        var midnight = new DateTimeOffset(host.Time.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
+        foreach (var (name, open) in socket.Collections.ByName)
+        {
+            bool isAffected = open.Response.Access == Access.Write && ids.Overlaps(open.Response.Objects);
+            if (isAffected) await SendFailureAsync(name, OverQuota, midnight).ConfigureAwait(false);
+        }
+    }
+
+    private Task SendFailureAsync(string name, string why, DateTimeOffset until)
+    {
+        bool isKnown = FindFailure(name) == why;
+        _failures[name] = (why, until);
         // A device asks again after each report, and gets the failure repeated then.
         return isKnown ? Task.CompletedTask : RepeatFailureAsync(name);
     }
 
     private Task SendRecoveryAsync(string name) =>
-        _failedAt.Remove(name) && socket.Collections.ByName.TryGetValue(name, out var open) ? socket.SendAsync(open.Response) : Task.CompletedTask;
+        _failures.Remove(name) && socket.Collections.ByName.TryGetValue(name, out var open) ? socket.SendAsync(open.Response) : Task.CompletedTask;
 
-    private bool IsFailing(string name) => _failedAt.TryGetValue(name, out var at) && host.Time.GetUtcNow() - at < FailureLifetime;
+    private string? FindFailure(string name) => _failures.TryGetValue(name, out var failure) && host.Time.GetUtcNow() < failure.Until ? failure.Why : null;
 
     private const string CheckFails = "the server cannot check your changes now: they stay on this device, and are tried again";
+    private const string OverQuota = "you have reached the server's daily limit for new data: your changes stay on this device, and are saved tomorrow";
 
     // A failure expires, because the report of a recovery can be lost in a cluster. A failing check is repeated about every minute.
     private static readonly TimeSpan FailureLifetime = TimeSpan.FromSeconds(90);

@@ -5,9 +5,9 @@ namespace Hhs.Actors.Mesh;
 
 /// <summary>Event: the app's check has a result that a device must hear. In a cluster, the device's socket can be on any node.</summary>
 /// <param name="Device">The key of the device.</param>
-/// <param name="Name">The collection.</param>
+/// <param name="Name">The collection. It is empty for <see cref="CheckOutcome.OverQuota"/>.</param>
 /// <param name="Outcome">The result.</param>
-/// <param name="Round">The encoded round of refusals, or the hash of the held entry. It is empty for the other results.</param>
+/// <param name="Round">The encoded round of refusals, the hash of the held entry, or the id of the object over quota. Otherwise it is empty.</param>
 internal sealed record CheckReported(KeyId Device, string Name, CheckOutcome Outcome, byte[] Round) : ISingletonMessage;
 
 internal enum CheckOutcome
@@ -23,4 +23,10 @@ internal enum CheckOutcome
 
     /// <summary>The callback would refuse a write, which now waits for the device's earlier writes.</summary>
     Held,
+
+    /// <summary>Writes were refused, and another part of the same round follows.</summary>
+    RefusedWithMore,
+
+    /// <summary>The user has reached the daily limit for written bytes, so an object's entries stay unsaved.</summary>
+    OverQuota,
 }

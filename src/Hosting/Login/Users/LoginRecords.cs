@@ -100,6 +100,7 @@ internal sealed class LoginRecords(IJournal journal)
         foreach (var (key, _) in ReadAll("owner/").Where(found => found.Text == $"{user}")) Put($"owner/{key}", null);
         foreach (var device in DevicesOf(user)) Delete(device);
         Put($"created/{user}", null);
+        Put($"written/{user}", null);
     }
 
     public DeviceProgress? ProgressOf(LoginDevice device) => Get($"progress/{device.User}/{device.Key}") is { } text ? DeviceProgress.Parse(text) : null;
@@ -228,6 +229,14 @@ internal sealed class LoginRecords(IJournal journal)
         int count = (int)(ParseNumber(Get($"created/{user}")) ?? 0);
         if (count < limit) Put($"created/{user}", $"{count + 1}");
         return count < limit;
+    }
+
+    /// <summary>Adds to the bytes that a user has written on a day, and returns the sum. Only the count of the last day is kept.</summary>
+    public long AddWrittenBytes(ContentHash user, long day, long bytes)
+    {
+        long earlier = Get($"written/{user}")?.Split(' ') is [var storedDay, var count] && ParseNumber(storedDay) == day ? ParseNumber(count) ?? 0 : 0;
+        if (bytes > 0) Put($"written/{user}", $"{day} {earlier + bytes}");
+        return earlier + bytes;
     }
 
     /// <summary>Returns the time of the user's last revocation, or null if there was none. Logins that began before that time are invalid.</summary>

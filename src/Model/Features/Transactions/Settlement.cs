@@ -14,6 +14,7 @@ public sealed class Settlement
 {
     private readonly ReplicatedSpace _space;
     private readonly SpaceEntryReader _reader;
+    private readonly SpaceAuthority? _authority;
     private readonly Settled<SpaceState>? _last;
     private readonly SpaceState _state;
     private readonly Dictionary<int, Settled<SpaceState>> _byEntry = [];
@@ -29,7 +30,7 @@ public sealed class Settlement
         Settled<SpaceState>? last,
         SpaceState state)
     {
-        (_space, _reader, Version, _last, _state) = (space, reader, version, last, state);
+        (_space, _reader, _authority, Version, _last, _state) = (space, reader, authority, version, last, state);
         _unindexed = last;
         _finality = new(() => SealFinality.Of(space.Scope.Log, last), isThreadSafe: false);
         _explainer = new(space, this, reader, authority);
@@ -88,6 +89,9 @@ public sealed class Settlement
         [.. Members.SelectMany(member => _state.Members[member.Entry].Conflicts.Select(conflict => (member, conflict)))];
 
     internal SpaceState State => _state;
+
+    /// <summary>Returns the same order with the state that a previewed transaction would leave, so that the next one can be previewed.</summary>
+    internal Settlement With(SpaceState state) => new(_space, _reader, _authority, Version, _last, state);
 
     internal Settled<SpaceState>? Last => _last;
 

@@ -4,6 +4,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
@@ -39,6 +40,18 @@ internal sealed class UnsavedWrites(CollectionTable collections, ISyncStates sta
         target.Scope.Log.TryIndex(write.Entry, out int start);
         var successors = OwnEntries(write.Collection, target).Where(entry => entry > start).Select(entry => WriteAt(write.Collection, target, entry));
         return successors.TakeWhile(successor => successor.Time < endTime).Select(successor => successor.Entry);
+    }
+
+    /// <summary>Describes the unsaved entries of a collection from a held write on.</summary>
+    public BacklogBounds FindBounds(UnsavedWrite held, ContentHash lastInOrder)
+    {
+        var target = ObjectOf(held.Collection)!;
+        var log = target.Scope.Log;
+        log.TryIndex(held.Entry, out int start);
+        int last = log.Count - 1;
+        while (last > start && held.Collection.RoleOf(target, last) == KeyRole.Foreign) last--;
+        int firstUndo = new UndoRecords(objects.Journal, target).FindFirstUndo(start, last) ?? last;
+        return new(lastInOrder, log.HashOf(firstUndo), log.HashOf(last));
     }
 
     public void AddWaitingTime(TimeSpan time) => _waits = _waits.ToDictionary(

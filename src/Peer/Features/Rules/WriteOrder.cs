@@ -81,7 +81,9 @@ internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLo
         if (unjudged.Exists(write => write.Time <= time) || TryRetryOneOf(oldest)) return;
         var others = unjudged.Concat(held).Where(write => write.Collection != first.Collection);
         long nextTime = others.Select(write => write.Time).DefaultIfEmpty(long.MaxValue).Min();
-        Release(first.Collection, [first.Entry, .. unsaved.FindSuccessors(first, nextTime).Take(LoginMessage.Recheck.EntriesMax - 1)]);
+        ContentHash[] inOrder = [first.Entry, .. unsaved.FindSuccessors(first, nextTime)];
+        var bounds = link.ServerVersion >= BacklogBounds.MinVersion ? unsaved.FindBounds(first, inOrder[^1]) : null;
+        Release(first.Collection, [.. inOrder.Take(LoginMessage.Recheck.EntriesMax)], bounds);
     }
 
     // The order of writes with equal times is unknown. So each gets another check before any is refused.
@@ -97,10 +99,10 @@ internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLo
         return true;
     }
 
-    private void Release(ServerCollection collection, ContentHash[] inOrder)
+    private void Release(ServerCollection collection, ContentHash[] inOrder, BacklogBounds? bounds = null)
     {
         _held.Remove(collection);
-        link.Send(new LoginMessage.Recheck(collection.Name, Position.Of(inOrder)));
+        link.Send(new LoginMessage.Recheck(collection.Name, Position.Of(inOrder)) { Bounds = bounds });
     }
 
     private static readonly TimeSpan UpdateDelay = TimeSpan.FromMilliseconds(10), TickInterval = TimeSpan.FromSeconds(1);

@@ -112,6 +112,9 @@ internal abstract record LoginMessage
     /// <param name="InOrder">The entries that may be refused now, because the device's earlier writes to other collections are judged.</param>
     public sealed record Recheck(string Name, Position InOrder) : LoginMessage
     {
+        /// <summary>The extent of the device's backlog, or null. It must be null for a server before <see cref="BacklogBounds.MinVersion"/>.</summary>
+        public BacklogBounds? Bounds { get; init; }
+
         /// <summary>The maximum number of entries in one message.</summary>
         public const int EntriesMax = 1024;
     }

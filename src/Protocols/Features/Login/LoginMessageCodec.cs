@@ -93,8 +93,9 @@ internal static class LoginMessageCodec
             ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
                 new Retired(name, writer) { MayReplay = rest is ["1", ..] },
             ["held", var name, var hash, ..] when ContentHash.TryParse(hash, out var entry) => new Held(name, entry),
-            ["recheck", var name, .. { Length: <= Recheck.EntriesMax } entries] when ReadHashes(entries) is { } hashes =>
-                new Recheck(name, Position.Of(hashes)),
+            ["recheck", var name, .. var entries, "", var inOrder, var undo, var last] when ReadHashes([inOrder, undo, last]) is { } bounds =>
+                ReadRecheck(name, entries, new(bounds[0], bounds[1], bounds[2])),
+            ["recheck", var name, .. var entries] => ReadRecheck(name, entries, null),
             ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, ..] when ContentHash.TryParse(hash, out var entry) =>
                 new Refused(name, entry, key, reason, more == "1"),
             ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
@@ -136,6 +137,9 @@ internal static class LoginMessageCodec
         .. copy.FormerWriters.TakeLast(HeldCopy.FormerWritersMax).Select(key => $"{key}"),
     ];
 
+    private static Recheck? ReadRecheck(string name, string[] entries, BacklogBounds? bounds) =>
+        ReadHashes(entries) is { Length: <= Recheck.EntriesMax } hashes ? new(name, Position.Of(hashes)) { Bounds = bounds } : null;
+
     // An empty text separates the heads from the files.
     private static Saved? ReadSaved(string name, string[] lists)
     {
@@ -174,6 +178,8 @@ internal static class LoginMessageCodec
         Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
         Retired(var name, var writer) => ["retired", name, $"{writer}"],
         Held(var name, var entry) => ["held", name, $"{entry}"],
+        Recheck(var name, var entries) { Bounds: { } bounds } =>
+            ["recheck", name, .. entries.Select(entry => $"{entry}"), "", $"{bounds.LastInOrder}", $"{bounds.FirstUndo}", $"{bounds.Last}"],
         Recheck(var name, var entries) => ["recheck", name, .. entries.Select(entry => $"{entry}")],
         Refused(var name, var entry, var key, var reason, var more) =>
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],

@@ -15,7 +15,7 @@ internal sealed class TransactionPreview
 
     private TransactionPreview(SpaceEntry.Transact transaction, Settlement now, SpaceState after, IReadOnlyList<SpaceMember> members, Position heads)
     {
-        _state = now.State;
+        (_state, StateAfter) = (now.State, after);
         Operations = transaction.Ops.ToLookup(operation => operation.Target.Id, operation => operation.Payload);
         var changed = transaction.Ops.Select(operation => operation.Target).Distinct().ToDictionary(member => member.Id, member => after.Members[member.Entry]);
         Before = SpaceSnapshot.Deferred(members, id => now.Member(id)!, heads, now.OpenCount);
@@ -26,14 +26,15 @@ internal sealed class TransactionPreview
 
     public SpaceSnapshot After { get; }
 
+    public SpaceState StateAfter { get; }
+
     /// <summary>The transaction's operations, by the id of their member.</summary>
     public ILookup<ContentHash, Literal.Map> Operations { get; }
 
     /// <summary>Previews an entry whose signature is verified. Returns null and sets the reason if the server must refuse the entry.</summary>
-    public static TransactionPreview? Of(ReplicatedSpace space, Entry entry, out string reason)
+    public static TransactionPreview? Of(ReplicatedSpace space, Entry entry, Settlement now, out string reason)
     {
         if (entry.Payload is not Literal.Map payload || payload.Text("action") != "transact") return Refuse(ServedSpace.OnlyTransactions, out reason);
-        var now = space.Settle(space.Scope.Log.FrontierVersion);
         if (space.ReadTransaction(payload, now, out var malformed) is not { } transaction) return Refuse(malformed.Detail, out reason);
         // Replicas evaluate such a condition in the transaction's own history, so its result could differ from the preview.
         if (transaction.Require.Any(condition => condition.Capabilities.Any()))

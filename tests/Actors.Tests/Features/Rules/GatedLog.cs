@@ -26,6 +26,25 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     /// <summary>The appended text, and the number of times that the log already has it.</summary>
     private sealed record Appended(string Key, int Before) : IProposedChange;
 
+    private sealed class Forecast(GatedLog log) : IWriteForecast
+    {
+        private readonly List<string> _assumed = [];
+        private Appended _last = new("", 0);
+
+        public ProposedWrite Preview(Entry entry, bool mayBeUndo)
+        {
+            _last = (Appended)log.Of(log.Target, entry).Changes[0];
+            return new([_last with { Before = _last.Before + _assumed.Count(text => text == _last.Key) }], []);
+        }
+
+        public ProposedWrite PreviewAlone() => new([_last], []);
+
+        public void Assume(IReadOnlyList<ItemRefusal>? refusals)
+        {
+            if (refusals is []) _assumed.Add(_last.Key);
+        }
+    }
+
     public GatedLog()
     {
         const string Write = WriterMessages.Permission;
@@ -74,7 +93,7 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public void Restart(FindCheck? checks = null, Action? requireOwnership = null)
     {
         var setup = new ObjectMachineSetup(this, Server, SystemRandom.Instance, () => Now);
-        Machine = new(Load(_id), setup with { Checks = checks ?? ((_, _, _) => this), RequireOwnership = requireOwnership }, effect =>
+        Machine = new(Load(_id), setup with { Checks = checks ?? ((_, _, _) => new(this)), RequireOwnership = requireOwnership }, effect =>
         {
             Effects.Add(effect);
             if (effect is ObjectEffect.Await awaited) _awaited.Add(awaited);
@@ -103,6 +122,10 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     /// <summary>Answers as a device whose earlier writes are judged for the given entries. Null stands for a device of version 2.</summary>
     public void Recheck(SecretKey device, params Entry[]? inOrder) =>
         Machine.Submit(new ObjectProtocol.Recheck(device.KeyId, inOrder is null ? null : Position.Of([.. inOrder.Select(entry => entry.Hash)])), "socket");
+
+    /// <summary>Answers as a device that describes its backlog, which has no undo.</summary>
+    public void RecheckBacklog(SecretKey device, Entry held, Entry lastInOrder, Entry last) =>
+        Machine.Submit(new ObjectProtocol.Recheck(device.KeyId, Position.Of(held.Hash), new(lastInOrder.Hash, last.Hash, last.Hash)), "socket");
 
     /// <summary>Appends a text as the server's own code does.</summary>
     public void Write(string text) => Machine.Submit(new ObjectProtocol.Apply(new LogMessages.Append(text)), "writer");
@@ -142,7 +165,7 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
         return new([new Appended(text, Texts.Count(other => other == text))], []);
     }
 
-    ProposedWrite IWritePreview.OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused) => Of(target, entry);
+    IWriteForecast IWritePreview.Forecast(ReplicatedObject target, Entry refused) => new Forecast(this);
 
     bool IForeignObjects.TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)
     {

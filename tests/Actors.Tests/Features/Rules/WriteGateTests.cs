@@ -111,12 +111,12 @@ public sealed class WriteGateTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
-    public void Writes_based_on_a_refused_write_are_refused_with_it_up_to_the_first_that_the_server_check_approves_or_fails_on(bool passes)
+    public void Writes_based_on_a_refused_write_are_refused_with_it_until_the_server_check_fails(bool passes)
     {
         var chain = _log.Chain(Ann, Numbers(202));
         _log.Offer(Ann, chain);
         Repeat(200, () => _log.Refuse("The job is closed."));
-        if (passes) _log.Approve();
+        if (passes) Repeat(2, _log.Approve);
         else _log.Fail();
 
         Assert.Equal(chain[..200].Select(entry => entry.Hash), Assert.Single(_log.Sent).Round.Refusals.Select(refusal => refusal.Entry));
@@ -126,11 +126,13 @@ public sealed class WriteGateTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_of_server_refusals_with_long_reasons_fits_into_one_64_KiB_message()
+    public void A_batch_of_server_refusals_with_long_reasons_is_sent_in_parts_that_each_fit_into_a_64_KiB_message()
     {
         _log.Offer(Ann, _log.Chain(Ann, Numbers(100)));
         while (_log.Sent.Count == 0) _log.Refuse(new('€', 100_000));
-        Assert.InRange(_log.Sent[0].Round.ToBytes().Length, 1, 64 << 10);
+        Assert.All(_log.Sent, sent => Assert.InRange(sent.Round.ToBytes().Length, 1, 64 << 10));
+        Assert.Equal(100, _log.Sent.Sum(sent => sent.Round.Refusals.Count));
+        Assert.Same(_log.Sent[^1].Round, Assert.Single(_log.Sent, sent => !sent.Round.HasMore).Round);
     }
 
     [Fact]
@@ -188,7 +190,7 @@ public sealed class WriteGateTests : IDisposable
     public void A_device_that_has_filled_its_quota_of_stored_refusals_keeps_the_old_ones_and_has_new_writes_refused()
     {
         ContentHash id = ContentHash.Of([0]), refused = ContentHash.Of([1]), next = ContentHash.Of([2]);
-        new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, new([new(refused, "", "No.")], IsKeyRetired: false));
+        new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100).Add(Ann.KeyId, [new([new(refused, "", "No.")], IsKeyRetired: false)]);
 
         var store = new RefusalStore(_log.Journal, id, bytesPerKeyMax: 100);
         Assert.Equal("No.", store.Find(Ann.KeyId, refused)!.Refusals[0].Reason);

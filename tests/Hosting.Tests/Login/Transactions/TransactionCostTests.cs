@@ -47,7 +47,7 @@ public sealed class TransactionCostTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         foreach (var sale in new[] { Sale($"a{round}"), Sale($"b{round}") })
         {
-            Assert.Single(TransactionPreview.Of(_space, sale, out _)!.ItemsChangedIn(_shop.Orders));
+            Assert.Single(TransactionPreview.Of(_space, sale, _space.Settle(_space.Scope.Log.FrontierVersion), out _)!.ItemsChangedIn(_shop.Orders));
             ServerSeals.SealHeads(_local, _server);
             _local.Judge([sale]);
             ServerSeals.SealHeads(_local, _server);

@@ -100,13 +100,14 @@ public sealed class PreviewTests
     [InlineData("{'a/':{'n':1},'a/note':'x'}", "{'n':1,'note':'x'}")]
     [InlineData("{'a/':{'n':1},'a/n':50,'a/n/+':'2'}", "{'n':3}")]
     [InlineData("{'new/':{'n':7}}", "{'n':7}")]
-    [InlineData("{'refused/':{'n':7},'refused/n':8}", null)]
+    [InlineData("{'large/':{'n':7},'large/note':'x'}", "{'n':7,'note':'x'}")]
     [InlineData("{'a/':{'other':1},'a/note':'x'}", null)]
     [InlineData("['no map']", null)]
     public void A_write_based_on_a_refused_write_is_shown_to_the_server_check_only_if_its_result_when_reapplied_is_certain(string fields, string? after)
     {
         _server.Write("{'a/':{'n':1}}");
-        var preview = new CollectionPreview(isList: false).OfDescendant(_server.Record, _server.Sign(Set(fields)), []);
+        var entry = _server.Sign(Set(fields));
+        var preview = new CollectionPreview(isList: false).Forecast(_server.Record, entry).Preview(entry, mayBeUndo: false);
         Assert.Equal(after is null ? null : Json(after), preview?.Changes.Cast<ItemChange>().Single().After);
     }
 

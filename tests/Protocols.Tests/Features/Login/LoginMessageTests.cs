@@ -43,6 +43,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),
             (new LoginMessage.Held("boards/a", id), $"""["held","boards/a","{id}"]"""),
             (new LoginMessage.Recheck("boards/a", Position.Of(id)), $"""["recheck","boards/a","{id}"]"""),
+            (new LoginMessage.Recheck("boards/a", Position.Of(id)) { Bounds = new(id, id, id) }, $"""["recheck","boards/a","{id}","","{id}","{id}","{id}"]"""),
             (new LoginMessage.Recheck("boards/a", Position.Empty), """["recheck","boards/a"]"""),
             (new LoginMessage.Saved("boards/a", [id], [Writer.KeyId.Hash]), $"""["saved","boards/a","{id}","","{Writer.KeyId}"]"""),
             (new LoginMessage.Saved("boards/a", [], []), """["saved","boards/a",""]"""),

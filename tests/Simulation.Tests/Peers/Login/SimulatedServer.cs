@@ -141,7 +141,8 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
     {
         Rank = CopyRank.Listening,
-        Checks = (target, journal, _) => World.IsChecked && new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName ? World.Rules : null,
+        Checks = (target, journal, _) =>
+            World.IsChecked && new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName ? new(World.Rules) : null,
     };
 
     protected override void OnStarted()

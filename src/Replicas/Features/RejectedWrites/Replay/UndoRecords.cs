@@ -37,6 +37,18 @@ internal sealed class UndoRecords(IJournal journal, ReplicatedObject source)
     /// <summary>Returns whether an entry takes other writes back. A revert or restore of an earlier release shows that only by its mark.</summary>
     public bool IsUndo(int entry) => FindUndone(entry) is not null || source.Scope.StampOf(entry) is { IsUndo: true };
 
+    /// <summary>Returns the first entry from <paramref name="start"/> to before <paramref name="end"/> that has a record, or null if none has.</summary>
+    public int? FindFirstUndo(int start, int end)
+    {
+        string prefix = PrefixOf(source.Id);
+        var marks = journal.Settings(prefix).Select(setting => setting.Key[prefix.Length..]).ToHashSet(StringComparer.Ordinal);
+        for (int entry = start; entry < end && marks.Count > 0; entry++)
+        {
+            if (source.Scope.StampOf(entry)?.Mark is { } mark && marks.Contains(mark)) return entry;
+        }
+        return null;
+    }
+
     /// <summary>Returns the settings that copy the records which were found so far to the collection's next generation.</summary>
     public IEnumerable<(string Name, byte[]? Value)> SettingsFor(ContentHash next) =>
         _undoneByMark.Where(undo => undo.Value is not null).Select(undo => (PrefixOf(next) + undo.Key, (byte[]?)ToBytes(undo.Value!)));

@@ -11,7 +11,7 @@ internal static class CheckedObjects
     public static void Mark(SettingsBuffer settings, ContentHash id, bool isChecked) => settings.Put(CheckKeys.Mark(id), isChecked ? "1"u8.ToArray() : null);
 
     /// <summary>The <see cref="FindCheck"/> of a node without the app's rules. It throws for a marked object, which then takes no entries.</summary>
-    public static IObjectCheck? RequireUnchecked(ReplicatedObject target, IJournal journal, SecretKey _) => IsMarked(journal, target.Id)
+    public static ObjectRules? RequireUnchecked(ReplicatedObject target, IJournal journal, SecretKey _) => IsMarked(journal, target.Id)
         ? throw new InvalidOperationException("the collection has a check that this node lacks: run the same app on all nodes of the cluster")
         : null;
 

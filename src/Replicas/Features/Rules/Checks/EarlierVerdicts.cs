@@ -43,23 +43,33 @@ internal sealed class EarlierVerdicts(LocalObject local)
 
     /// <summary>Stores the refusals of a round by the ids of their writes. They are durable when the call returns.</summary>
     /// <param name="device">The device that has offered the entries.</param>
-    /// <param name="round">The round.</param>
+    /// <param name="parts">The parts of the round.</param>
     /// <param name="entries">The entries that the round names, by their hashes.</param>
-    public void Add(KeyId device, RefusalRound round, IReadOnlyDictionary<ContentHash, Entry> entries)
+    public void Add(KeyId device, IReadOnlyList<RefusalRound> parts, IReadOnlyDictionary<ContentHash, Entry> entries)
     {
-        if (round.IsKeyRetired) return;   // The device may repeat these writes with its next key.
+        if (parts[0].IsKeyRetired) return;   // The device may repeat these writes with its next key.
+        var settings = new List<KeyValuePair<string, ReadOnlyMemory<byte>?>>();
+        foreach (var part in parts)
+        {
+            byte[] stored = ToBytes(part, entries);
+            // Memory comes first, because a write that throws may have been stored all the same.
+            ReadInto(ReasonsOf(device), stored);
+            settings.Add(new(PrefixOf(device) + part.Root, stored));
+        }
+        local.Journal.PutSettings(settings);
+    }
+
+    private byte[] ToBytes(RefusalRound part, IReadOnlyDictionary<ContentHash, Entry> entries)
+    {
         using var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes, Encoding.UTF8);
-        foreach (var (entry, key, reason) in round.Refusals)
+        foreach (var (entry, key, reason) in part.Refusals)
         {
             writer.Write(WriteIdOf(entries[entry]));
             writer.Write(HasItemKeys ? key : "");
             writer.Write(reason);
         }
-        byte[] stored = bytes.ToArray();
-        // Memory comes first, because a write that throws may have been stored all the same.
-        ReadInto(ReasonsOf(device), stored);
-        local.Journal.PutSetting(PrefixOf(device) + round.Root, stored);
+        return bytes.ToArray();
     }
 
     // In a map or list, the other items of a partly refused write come again under the same id. Any other write is refused whole.

@@ -1,4 +1,5 @@
 using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Actors.Objects;
 
@@ -11,9 +12,11 @@ namespace Hhs.Actors.Objects;
 internal sealed class HeldEntries(Func<TimeSpan> now)
 {
     private readonly Dictionary<KeyId, Hold> _holds = [];
-    private readonly Dictionary<KeyId, HashSet<ContentHash>> _inOrder = [];   // The last answer of each device that was asked.
+    private readonly Dictionary<KeyId, Answer> _answers = [];   // The last answer of each device that was asked.
 
     private sealed record Hold(TimeSpan Deadline, bool IsWaiting);
+
+    private sealed record Answer(HashSet<ContentHash> InOrder, BacklogBounds? Bounds);
 
     /// <summary>True if a device has not answered yet.</summary>
     public bool IsWaiting => _holds.Values.Any(hold => hold.IsWaiting);
@@ -21,20 +24,23 @@ internal sealed class HeldEntries(Func<TimeSpan> now)
     public bool IsWaitingFor(KeyId device) => _holds.TryGetValue(device, out var hold) && hold.IsWaiting;
 
     /// <summary>Returns true if the device has said that no earlier write can change the verdict on an entry.</summary>
-    public bool IsInOrder(KeyId device, ContentHash entry) => _inOrder.TryGetValue(device, out var entries) && entries.Contains(entry);
+    public bool IsInOrder(KeyId device, ContentHash entry) => _answers.TryGetValue(device, out var answer) && answer.InOrder.Contains(entry);
+
+    /// <summary>Returns the device's description of the backlog that contains an entry, or null if it has sent none.</summary>
+    public BacklogBounds? FindBounds(KeyId device, ContentHash entry) => IsInOrder(device, entry) ? _answers[device].Bounds : null;
 
     /// <summary>Holds a device's first entry. Holding it again keeps the deadline, so that a device cannot occupy the sync's buffers for good.</summary>
     public void Add(KeyId device)
     {
         _holds[device] = new(_holds.GetValueOrDefault(device)?.Deadline ?? now() + Timeout, IsWaiting: true);
-        _inOrder.TryAdd(device, []);
+        _answers.TryAdd(device, new([], null));
     }
 
     /// <summary>Takes a device's answer, also after the hold has expired. Returns false if the device was not asked.</summary>
-    public bool TryResume(KeyId device, IEnumerable<ContentHash> inOrder)
+    public bool TryResume(KeyId device, IEnumerable<ContentHash> inOrder, BacklogBounds? bounds)
     {
-        if (!_inOrder.ContainsKey(device)) return false;
-        _inOrder[device] = [.. inOrder];
+        if (!_answers.ContainsKey(device)) return false;
+        _answers[device] = new([.. inOrder], bounds);
         if (_holds.TryGetValue(device, out var hold)) _holds[device] = hold with { IsWaiting = false };
         return true;
     }
@@ -43,7 +49,7 @@ internal sealed class HeldEntries(Func<TimeSpan> now)
     public void Remove(KeyId device) => _holds.Remove(device);
 
     /// <summary>Forgets the answer of a device whose queued entries are all judged.</summary>
-    public void ForgetAnswer(KeyId device) => _inOrder.Remove(device);
+    public void ForgetAnswer(KeyId device) => _answers.Remove(device);
 
     /// <summary>Returns the devices that have not answered in time.</summary>
     public List<KeyId> FindExpired() => [.. _holds.Where(held => held.Value.IsWaiting && held.Value.Deadline <= now()).Select(held => held.Key)];

@@ -4,7 +4,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Returns the check for an object's entries from peers, or null if the object takes them unchecked.</summary>
+/// <summary>Returns the rules for an object's entries from peers, or null if the object takes all valid entries.</summary>
 /// <remarks>
 /// It is called on the object's thread, before the first entry from a peer is validated. The result holds until the object is unloaded.
 /// If it throws, the object takes no entries, and asks again when they are next offered.
@@ -12,9 +12,12 @@ namespace Hhs.Actors.Objects;
 /// <param name="target">The object.</param>
 /// <param name="journal">The server's store.</param>
 /// <param name="identity">The server's key.</param>
-internal delegate IObjectCheck? FindCheck(ReplicatedObject target, IJournal journal, SecretKey identity);
+internal delegate ObjectRules? FindCheck(ReplicatedObject target, IJournal journal, SecretKey identity);
 
-/// <summary>The app's rules for one object. All members are called on the object's thread, so they must not block.</summary>
+/// <summary>The app's check of an object, and the quota of its writers. Either can be missing.</summary>
+internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = null);
+
+/// <summary>The app's check of one object. All members are called on the object's thread, so they must not block.</summary>
 internal interface IObjectCheck
 {
     /// <summary>Reads entries of the object's kind.</summary>
@@ -22,6 +25,9 @@ internal interface IObjectCheck
 
     /// <summary>True if a verdict can depend on other collections, so that a refusal must wait for the device's earlier writes to them.</summary>
     bool MayReadOtherCollections { get; }
+
+    /// <summary>False if the last finished call of <see cref="CheckAsync"/> is known to have read no collection.</summary>
+    bool MayHaveReadCollections => MayReadOtherCollections;
 
     /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
     /// <remarks>
@@ -35,6 +41,6 @@ internal interface IObjectCheck
     /// <summary>Tells a device that the app would refuse its entry. The answer arrives as <see cref="ObjectProtocol.Recheck"/>.</summary>
     void OnHeld(KeyId device, ContentHash entry);
 
-    /// <summary>Sends a stored round of refusals to the device that offered the entries. The call is repeated if a device offers them again.</summary>
+    /// <summary>Sends a stored part of a round to the device that offered the entries. The call is repeated if a device offers them again.</summary>
     void OnRefused(KeyId device, RefusalRound round);
 }

@@ -11,12 +11,8 @@ internal interface IWritePreview
     /// <summary>Previews a valid entry that is not in the log yet. All its predecessors are in the log.</summary>
     ProposedWrite Of(ReplicatedObject target, Entry entry);
 
-    /// <summary>Previews a descendant of a refused entry, as its device would write it again. Returns null if that cannot be foreseen.</summary>
-    /// <remarks>The entry's signature is verified, but its format is not. The result is used only to refuse the entry.</remarks>
-    /// <param name="target">The object.</param>
-    /// <param name="entry">The descendant.</param>
-    /// <param name="refused">The entries of the round so far, oldest first. Each was refused with all its changes.</param>
-    ProposedWrite? OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused);
+    /// <summary>Starts the previews of a backlog that begins with a refused entry. All predecessors of that entry are in the log.</summary>
+    IWriteForecast Forecast(ReplicatedObject target, Entry refused);
 
     /// <summary>Called directly before and after an approved entry is appended. Entries that it appends go into the same commit.</summary>
     void AroundAdmission(LocalObject local, SecretKey identity)
@@ -41,6 +37,10 @@ internal interface IProposedChange
 /// <param name="Refusals">The parts of the entry that cannot be shown to the app.</param>
 internal sealed record ProposedWrite(IReadOnlyList<IProposedChange> Changes, IReadOnlyList<ItemRefusal> Refusals)
 {
+    public bool NeedsCheck => Refusals.Count == 0 && Changes.Count > 0;
+
+    public bool IsEmpty => Refusals.Count == 0 && Changes.Count == 0;
+
     public bool IsSameAs(ProposedWrite other) => Changes.SequenceEqual(other.Changes) && Refusals.SequenceEqual(other.Refusals);
 }
 

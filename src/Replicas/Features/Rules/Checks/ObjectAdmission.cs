@@ -28,6 +28,7 @@ internal sealed class ObjectAdmission(
 {
     private readonly List<object> _pendingFreezes = [];
     private bool _isCheckKnown;
+    private IWriteQuota? _quota;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -60,14 +61,17 @@ internal sealed class ObjectAdmission(
         // Send no result if the object is read-only or closed.
         // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
         if (!TakesEntries) return;
-        if (TryFindCheck() && Gate is null) JudgeUnchecked(offered, from, admit);
-        else if (Gate is not null && sender is { } device) Gate.Offer(offered, from, device, admit);
-        else carryOut(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
+        if (!TryFindCheck()) Postpone(offered, from);
+        else if (Gate is null && _quota is not { IsEnabled: true }) JudgeUnchecked(offered, from, admit);
+        else if (sender is not { } device) Postpone(offered, from);
+        else if (Gate is not null) Gate.Offer(offered, from, device, admit, _quota?.Find(device, local.Journal));
+        else JudgeWithinQuota(offered, from, admit, device);
     }
 
     /// <summary>Handles a request of an app's server, or any request to a dropped object. Returns false for all other requests.</summary>
     public bool TryHandle(object request, object caller)
     {
+        if (request is not ObjectProtocol.Recheck) Gate?.OnRequest();
         switch (request)
         {
             case var any when IsFrozen && Replica.Log.Count == 0 && ObjectProtocol.IsRequest(any): RefuseAsDropped(caller); break;
@@ -104,6 +108,29 @@ internal sealed class ObjectAdmission(
         store(ObjectEffect.Store.AtOnce);
     }
 
+    private void JudgeWithinQuota(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit, KeyId device)
+    {
+        if (_quota!.Find(device, local.Journal) is not { } quota)
+        {
+            JudgeUnchecked(offered, from, admit);
+            return;
+        }
+        // An entry's stored size is known only after its admission. So the last entry before the limit may exceed it.
+        int taken = 0;
+        for (; taken < offered.Count && quota.RequestRoom(device, Replica.Id); taken++)
+        {
+            int unstored = local.Unstored.Count;
+            var judged = local.Judge([offered[taken]], admit);
+            quota.Add(local.Unstored.Skip(unstored));
+            if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
+        }
+        if (taken < offered.Count) Postpone(offered.Skip(taken), from);
+        JudgeUnchecked([], from, admit);
+    }
+
+    private void Postpone(IEnumerable<Entry> offered, object from) =>
+        carryOut(new ObjectEffect.Gossip(new([], [], []) { Postponed = [.. offered.Select(entry => entry.Hash)] }, from));
+
     // Creates the gate if the object has a check. Returns false if that cannot be found out now, so that no entry may pass.
     private bool TryFindCheck()
     {
@@ -111,9 +138,9 @@ internal sealed class ObjectAdmission(
         if (Replica.Object is null) return false;
         try
         {
-            if (setup.Checks(Replica.Object, local.Journal, setup.Identity) is { } check)
-                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce));
-            _isCheckKnown = true;
+            var rules = setup.Checks(Replica.Object, local.Journal, setup.Identity);
+            if (rules?.Check is { } check) Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce));
+            (_quota, _isCheckKnown) = (rules?.Quota, true);
         }
         catch (Exception failure)
         {

@@ -10,14 +10,15 @@ namespace Hhs.Actors.Objects;
 /// <param name="Device">The key of the device that sent it, which need not be its author.</param>
 /// <param name="Signature">The entry's signature if it is already verified, and otherwise null.</param>
 /// <param name="Admit">A wrapper around <see cref="Replica.Admit"/>, or null.</param>
-internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit);
+/// <param name="Quota">The account of the device's user, or null if there is no limit.</param>
+internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit, IQuotaAccount? Quota);
 
 /// <summary>Queue of offered entries in which devices take turns, so that one device's backlog does not delay the live writes of others.</summary>
 /// <remarks>Each device's entries keep their order. The sync state machine bounds their number and size.</remarks>
 internal sealed class OfferQueue(DagLog log)
 {
     // The devices that have entries, in the order of their turns. Each entry has its number in the order of arrival.
-    private readonly OrderedDictionary<KeyId, Queue<(OfferedEntry Offer, long Number)>> _devices = [];
+    private readonly OrderedDictionary<KeyId, DeviceQueue> _devices = [];
     private readonly HashSet<ContentHash> _queued = [];
     private long _arrivals;
 
@@ -25,7 +26,7 @@ internal sealed class OfferQueue(DagLog log)
 
     public void Add(OfferedEntry offer)
     {
-        if (!_devices.TryGetValue(offer.Device, out var queue)) _devices.Add(offer.Device, queue = []);
+        if (!_devices.TryGetValue(offer.Device, out var queue)) _devices.Add(offer.Device, queue = new());
         queue.Enqueue((offer, _arrivals++));
         _queued.Add(offer.Entry.Hash);
     }
@@ -43,13 +44,13 @@ internal sealed class OfferQueue(DagLog log)
     }
 
     /// <summary>Returns the entry at a position of a device's queue, or null if the queue is shorter.</summary>
-    public OfferedEntry? At(KeyId device, int position) => _devices[device].ElementAtOrDefault(position).Offer;
+    public OfferedEntry? At(KeyId device, int position) => _devices[device].At(position);
 
     public bool Has(KeyId device) => _devices.ContainsKey(device);
 
     /// <summary>Returns the hashes of a device's entries.</summary>
     public IReadOnlyList<ContentHash> HashesOf(KeyId device) =>
-        _devices.TryGetValue(device, out var queue) ? [.. queue.Select(queued => queued.Offer.Entry.Hash)] : [];
+        _devices.TryGetValue(device, out var queue) ? [.. Enumerable.Range(0, queue.Count).Select(position => queue.At(position)!.Entry.Hash)] : [];
 
     /// <summary>Removes a device's first entry, and passes the turn on.</summary>
     public void RemoveFirst(KeyId device)
@@ -57,6 +58,12 @@ internal sealed class OfferQueue(DagLog log)
         _devices.Remove(device, out var queue);
         _queued.Remove(queue!.Dequeue().Offer.Entry.Hash);
         if (queue.Count > 0) _devices.Add(device, queue);
+    }
+
+    /// <summary>Passes the turn on, and keeps the device's entries.</summary>
+    public void EndTurn(KeyId device)
+    {
+        if (_devices.Remove(device, out var queue)) _devices.Add(device, queue);
     }
 
     /// <summary>Removes all entries of a device, and returns their hashes.</summary>
@@ -74,4 +81,25 @@ internal sealed class OfferQueue(DagLog log)
         log.MissingOf(entry.Header.PrevEntryHashes) is { Count: > 0 } missing
         && missing.Any(_queued.Contains)
         && _devices.Values.Any(queue => queue.Peek().Number < number);
+
+    // Unlike Queue<T>, it reads any position in constant time.
+    private sealed class DeviceQueue
+    {
+        private readonly Dictionary<long, (OfferedEntry Offer, long Number)> _items = [];
+        private long _first;
+
+        public int Count => _items.Count;
+
+        public void Enqueue((OfferedEntry Offer, long Number) item) => _items.Add(_first + Count, item);
+
+        public (OfferedEntry Offer, long Number) Peek() => _items[_first];
+
+        public OfferedEntry? At(int position) => position < Count ? _items[_first + position].Offer : null;
+
+        public (OfferedEntry Offer, long Number) Dequeue()
+        {
+            _items.Remove(_first++, out var item);
+            return item;
+        }
+    }
 }

@@ -5,13 +5,16 @@ namespace Hhs.Actors.Objects;
 /// <summary>The refusal of one item in an entry. An empty key refuses the whole entry.</summary>
 internal readonly record struct EntryRefusal(ContentHash Entry, string Key, string Reason);
 
-/// <summary>The refusals of one entry and of its next descendants. A device removes them all in one replay.</summary>
+/// <summary>The refusals of one entry and of its descendants, or a part of them. A device removes all parts in one replay.</summary>
 /// <param name="Refusals">The refusals, oldest entry first; at least one.</param>
 /// <param name="IsKeyRetired">True if the author's key may no longer write. The app was then not asked.</param>
 internal sealed record RefusalRound(IReadOnlyList<EntryRefusal> Refusals, bool IsKeyRetired)
 {
     /// <summary>The reason of each refusal if <see cref="IsKeyRetired"/> is set. Devices recognize this text, so it must not change.</summary>
     public const string RetiredKeyReason = "The key that signed this write may no longer write here.";
+
+    /// <summary>True if another part of the round follows. It is not stored, so a round that is sent again has only its first part.</summary>
+    public bool HasMore { get; init; }
 
     /// <summary>The first refused entry. The others descend from it, so they cannot enter the log without it.</summary>
     public ContentHash Root => Refusals[0].Entry;

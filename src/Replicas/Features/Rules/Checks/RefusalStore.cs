@@ -37,16 +37,18 @@ internal sealed class RefusalStore(IJournal journal, ContentHash id, int bytesPe
         return index.Bytes < bytesPerKeyMax ? null : new([new(entry, "", TooManyRefusals)], IsKeyRetired: false);
     }
 
-    /// <summary>Stores a round. It is durable when the call returns.</summary>
-    public void Add(KeyId author, RefusalRound round)
+    /// <summary>Stores the parts of a round, and returns their size. They are durable when the call returns.</summary>
+    public int Add(KeyId author, IReadOnlyList<RefusalRound> parts)
     {
-        byte[] bytes = round.ToBytes();
+        // The first part comes last, because it makes the round count.
+        var stored = parts.Reverse().Select(part => (part.Root, Bytes: part.ToBytes())).ToList();
         var index = IndexOf(author);
         // A write that throws may have been stored all the same. The index is then read again.
         _authors.Remove(author);
-        journal.PutSetting(PrefixOf(author) + round.Root, bytes);
-        index.Add(round.Root, bytes.Length);
+        journal.PutSettings([.. stored.Select(part => KeyValuePair.Create(PrefixOf(author) + part.Root, (ReadOnlyMemory<byte>?)part.Bytes))]);
+        foreach (var (root, bytes) in stored) index.Add(root, bytes.Length);
         _authors.Add(author, index);
+        return stored.Sum(part => part.Bytes.Length + JournalEntry.OverheadBytes);
     }
 
     private AuthorIndex IndexOf(KeyId author)

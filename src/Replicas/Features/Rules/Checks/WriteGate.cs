@@ -15,7 +15,7 @@ namespace Hhs.Actors.Objects;
 /// Outputs: admitted entries, refusals for the check to send, and <see cref="ObjectEffect"/>s.
 /// </para>
 /// <para>
-/// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because the check or the store has failed.
+/// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because of a failure or of its user's quota.
 /// Refused and postponed entries leave the server's memory. The sync state machine fetches them again later, if the device still has them.
 /// For the same reason, nothing is lost when the object stops during a check.
 /// Before the app's refusal counts, the entry is held until its device's earlier writes to other collections are judged, and is checked again.
@@ -26,8 +26,9 @@ namespace Hhs.Actors.Objects;
 /// </para>
 /// <para>Threading: not thread-safe. It never waits, and asks the driver to call it again with <see cref="ObjectEffect.Await"/>.</para>
 /// <para>
-/// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, <see cref="RefusalStore"/> remembers refusals,
-/// <see cref="EarlierVerdicts"/> recognizes repeated writes, <see cref="AcceptedHistory"/> evaluates receipts, and <see cref="HeldEntries"/> has the holds.
+/// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, and <see cref="BacklogReview"/> looks past a refusal.
+/// <see cref="RefusalStore"/> remembers refusals, <see cref="EarlierVerdicts"/> recognizes repeated writes,
+/// <see cref="AcceptedHistory"/> evaluates receipts, and <see cref="HeldEntries"/> has the holds.
 /// </para>
 /// </remarks>
 /// <param name="local">The object.</param>
@@ -44,7 +45,9 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly HeldEntries _held = new(setup.Now);
     private readonly GateTimer _commitTimer = new(ObjectTimer.Commit, CommitDelay, carryOut);
     private readonly GateTimer _holdTimer = new(ObjectTimer.Hold, HoldTimerInterval, carryOut);
+    private readonly Dictionary<KeyId, BacklogReview> _backlogs = [];   // By device. Each belongs to the first entry in the device's queue.
     private EntryReview? _review;
+    private BacklogReview? _backlog;   // The one whose turn it is.
     private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
     private Phase _phase;
@@ -69,21 +72,24 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     public bool IsEmpty => _queue.IsEmpty;
 
     /// <summary>True while the app is being asked.</summary>
-    public bool IsChecking => _review is not null;
+    public bool IsChecking => _review is not null || _backlog is not null;
 
     private ReplicatedObject Target => local.Replica.Object!;
 
     /// <summary>Queues the entries that a device has sent. See <see cref="ObjectMachine.Judge"/>.</summary>
-    public void Offer(IReadOnlyList<Entry> entries, object from, KeyId device, Func<Entry, Judgement>? admit)
+    public void Offer(IReadOnlyList<Entry> entries, object from, KeyId device, Func<Entry, Judgement>? admit, IQuotaAccount? quota)
     {
         _sync = from;
         foreach (var entry in entries)
         {
             var signature = entry.Payload is Literal.Map payload ? Target.Scope.VerifiedSignatures.Find(payload) : null;
-            _queue.Add(new(entry, device, signature, admit));
+            _queue.Add(new(entry, device, signature, admit, quota));
         }
         RunIfIdle();
     }
+
+    /// <summary>Notes a request to the object, which may come from the running check.</summary>
+    public void OnRequest() => _backlog?.OnRequest();
 
     public void OnReceipt(ObjectProtocol.ShowReceipt receipt) => _history.AddReceipt(receipt.Device, receipt.Heads);
 
@@ -97,7 +103,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     public void OnRecheck(ObjectProtocol.Recheck recheck)
     {
         var device = recheck.Device;
-        if (_phase == Phase.Closed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device))) return;
+        if (_phase == Phase.Closed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device), recheck.Bounds)) return;
         if (!_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
         RunIfIdle();
     }
@@ -107,7 +113,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         _holdTimer.OnFired();
         if (_phase == Phase.Closed) return;
         foreach (var device in _held.FindExpired()) Postpone(device);
-        if (_held.IsWaiting) _holdTimer.Arm();
+        if (_held.IsWaiting || _backlogs.Count > 0) _holdTimer.Arm();
         RunIfIdle();
     }
 
@@ -153,13 +159,15 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         for (int count = 0; count < BatchEntriesMax; count++)
         {
             if (_review is not null && ContinueReview(_review) is { } answer) return answer;
+            if (_backlog is not null && ContinueBacklog(_backlog) is { } backlogAnswer) return backlogAnswer;
             if (_phase == Phase.Closed || _queue.Peek(IsWaitingFor) is not { } next) return null;
-            Judge(next);
+            if (!_backlogs.TryGetValue(next.Device, out _backlog)) Judge(next);
         }
         return Task.CompletedTask;   // Let the object's other requests have a turn.
     }
 
-    private bool IsWaitingFor(KeyId device) => _history.IsWaitingFor(device) || _held.IsWaitingFor(device);
+    private bool IsWaitingFor(KeyId device) =>
+        _history.IsWaitingFor(device) || _held.IsWaitingFor(device) || _backlogs.GetValueOrDefault(device) is { AwaitsUpload: true };
 
     private void Judge(OfferedEntry offer)
     {
@@ -185,8 +193,9 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         int mayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0;
         try
         {
-            if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, earlier);
-            else _review = new(Target, check, offer, author, _queue, _verdicts) { MayWriteAt = mayWriteAt, Held = _held };
+            if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, [earlier]);
+            else if (offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
+            else _review = new(Target, check, offer, author, _verdicts) { MayWriteAt = mayWriteAt, Held = _held };
         }
         catch (JournalException failure)
         {
@@ -210,8 +219,26 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         }
         _review = null;
         if (review.MustHold) Hold(review.Offer);
-        else if (review.Round is { } round) Refuse(review, round);
+        else if (review.Refusals.Count > 0) StartBacklog(review);
         else AdmitApproved(review.Offer, review.Author);
+        return null;
+    }
+
+    private void StartBacklog(EntryReview refused)
+    {
+        var cursor = new BacklogCursor(Target, _queue, _held, refused.Offer, refused.Author);
+        _backlogs[refused.Offer.Device] = _backlog = new(refused, Target, check, _verdicts, cursor, setup.Now);
+    }
+
+    // Returns the app's pending answer, or null if the device's turn has ended.
+    private Task? ContinueBacklog(BacklogReview backlog)
+    {
+        if (backlog.Continue() is { } answer) return answer;
+        var device = backlog.Root.Offer.Device;
+        _backlog = null;
+        _queue.EndTurn(device);
+        if (!backlog.IsFinished) _holdTimer.Arm();   // The timer ends a wait for the upload.
+        else if (_backlogs.Remove(device)) Refuse(backlog.Root, backlog.Round);
         return null;
     }
 
@@ -225,8 +252,10 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void AdmitApproved(OfferedEntry offer, KeyId author)
     {
         check.Preview.AroundAdmission(local, setup.Identity);
+        int unstored = local.Unstored.Count;
         Finish(offer, offer.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
+        offer.Quota?.Add(local.Unstored.Skip(unstored));
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 
@@ -258,17 +287,19 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         if (!_queue.Has(device)) _held.ForgetAnswer(device);
     }
 
-    private void Refuse(EntryReview review, RefusalRound round)
+    private void Refuse(EntryReview review, RoundBuilder round)
     {
         var offer = review.Offer;
         // A receipt or an import may have arrived during the check. The entry then stays queued, and is judged again.
-        if (_history.Contains(round.Root) || local.Replica.Log.Contains(round.Root) || TryRequestProof(offer.Device)) return;
+        if (_history.Contains(offer.Entry.Hash) || local.Replica.Log.Contains(offer.Entry.Hash) || TryRequestProof(offer.Device)) return;
         try
         {
+            var parts = round.Build();
             // The round is stored last, because a stored round is sent again without another review.
-            _verdicts.Add(offer.Device, round, review.Entries);
-            _refusals.Add(review.Author, round);
-            SendRefusal(offer, round);
+            _verdicts.Add(offer.Device, parts, round.Entries);
+            int bytes = _refusals.Add(review.Author, parts);
+            offer.Quota?.Add(2 * bytes);   // The verdicts take about as much space again.
+            SendRefusal(offer, parts);
         }
         catch (JournalException failure)
         {
@@ -276,13 +307,13 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         }
     }
 
-    private void SendRefusal(OfferedEntry offer, RefusalRound stored)
+    private void SendRefusal(OfferedEntry offer, RefusalRound[] parts)
     {
         // A node that took the object over before the refusal was stored may accept the entry. Every later owner finds the refusal.
         setup.RequireOwnership?.Invoke();
         RemoveFirst(offer.Device);
         Report(new([], [], []) { Declined = [offer.Entry.Hash] });
-        check.OnRefused(offer.Device, stored);
+        foreach (var part in parts) check.OnRefused(offer.Device, part);
     }
 
     // Gives back all queued entries of a device. Otherwise each of them could make the other devices wait for a timeout.
@@ -290,6 +321,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         if (failure is not null) carryOut(CannotCheck(failure));
         _held.Remove(device);
+        _backlogs.Remove(device);
         if (_queue.RemoveAll(device) is { Count: > 0 } entries) Report(new([], [], []) { Postponed = entries });
     }
 

@@ -46,15 +46,11 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
     }
 
     /// <inheritdoc/>
-    public ProposedWrite? OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused)
+    public IWriteForecast Forecast(ReplicatedObject target, Entry refused)
     {
-        if (entry.Payload is not Literal.Map operation) return null;
-        return target switch
-        {
-            ReplicatedLog when operation["value"] is { } value => OfAppend(entry.Hash, value),
-            ReplicatedRecord record when DescendantPreview.ChangesOf(new(record), operation) is [_, ..] changes => new(changes, []),
-            _ => null,
-        };
+        if (target is not ReplicatedRecord record) return new LogForecast();
+        target.Scope.Log.TryVersion(refused.Header.PrevEntryHashes, out var basedOn);
+        return new ItemForecast(record, basedOn!, isList);
     }
 
     /// <summary>Returns a preview that refuses the whole entry.</summary>
@@ -77,4 +73,19 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
 
     /// <summary>The reason for refusing an operation that the collection's API never writes.</summary>
     public const string NotAnItem = "Only the items of this collection can be changed.";
+
+    // An append does not depend on the earlier ones.
+    private sealed class LogForecast : IWriteForecast
+    {
+        private ProposedWrite? _last;
+
+        public ProposedWrite? Preview(Entry entry, bool mayBeUndo) =>
+            _last = ((Literal.Map)entry.Payload)["value"] is { } value ? OfAppend(entry.Hash, value) : null;
+
+        public ProposedWrite? PreviewAlone() => _last;
+
+        public void Assume(IReadOnlyList<ItemRefusal>? refusals)
+        {
+        }
+    }
 }

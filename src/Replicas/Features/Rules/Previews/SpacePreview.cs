@@ -12,12 +12,20 @@ internal sealed class SpacePreview(bool asksApp) : IWritePreview
 {
     public ProposedWrite Of(ReplicatedObject target, Entry entry)
     {
-        if (TransactionPreview.Of((ReplicatedSpace)target, entry, out string reason) is not { } preview) return new([], [new("", reason)]);
+        var space = (ReplicatedSpace)target;
+        return Of(space, entry, space.Settle(space.Scope.Log.FrontierVersion), out _);
+    }
+
+    /// <summary>Previews a transaction that follows a given state. <paramref name="after"/> is null if the transaction cannot be applied.</summary>
+    public ProposedWrite Of(ReplicatedSpace space, Entry entry, Settlement before, out Settlement? after)
+    {
+        var preview = TransactionPreview.Of(space, entry, before, out string reason);
+        after = preview is null ? null : before.With(preview.StateAfter);
+        if (preview is null) return new([], [new("", reason)]);
         return new(asksApp ? [new ProposedTransaction(entry.Hash, preview)] : [], []);
     }
 
-    // A transaction is judged at the server's heads, so its refused predecessors make no difference.
-    public ProposedWrite? OfDescendant(ReplicatedObject target, Entry entry, IReadOnlyList<Entry> refused) => Of(target, entry);
+    public IWriteForecast Forecast(ReplicatedObject target, Entry refused) => new SpaceForecast((ReplicatedSpace)target, this);
 
     public void AroundAdmission(LocalObject local, SecretKey identity) => ServerSeals.SealHeads(local, identity);
 

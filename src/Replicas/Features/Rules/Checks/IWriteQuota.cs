@@ -1,0 +1,29 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>On an app's server, limits the bytes that one user's devices add to the store. All objects call it, each on its own thread.</summary>
+internal interface IWriteQuota
+{
+    /// <summary>True if the app has users. An entry whose sender has left is then not taken, because no account would pay for it.</summary>
+    bool IsEnabled { get; }
+
+    /// <summary>Returns the account of a device's user, or null if the key belongs to no user.</summary>
+    IQuotaAccount? Find(KeyId device, IJournal journal);
+}
+
+/// <summary>The bytes that one user has written.</summary>
+internal interface IQuotaAccount
+{
+    /// <summary>Returns true if the user may write more. Otherwise it tells the device that its entries of the object must wait.</summary>
+    bool RequestRoom(KeyId device, ContentHash objectId);
+
+    void Add(long bytes);
+}
+
+internal static class QuotaAccountExtensions
+{
+    public static void Add(this IQuotaAccount account, IEnumerable<JournalEntry> admitted) =>
+        account.Add(admitted.Sum(entry => (long)entry.Payload.Length + entry.Tags.Length + JournalEntry.OverheadBytes));
+}
