@@ -32,7 +32,8 @@ namespace Hhs.Actors.Passivation;
 /// </para>
 /// <para>
 /// An object is always activated in three cases. The peer runs the TypeScript implementation, which needs pauses between messages.
-/// Or the frontier has more than 64 hashes, too many for the stored summary. Or the object has too many entries to announce at once.
+/// Or the frontier has more than 64 hashes, too many for the stored summary. Or the object has too many entries to announce at once,
+/// and the peer has not named the same frontier when it joined.
 /// </para>
 /// <para>
 /// On an app's server, the actor knows only the objects that a peer syncs. It reads an object's summary when the first peer joins, and forgets it
@@ -215,7 +216,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void Greet(ContentHash id, MeshProtocol.PeerJoined joined, PassivatedObject passivated)
     {
-        if (joined.Kind == PeerKind.Native && passivated is { IsLarge: false, Frontier: { } frontier })
+        if (joined.SentHeads is { } sent && sent.Equals(passivated.Frontier)) return;
+        if (joined.Kind == PeerKind.Native && passivated.Frontier is { } frontier && (!passivated.IsLarge || frontier.Equals(joined.PeerHeads)))
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
     }
@@ -287,6 +289,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         switch (message)
         {
             case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(passivated.Frontier): _agreeing.MarkAgreeing(id, peer); break;
+            // A device repeats the heads of a large copy with the root added, so that an active object would answer. One answer is enough.
+            case SyncMessage.NewFrontier(_, var frontier) when IsLargeFrontierWithRoot(id, passivated, frontier) && _lastAnnounced.ContainsKey((id, peer)):
+                break;
             case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDifferentFrontier(id, peer, passivated, frontier, bytes, isFrontier); break;
             case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest:
                 HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier);
@@ -314,6 +319,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         isFrontier = received.Count == 0;
         return true;
     }
+
+    private static bool IsLargeFrontierWithRoot(ContentHash id, PassivatedObject passivated, Position theirs) =>
+        passivated is { IsLarge: true, Frontier: { } ours } && theirs.Equals(Position.Of([.. ours, id]));
 
     private void OnDifferentFrontier(ContentHash id, PeerId peer, PassivatedObject passivated, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {

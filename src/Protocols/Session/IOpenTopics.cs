@@ -13,7 +13,7 @@ internal interface IOpenTopics
 
     bool Contains(string topic);
 
-    /// <summary>Returns the stored heads of an open topic, for a join frame. They are empty if the object has not arrived, and null if they are unknown.</summary>
+    /// <summary>Returns the stored heads of an open topic. They are empty if the object has not arrived, and null if they are unknown.</summary>
     Position? HeadsOf(string topic) => null;
 
     /// <summary>

@@ -6,6 +6,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols;
+using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Tests.Passivation;
@@ -33,6 +34,36 @@ public sealed class PassivatedObjectTests
         await host.WokenAsync(host.Ids[7]);
         Assert.DoesNotContain(host.Mesh.TakeAll(), m => m is MeshProtocol.OpenTopic);
         Assert.Equal(201, session.Released);
+    }
+
+    [Fact]
+    public async Task A_device_that_was_sent_a_log_hears_the_frontier_only_if_the_object_has_grown_since_the_read()
+    {
+        await using var host = await new SleepingHost(2, Patient).StartedAsync();
+        var (same, grown) = (host.Ids[0], host.Ids[1]);
+        var session = new FakeSession(host.System, "session-1") { IsLogin = true };
+
+        session.Join(host.Sleepers, same, sentHeads: host.FrontierOf(same));
+        session.Join(host.Sleepers, grown, sentHeads: Position.Of(grown));
+
+        var told = await session.HearsAsync<SyncMessage.NewFrontier>();
+        Assert.Equal((grown, host.FrontierOf(grown)), (told.DagId, told.Frontier));
+    }
+
+    [Fact]
+    public async Task A_large_object_is_loaded_only_for_a_device_that_joins_with_other_heads()
+    {
+        await using var host = await new SleepingHost(2, Patient, sync: SyncSettings.Default with { NativeStageEntries = 2 }).StartedAsync();
+        var (same, other) = (host.Ids[0], host.Ids[1]);
+        var session = new FakeSession(host.System, "session-1") { IsLogin = true };
+
+        session.Join(host.Sleepers, same, peerHeads: host.FrontierOf(same));
+        session.Announce(host.Sleepers, same, [.. host.FrontierOf(same), same]);
+        session.Join(host.Sleepers, other, peerHeads: Position.Of(other));
+
+        Assert.Equal(host.FrontierOf(same), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
+        await host.WokenAsync(other);
+        Assert.Equal(1, host.CountAwake());
     }
 
     [Fact]

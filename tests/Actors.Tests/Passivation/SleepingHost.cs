@@ -22,14 +22,14 @@ internal sealed class SleepingHost : IAsyncDisposable
     private readonly MemoryJournal _journal = new();
     private int _keepers;
 
-    public SleepingHost(int objects, ObjectSettings settings, bool isOnDemand = false)
+    public SleepingHost(int objects, ObjectSettings settings, bool isOnDemand = false, SyncSettings? sync = null)
     {
         System = ActorSystem.Create("sleeping", LogProbe.Config.WithFallback(HhsSettings.Reference));
         Ids = [.. Enumerable.Range(0, objects).Select(StoreSet)];
         Mesh = new(System, "mesh");
         var writer = System.ActorOf(JournalActor.Props(_journal, new()));
         Objects = System.ActorOf(ObjectsActor.Props(new(
-            _journal, writer, Mesh.Ref, SecretKey.Generate(SystemRandom.Instance), TypeRegistry.BuiltIn, SystemRandom.Instance, SyncSettings.Default, settings)
+            _journal, writer, Mesh.Ref, SecretKey.Generate(SystemRandom.Instance), TypeRegistry.BuiltIn, SystemRandom.Instance, sync ?? SyncSettings.Default, settings)
         {
             IsOnDemand = isOnDemand,
         }), "objects");
@@ -159,8 +159,8 @@ internal sealed class FakeSession(ActorSystem system, string name, PeerKind kind
     public bool IsLogin { get; init; }
     public int Released { get; private set; }
 
-    public void Join(IActorRef channel, ContentHash topic, IActorRef? before = null) =>
-        channel.Tell(new MeshProtocol.PeerJoined(topic.ToString(), Peer, _key, kind, Probe.Ref, before) { IsLogin = IsLogin }, Probe.Ref);
+    public void Join(IActorRef channel, ContentHash topic, IActorRef? before = null, Position? peerHeads = null, Position? sentHeads = null) =>
+        channel.Tell(new MeshProtocol.PeerJoined(topic.ToString(), Peer, _key, kind, Probe.Ref, before) { IsLogin = IsLogin, PeerHeads = peerHeads, SentHeads = sentHeads }, Probe.Ref);
 
     public void Leave(IActorRef channel, ContentHash topic, IActorRef? next = null) => channel.Tell(new MeshProtocol.PeerLeft(topic.ToString(), Peer, next), Probe.Ref);
 
