@@ -42,8 +42,7 @@ public sealed class FirstDownloadTests : IAsyncLifetime
         await vic.ComeBackAsync(_server);
         await vic.SavedAsync();
 
-        var actors = _server.Node.Actors("objects")!.Children.Select(child => child.Name.Replace('_', '/').Replace('-', '+'));
-        Assert.DoesNotContain($"{BoardId}", actors);
+        Assert.Equal(["sleepers"], _server.Node.Actors("objects")!.Children.Select(child => child.Name));
     }
 
     [Fact(Timeout = Hang.Test)]
