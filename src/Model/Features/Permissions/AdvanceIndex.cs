@@ -98,6 +98,6 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
         return true;
     }
 
-    /// <summary>The ref-advances that apply the grants and the revokes of one identity and capability. Any other that does so descends from one of them.</summary>
+    /// <summary>The ref-advances that first apply the grants and the revokes of one identity and capability.</summary>
     private sealed record Holder(List<int> Granting, List<int> Revoking);
 }
