@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Login;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Hosting;
 
@@ -25,8 +26,9 @@ internal sealed class SocketReceipts(IServerObjects objects)
         string topic = id.ToString();
         if (_topicsByName.GetValueOrDefault(name) != topic) Close(name);
         _topicsByName[name] = topic;
-        _byTopic[topic] = new(name, id);
-        var heads = Position.Of([.. shown.Where(receipt => _issuer.Verify(id, receipt)).SelectMany(receipt => receipt.Heads).Distinct()]);
+        var valid = shown.Where(receipt => _issuer.Verify(id, receipt)).ToList();
+        _byTopic[topic] = new(name, id, valid.LastOrDefault());
+        var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
         // The store lacks accepted entries only after a restore.
         if (heads.All(head => objects.Journal.Contains(id, head))) return;
         var handle = await objects.OpenAsync(id).ConfigureAwait(false);
@@ -54,8 +56,10 @@ internal sealed class SocketReceipts(IServerObjects objects)
         while (_pending.TryPeek(out var next) && next.Frame <= _writtenFrames)
         {
             _pending.TryDequeue(out _);
-            foreach (var receipt in _issuer.IssueFor(next.Collection.Name, next.Collection.Id, next.Message))
+            foreach (var receipt in SharedReceipts.IssueFor(_issuer, next.Collection.Name, next.Collection.Id, next.Message))
             {
+                // A response still gets the receipt that the device has shown, because a full store may have kept it only in memory.
+                if (receipt == next.Collection.Shown && ObjectSync.IsFrontier(next.Message.Span)) continue;
                 if (receipt != next.Collection.LastReceipt) receipts.Add(receipt);
                 next.Collection.LastReceipt = receipt;
             }
@@ -64,7 +68,7 @@ internal sealed class SocketReceipts(IServerObjects objects)
         return receipts;
     }
 
-    private sealed record Collection(string Name, ContentHash Id)
+    private sealed record Collection(string Name, ContentHash Id, LoginMessage.Receipt? Shown)
     {
         public LoginMessage.Receipt? LastReceipt { get; set; }
     }
