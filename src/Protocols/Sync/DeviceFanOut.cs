@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Sync;
 /// A round sends each device the rest of the log with the current heads. Devices with the same prefix share one encoded message, and none has to answer.
 /// </para>
 /// <para>
-/// After a round to many devices, the next one waits in proportion, and joins the changes made meanwhile. The first change after a pause goes out at once.
+/// While many devices get one round after another, each waits in proportion to their number, and joins the changes made meanwhile.
 /// A device that does not read is skipped, so it delays no other, and gets one joined message when it reads again.
 /// </para>
 /// <para>A device that lacks too much for one message gets only the heads, and requests the entries. Source: docs/internals/sync.md#with-a-login.</para>
@@ -79,7 +79,9 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
             if (TrySend(device, round)) sentCount++;
         }
         var pause = (PausePerMessage * sentCount) + (PausePerDevice * _devices.Count);
-        if (pause >= PauseMin) _nextRoundAt = context.Now + (pause < PauseMax ? pause : PauseMax);
+        if (pause < PauseMin) return;
+        if (_nextRoundAt < context.Now - Burst) _nextRoundAt = context.Now - Burst;
+        _nextRoundAt += pause < PauseMax ? pause : PauseMax;
     }
 
     // A writer waits to hear that its write is saved, so it need not wait for the round. Under heavy load it does wait, because its own message would be large.
@@ -147,7 +149,8 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
     private const int EarlyEntriesMax = 16;
     private const int UnsentBytesMax = 16 << 10;
 
-    // The pause is about twenty times the processor time of a round. With fewer than eight devices there is none.
-    private static readonly TimeSpan PausePerMessage = TimeSpan.FromMilliseconds(2), PausePerDevice = TimeSpan.FromMicroseconds(5);
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(16), PauseMax = TimeSpan.FromSeconds(1);
+    // These pauses keep a busy object at 200 messages a second, or at one round a second. With fewer than eight devices there is no pause.
+    private static readonly TimeSpan PausePerMessage = TimeSpan.FromMilliseconds(5), PausePerDevice = TimeSpan.FromMicroseconds(5);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(40), PauseMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(400);   // The pauses that a quiet object may skip.
 }

@@ -46,7 +46,7 @@ public class StarTests
     }
 
     [Fact]
-    public void Changes_that_follow_a_round_to_many_devices_are_joined_but_their_writer_is_confirmed_at_once()
+    public void A_stream_of_changes_is_joined_for_many_readers_but_its_writer_is_confirmed_at_once()
     {
         var star = new Star();
         var devices = star.Join(50);
@@ -60,7 +60,7 @@ public class StarTests
         star.Pass(TimeSpan.FromSeconds(1));
 
         AssertAllHaveTheServersHeads(star);
-        Assert.All(devices[1..], reader => Assert.Equal((2, 10), (reader.Down.Messages.Count, reader.Down.EntryCount)));
+        Assert.All(devices[1..], reader => Assert.Equal((3, 10), (reader.Down.Messages.Count, reader.Down.EntryCount)));
     }
 
     [Fact]

@@ -234,6 +234,13 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void UpdateSaved(Position announced, DagLog log)
     {
+        // Usually the server's heads are the device's own, or are all still on their way. Both cases need no search for ancestors.
+        if (announced.Equals(log.Frontier))
+        {
+            Saved = announced;
+            return;
+        }
+        if (!announced.Any(log.Contains) && Saved.All(log.Contains)) return;
         ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Where(log.Contains).Distinct()];
         if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
     }

@@ -27,7 +27,7 @@ internal sealed class WriteTally(ServerCollection collection)
     {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
-        var receipted = collection.Receipts.Covered(log);
+        var receipted = collection.Access == Access.None ? collection.Receipts.Covered(log) : DagVersion.Empty;
         var isIgnored = collection.Rules.FindIgnored(target);
         UpdateRejected(target, IsRejected);
 
