@@ -44,6 +44,9 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>Changes or drops (null) each login message of the device.</summary>
     public Func<LoginMessage, LoginMessage?> Outgoing { get; set; } = message => message;
 
+    /// <summary>Awaited before each read from the socket, so that a test can make the device stop reading.</summary>
+    public Task MayRead { get; set; } = Task.CompletedTask;
+
     public LoopPeer Peer { get; }
 
     /// <summary>The token of the next connection, or a cookie of <c>AddCookie</c> with its name.</summary>
@@ -198,6 +201,7 @@ internal sealed class UserDevice : IAsyncDisposable
         {
             while (true)
             {
+                await device.MayRead;
                 byte[]? bytes = await socket.ReceiveAsync();
                 if (device.Server != server) return null;   // it was dialling when it left
                 if (!LoginMessage.TryRead(bytes, out var message)) return bytes;

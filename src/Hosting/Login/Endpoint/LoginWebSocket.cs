@@ -102,7 +102,9 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
 
     protected override async ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel)
     {
-        foreach (var receipt in _login.Receipts.TakeForNextFrame()) await WriteAsync(receipt.ToBytes(), cancel).ConfigureAwait(false);
+        var receipts = _login.Receipts.TakeForNextFrame();
+        var messages = _login.Version < LoginMessage.Batch.MinVersion ? receipts.Select(one => one.ToBytes()) : LoginMessageCodec.WriteBatches(receipts);
+        foreach (byte[] message in messages) await WriteAsync(message, cancel).ConfigureAwait(false);
         await WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel).ConfigureAwait(false);
     }
 
