@@ -233,7 +233,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private void AnnounceIfMissed(ContentHash id, PeerId peer)
     {
         if (!_setup.IsOnDemand || !_agreeing.IsUnknown(id, peer) || _held.Has(id, peer) || _handOver.IsPending(id.ToString(), peer)) return;
-        if (!_passivated.TryGetValue(id, out var passivated) || passivated is not { IsLarge: false, Frontier: { } frontier }) return;
+        if (_passivated.GetValueOrDefault(id).Frontier is not { } frontier) return;
         if (_peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native) AnnounceFrontier(id, peer, known.Session, frontier);
     }
 
