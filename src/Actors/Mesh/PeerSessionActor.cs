@@ -258,6 +258,9 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                     TakesAttachments = _session.Abilities.TakesAttachments,
                 });
                 break;
+            case SessionEffect.ArmTimer(SessionTimer.Check, var interval) when _subscriptions is not null:
+                Timers.StartSingleTimer(SessionTimer.Check, SessionTimer.Check, CheckTimes.DelayUntilNext(Stopwatch.GetElapsedTime(0), interval));
+                break;
             case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SessionEffect.AskRelay(var topic):
                 _setup.Relay!.Actor.Tell(new MeshProtocol.AskRelay(ContentHash.Parse(topic), _session.Remote!.KeyId));
