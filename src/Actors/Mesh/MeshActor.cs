@@ -8,7 +8,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;

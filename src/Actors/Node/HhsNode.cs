@@ -808,6 +808,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     internal ConnectionLimits Limits => _settings.Transport;
 
+    /// <summary>The keep-alive interval of a device's WebSocket. It is zero, which means none, if the session's own pings come as often.</summary>
+    internal TimeSpan LoginKeepAlive => _settings.Mesh.PingEvery + _settings.Mesh.CheckEvery <= Limits.KeepAlive ? TimeSpan.Zero : Limits.KeepAlive;
+
     internal long FetchMax => _settings.Attachments.FetchMax;
 
     internal void Accept(ILoginConnection connection) => _client.Node.Tell(new MeshActor.Accepted(connection));

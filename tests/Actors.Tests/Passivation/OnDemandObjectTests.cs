@@ -1,7 +1,6 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
-using Hhs.Model.Types.Set;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Tests.Passivation;

@@ -103,7 +103,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
     private static Task<WebSocket> AcceptAsync(HttpContext http, HhsNode node) => http.WebSockets.AcceptWebSocketAsync(new WebSocketAcceptContext
     {
         SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null,
-        KeepAliveInterval = node.Limits.KeepAlive,
+        KeepAliveInterval = node.LoginKeepAlive,
     });
 
     private static Task RefuseAsync(HttpContext http, int status, string why) => Results.Text(why, statusCode: status).ExecuteAsync(http);
