@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Microsoft.Extensions.DependencyInjection;
 
