@@ -218,6 +218,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     {
     }
 
+    // A login server takes no part in peer exchange.
+    private LoopPeerExchange? PeerExchange => _frames.RemoteRole == PeerRole.Mesh ? _owner.PeerExchange : null;
+
     private bool IsReplaced(ISyncTarget joined) => joined is not ArrivingLog && _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 
     private ISyncTarget TargetOf(ContentHash id) =>
@@ -276,7 +279,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         if (arriving is null && join.ReceivedLog is { } announcement) joined.OnMessage(Peer, announcement);
         if (_objects.IsQuiet(joined.Id)) return;
         _owner.OnJoined(this);
-        _owner.PeerExchange?.OnJoined(this, topic);
+        PeerExchange?.OnJoined(this, topic);
         _owner.Presence?.OnJoined(this, joined.Id);
     }
 
@@ -284,7 +287,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     {
         if (!_joined.Remove(topic, out var left)) return;
         left.OnPeerLeft(Peer);
-        _owner.PeerExchange?.OnLeft(this, topic);
+        PeerExchange?.OnLeft(this, topic);
         _owner.Presence?.OnLeft(this, left.Id);
     }
 

@@ -144,7 +144,7 @@ internal sealed class SessionTopics
         // This node has sent a reject frame, so the peer will stop too.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
         // A login server can accept a join long after the request, when the device has dropped the object.
-        if (_session.SendsJoins && !IsOpen(topic) && !_visits.Contains(topic)) _session.Send(new MuxFrame.Reject(topic));
+        if (_session.SendsJoins && !_joined.Contains(topic) && !IsOpen(topic) && !_visits.Contains(topic)) _session.Send(new MuxFrame.Reject(topic));
         _requests.OnAnswered(topic);
     }
 
@@ -218,16 +218,17 @@ internal sealed class SessionTopics
     public void OnChanged(string topic, TimeSpan now)
     {
         if (!_joined.Contains(topic) && Joins.TryResume(topic)) return;
-        if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
+        bool isOpen = IsOpen(topic);   // On a device, each call reads the store.
+        if (!_joined.Contains(topic) && isOpen && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
-        if (!IsOpen(topic)) ClearNoCapacity(topic);
-        if (!IsOpen(topic)) _visits.LeaveUnshared();
+        if (!isOpen) ClearNoCapacity(topic);
+        if (!isOpen) _visits.LeaveUnshared();
         if (_awaitingRelay.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
             // Start tracking an attachment here too. A relay can start to sync an object before the first entry reveals that it is an attachment.
             if (IsQuiet(topic)) _visits.Track(topic);
-            if (IsOpen(topic)) return;
+            if (isOpen) return;
             // Remember the topic, so that the peer is asked to sync it again if it becomes available again. The peer already knows the id.
             if (!WantsAll) _declinedByUs.Add(topic);
             SendNoCapacity(topic, null);
@@ -235,7 +236,7 @@ internal sealed class SessionTopics
         }
         // Ask the peer to sync the topic if this node wants it, or if the peer requested it earlier.
         // In the second case the peer already knows the id, so asking reveals nothing.
-        else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Request(topic);
+        else if (isOpen && (_declinedByUs.Remove(topic) || IsWanted(topic))) Request(topic);
         _visits.RequestIfVisited(topic);
     }
 
@@ -343,7 +344,7 @@ internal sealed class SessionTopics
     private void Request(string topic)
     {
         if (IsQuiet(topic)) return;
-        if (IsOpen(topic) && !_requests.Contains(topic)) _requests.Request(topic);
+        if (!_requests.Contains(topic) && IsOpen(topic)) _requests.Request(topic);
     }
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);

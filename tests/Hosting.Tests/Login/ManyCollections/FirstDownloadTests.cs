@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Security.Cryptography;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
@@ -93,6 +94,43 @@ public sealed class FirstDownloadTests : IAsyncLifetime
         await _server.Boards["a"].AddAsync(new("later"));
 
         Assert.NotEqual(before.Heads, logs.Read(topics)[0].Log!.Heads);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_takes_no_log_of_another_object_and_no_write_without_its_permissions()
+    {
+        var (id, other) = (BoardId, ContentHash.Of("another object"u8));
+        var log = new SmallLogs(_server.Node.Journal).Read([$"{id}"])[0].Log!;
+        await using var vic = await UserDevice.LogInAsync(_server, "vic");
+        var objects = vic.Peer.Replicas;
+
+        await vic.Peer.Loop.InvokeAsync(() =>
+        {
+            objects.Request(other);
+            objects.Request(id);
+            Assert.Null(objects.Importer.TryAdd(other, log.Message));
+            Assert.NotNull(objects.Importer.TryAdd(id, log.Message));
+        });
+
+        await Eventually.Holds(() => vic.Has(id), "the first entry is stored");
+        Assert.DoesNotContain(log.Heads, head => vic.Peer.Journal.Contains(id, head));
+    }
+
+    [Fact]
+    public void A_damaged_log_is_left_to_its_object()
+    {
+        var store = DispatchProxy.Create<IJournal, DamagedPayloads>();
+        ((DamagedPayloads)store).Inner = _server.Node.Journal;
+        Assert.Null(Assert.Single(new SmallLogs(store).Read([$"{BoardId}"])).Log);
+    }
+
+    public class DamagedPayloads : DispatchProxy
+    {
+        public IJournal Inner { get; set; } = null!;
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.Name == nameof(IJournal.TryReadPayload)
+            ? throw new JournalException(JournalFault.DamagedRecord, "the payload does not match its checksum")
+            : targetMethod.Invoke(Inner, args);
     }
 
     private ContentHash BoardId =>
