@@ -25,12 +25,15 @@ internal static class MessageSamples
     /// <summary>About objects, and sessions of peers.</summary>
     public static readonly object[] OfNodes =
     [
+        new AllowListChanged(Id),
         new Carried(Id, true), new Carried(Other, false), new Carried(Id, true, IsQuiet: true),
         new Charged(new("session-7"), new(RejectCode.Malformed, "what it sent ü"), 10),
         new Drained([(5, 3, 1 << 20), (long.MaxValue, 0, 0)]), new Drained([]),
         Ended.Instance,
         new FromPeer(Id, long.MaxValue, 2, new byte[] { 1, 2, 3 }), new FromPeer(Id, 1, 2, Array.Empty<byte>()),
         new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Original),
+        new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { IsLogin = true, PeerHeads = Model.Dag.Position.Of(Id, Other) },
+        new Join(Id, 9, new("session-1"), new KeyId(Other), PeerKind.Native) { SentHeads = Model.Dag.Position.Of(Id) },
         new Joined(Id, 9), new Leave(Id, 9), new Parted(-1), new Processed(9, 10),
         SettingsChanged.Instance,
         new ToPeers(new byte[] { 0, 255 }, [new(Route: 9, Number: 1, Channel: 2), new(Route: 1L << 40, Number: 300, Channel: 1)]),

@@ -1,3 +1,5 @@
+using Hhs.Model.Hashing;
+
 namespace Hhs.Actors.Journal;
 
 /// <summary>Messages about the settings that several nodes share in one store.</summary>
@@ -9,7 +11,13 @@ internal static class SharedSettings
         public static readonly Reload Instance = new();
     }
 
-    /// <summary>Published on the event stream when this node has changed a shared setting.</summary>
+    /// <summary>Asks an actor to reload one object's allow list.</summary>
+    internal sealed record ReloadAllowList(ContentHash Object);
+
+    /// <summary>Published on the event stream when this node has changed an object's allow list.</summary>
+    internal sealed record AllowListSet(ContentHash Object);
+
+    /// <summary>Published on the event stream when this node has blocked or unblocked a peer.</summary>
     internal sealed record Changed
     {
         public static readonly Changed Instance = new();

@@ -222,6 +222,7 @@ namespace Hhs.Actors.Node;
         {
             Relay = _relay,
             IsOffline = _settings.IsOffline,
+            IsAppServer = HidesCollections,
             IsOnDemand = IsOnDemand,
             Logins = _logins,
             ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
@@ -486,6 +487,7 @@ namespace Hhs.Actors.Node;
             // In a cluster, Reload is only a periodic refresh.
             if (!_settings.Singletons.IsShared) _attachmentEvents.CommandEnded();
         });
+        Receive<SharedSettings.ReloadAllowList>(_allowLists.Forward);
         Receive<BlockedRead>(OnBlockedRead);
         Receive<BlockedReadFailed>(failed =>
         {

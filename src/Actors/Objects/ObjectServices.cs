@@ -51,6 +51,9 @@ public sealed record ObjectServices(
     /// </summary>
     internal bool IsShared { get; init; }
 
+    /// <summary>Whether the node serves an app's families of collections, of which few are in use at a time.</summary>
+    internal bool IsAppServer { get; init; }
+
     /// <summary>Whether a stored object is looked up when it is needed, instead of being listed at the start.</summary>
     internal bool IsOnDemand { get; init; }
 

@@ -36,6 +36,7 @@ namespace Hhs.Actors.Objects;
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
     private readonly ObjectOwnership _ownership;
+    private readonly FencingBatches? _fencing;   // Null if an object is loaded as soon as this node owns it.
     private readonly Dictionary<ContentHash, PartTerms> _parts = [];
     private readonly PendingActivations _pendingActivations = new();
     private ObjectServices _services;
@@ -51,6 +52,7 @@ namespace Hhs.Actors.Objects;
         _passivated = new(services.Journal, services.IsOnDemand);
         _contradictions = new(_log);
         _ownership = new(_active, services.Settings);
+        _fencing = services is { IsShared: true, IsAppServer: true, Journal: IBatchJournal journal } ? new(journal) : null;
         Receive<ObjectsProtocol.Create>(OnCreate);
         Receive<ObjectsProtocol.Open>(open =>
         {
@@ -535,6 +537,7 @@ namespace Hhs.Actors.Objects;
         });
         Receive<CheckStored>(check => CheckIfStored(check.Id));
         Receive<StoredChecked>(OnStoredChecked);
+        Receive<BatchFenced>(OnBatchFenced);
         Receive<CheckFailed>(failed =>
         {
             _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
@@ -549,17 +552,51 @@ namespace Hhs.Actors.Objects;
     private void CheckIfStored(ContentHash id)
     {
         if (!_ownership.TryContinueAcquire(id)) return;
+        if (_fencing is not null && _active.Find(id) is null)
+        {
+            _fencing.Add(id);
+            FenceNextBatch();
+            return;
+        }
         var journal = _services.Journal;
         StoreThreads.RunAsync(Context.System, () => journal.BytesOf(id) > 0)
             .PipeTo(Self, success: stored => new StoredChecked(id, stored), failure: cause => new CheckFailed(id, cause));
     }
 
+    private void FenceNextBatch()
+    {
+        if (_fencing!.TryStart() is not { } work) return;
+        StoreThreads.RunAsync(Context.System, work).PipeTo(Self, success: all => new BatchFenced(all, null), failure: cause => new BatchFenced([], cause));
+    }
+
+    private void OnBatchFenced(BatchFenced batch)
+    {
+        foreach (var id in _fencing!.Complete())
+        {
+            if (_ownership.IsReleasing(id)) Drain(id);
+            else if (batch.Failure is { } cause) Self.Tell(new CheckFailed(id, cause));
+            else OnStoredChecked(new(id, batch.Outcomes[id].IsStored, batch.Outcomes[id].Summary));
+        }
+        FenceNextBatch();
+    }
+
     private void OnStoredChecked(StoredChecked result)
     {
         if (_ownership.CompleteAcquire(result.Id) is not { } owner) return;
-        if (result.IsStored && _active.Find(result.Id) is null) Activate(result.Id);
+        if (result.IsStored && _active.Find(result.Id) is null)
+        {
+            if (result.Summary is { } summary) OpenPassivated(summary);
+            else Activate(result.Id);
+        }
         owner.Tell(new ObjectsProtocol.Acquired(result.Id));
         EnforceActiveLimit();
+    }
+
+    private void OpenPassivated(ObjectSummary summary)
+    {
+        _passivated.Add(summary.ObjectId);
+        _services.Passivation.Tell(new PassivationProtocol.Asleep([summary]));
+        _services.Mesh.Tell(new MeshProtocol.OpenTopic(summary.ObjectId, _services.Passivation));
     }
 
     private void OnRelease(ContentHash id)
@@ -572,7 +609,7 @@ namespace Hhs.Actors.Objects;
             _passivated.Remove(id);
             _failed.Remove(id);
             Forget(id);
-            Drain(id);
+            if (_fencing?.TryCancel(id) != false) Drain(id);   // Otherwise the release ends with the object's batch.
         }
     }
 
@@ -624,7 +661,9 @@ namespace Hhs.Actors.Objects;
 
     private sealed record CheckStored(ContentHash Id);
 
-    private sealed record StoredChecked(ContentHash Id, bool IsStored);
+    private sealed record StoredChecked(ContentHash Id, bool IsStored, ObjectSummary? Summary = null);
+
+    private sealed record BatchFenced(Dictionary<ContentHash, FencingBatches.Outcome> Outcomes, Exception? Failure);
 
     private sealed record CheckFailed(ContentHash Id, Exception Cause);
 

@@ -7,7 +7,7 @@ using Hhs.Cluster.Wire;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>Propagates changes of the block list and of the objects' allow lists to all nodes.</summary>
-/// <remarks>The store holds the lists. A broadcast makes each node reload them. Each node also polls, because a broadcast can be lost.</remarks>
+/// <remarks>The store holds the lists. A broadcast makes each node reload the changed one. Each node also polls, because a broadcast can be lost.</remarks>
 internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
 {
     private readonly ClusterSettings _settings;
@@ -21,6 +21,8 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
         _settings = settings;
         Receive<SharedSettings.Changed>(_ => _mediator.Tell(new Publish(AllNodes, SettingsChanged.Instance)));
         Receive<SettingsChanged>(_ => node.Tell(SharedSettings.Reload.Instance));
+        Receive<SharedSettings.AllowListSet>(set => _mediator.Tell(new Publish(AllNodes, new AllowListChanged(set.Object))));
+        Receive<AllowListChanged>(changed => node.Tell(new SharedSettings.ReloadAllowList(changed.Id)));
         Receive<SubscribeAck>(_ => { });
     }
 
@@ -31,6 +33,7 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
         _mediator = DistributedPubSub.Get(Context.System).Mediator;
         _mediator.Tell(new Subscribe(AllNodes, Self));
         Context.System.EventStream.Subscribe(Self, typeof(SharedSettings.Changed));
+        Context.System.EventStream.Subscribe(Self, typeof(SharedSettings.AllowListSet));
         Timers.StartPeriodicTimer(nameof(SettingsChanged), SettingsChanged.Instance, _settings.PollInterval);
     }
 

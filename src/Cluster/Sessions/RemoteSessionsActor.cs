@@ -122,7 +122,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         route.RetryAt = Now + (JoinRetryDelay * (1 << Math.Min(route.JoinAttempts++, DoublingsMax)));
         var peer = route.Peer;
         var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind, peer.TakesEntries, peer.TakesParts, peer.TakesWide, peer.TakesRfc8785);
-        _region.Tell(new ToEntity(route.Topic, join with { IsLogin = peer.IsLogin }));
+        _region.Tell(new ToEntity(route.Topic, join with { IsLogin = peer.IsLogin, PeerHeads = peer.PeerHeads, SentHeads = peer.SentHeads }));
     }
 
     private void OnJoined(Joined joined)

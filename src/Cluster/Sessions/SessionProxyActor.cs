@@ -65,6 +65,8 @@ internal sealed class SessionProxyActor : ReceiveActor
     {
         public long Route => route;
         public IActorRef? Channel { get; set; }
+        // The request that began this subscription, until the first channel has been told its heads.
+        public Join? Request { get; set; }
         // A counter that increases whenever Channel changes. It identifies flow-control reports that were meant for an earlier actor.
         public int Generation { get; set; }
         public HashSet<long> Unprocessed { get; } = [];
@@ -83,7 +85,7 @@ internal sealed class SessionProxyActor : ReceiveActor
             return;
         }
         if (subscription is not null) Unsubscribe(topic, subscription);
-        _subscriptions[topic] = subscription = new(route);
+        _subscriptions[topic] = subscription = new(route) { Request = request.Join };
         _node.Tell(new Joined(topic, route));
         SwitchChannel(topic, subscription, request.Channel);
     }
@@ -103,8 +105,9 @@ internal sealed class SessionProxyActor : ReceiveActor
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
             TakesEntries = _peer.TakesEntries, TakesParts = _peer.TakesParts, TakesWide = _peer.TakesWide, TakesRfc8785 = _peer.TakesRfc8785,
-            IsLogin = _peer.IsLogin,
+            IsLogin = _peer.IsLogin, PeerHeads = subscription.Request?.PeerHeads, SentHeads = subscription.Request?.SentHeads,
         }, Self);
+        subscription.Request = null;
         foreach (var buffered in subscription.Buffered) Deliver(buffered, subscription, next);
         subscription.Buffered.Clear();
     }

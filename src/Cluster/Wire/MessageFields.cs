@@ -1,3 +1,4 @@
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Wire;
@@ -37,6 +38,14 @@ internal static class MessageFields
         for (int i = 0; i < count; i++) items.Add(read());
         return items;
     }
+
+    public static void PutHeads(this BinaryWriter to, Position? heads)
+    {
+        to.Write(heads is not null);
+        if (heads is not null) to.Put<ContentHash>([.. heads], to.Put);
+    }
+
+    public static Position? ReadHeads(this BinaryReader from) => from.ReadBoolean() ? Position.Of([.. from.ReadList(from.ReadHash).Distinct()]) : null;
 
     public static bool HasMore(this BinaryReader from) => from.BaseStream.Position < from.BaseStream.Length;
 

@@ -14,6 +14,7 @@ internal static class NodeMessageFormats
     /// <summary>Creates the formats.</summary>
     /// <param name="facade">The serializer for the commands and queries that are sent to an object.</param>
     public static MessageFormats With(FacadeSerializer facade) => new(
+        Of<AllowListChanged>("allow-list-changed-1", (m, to) => to.Put(m.Id), from => new(from.ReadHash())),
         // This format and "open-1" end with an optional field, which is written only if the object is a file attachment.
         // Nodes of older releases do not know that field, but can still read the messages about all other objects.
         Of<Carried>("carried-1",
@@ -34,19 +35,19 @@ internal static class NodeMessageFormats
         Of<FromPeer>("from-peer-1",
             (m, to) => { to.Put(m.Topic); to.Write(m.Route); to.Write(m.Number); to.Write(m.Message.Span); },
             from => new(from.ReadHash(), from.ReadInt64(), from.ReadInt64(), from.ReadRemaining())),
-        Of<Join>("join-4",
+        Of<Join>("join-5",
             (m, to) =>
             {
                 to.Put(m.Topic); to.Write(m.Route); to.Write(m.Peer.Text); to.Put(m.KeyId.Hash);
                 to.Write((byte)m.Kind);
                 foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide, m.TakesRfc8785]) to.Write(takes);
-                if (m.IsLogin) to.Write(true);
+                to.Write(m.IsLogin); to.PutHeads(m.PeerHeads); to.PutHeads(m.SentHeads);
             },
             from => new(
                 from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
                 from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())
             {
-                IsLogin = from.HasMore() && from.ReadBoolean(),
+                IsLogin = from.ReadBoolean(), PeerHeads = from.ReadHeads(), SentHeads = from.ReadHeads(),
             }),
         Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),

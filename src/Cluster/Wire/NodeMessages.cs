@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols;
@@ -19,7 +20,10 @@ internal sealed record ToEntity(ContentHash Id, object Message) : IRelayMessage;
 /// <summary>Broadcast that an object is now available for sync, or is no longer available.</summary>
 internal sealed record Carried(ContentHash Id, bool IsOpen, bool IsQuiet = false) : IRelayMessage;
 
-/// <summary>Broadcast that the block list or an object's allow list has changed in the store.</summary>
+/// <summary>Broadcast that an object's allow list has changed in the store.</summary>
+internal sealed record AllowListChanged(ContentHash Id) : IRelayMessage;
+
+/// <summary>Broadcast that the block list has changed in the store.</summary>
 internal sealed record SettingsChanged : IRelayMessage
 {
     public static readonly SettingsChanged Instance = new();
@@ -46,6 +50,12 @@ internal sealed record Join(
 {
     /// <summary>True if the peer is a device that has logged in to the app.</summary>
     public bool IsLogin { get; init; }
+
+    /// <inheritdoc cref="Actors.Mesh.MeshProtocol.PeerJoined.PeerHeads"/>
+    public Position? PeerHeads { get; init; }
+
+    /// <inheritdoc cref="Actors.Mesh.MeshProtocol.PeerJoined.SentHeads"/>
+    public Position? SentHeads { get; init; }
 }
 
 /// <summary>Unsubscribes a session from an object.</summary>

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A journal for which each call is a round trip to a server, and that therefore answers many reads in one call.</summary>
+/// <summary>A journal for which each call is a round trip to a server, and that therefore handles many objects or settings in one call.</summary>
 internal interface IBatchJournal : IJournal
 {
     /// <summary>Reads settings by their names. Those that do not exist are left out.</summary>
@@ -17,6 +17,10 @@ internal interface IBatchJournal : IJournal
 
     /// <summary>Reads an entry's payload, and the small payloads in its block of <see cref="BlockEntries"/> entries. Damaged ones are left out.</summary>
     List<(ContentHash Entry, ReadOnlyMemory<byte> Payload)> ReadPayloadsAround(ContentHash objectId, ContentHash entry, int payloadBytesMax);
+
+    /// <summary>Ends the epochs of objects as <see cref="IJournal.Acquire"/> does, but makes nobody their writer.</summary>
+    /// <returns>The objects that were fenced. Those that are unknown, or locked by a running commit, are left out.</returns>
+    HashSet<ContentHash> FenceWriters(IReadOnlyCollection<ContentHash> objectIds);
 
     const int BlockEntries = 64;
 }

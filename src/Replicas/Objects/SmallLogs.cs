@@ -22,6 +22,7 @@ internal sealed class SmallLogs(IJournal journal)
     /// <summary>Reads the logs of the first topics, until they fill a batch. A log is null if it is large or cannot be read.</summary>
     public List<(string Topic, EncodedLog? Log)> Read(IReadOnlyList<string> topics)
     {
+        if (journal is IBatchJournal server) return ReadTogether(server, [.. topics.Take(BatchTopicsMax)]);
         var (logs, bytes) = (new List<(string, EncodedLog?)>(), 0);
         foreach (string topic in topics)
         {
@@ -33,13 +34,34 @@ internal sealed class SmallLogs(IJournal journal)
         return logs;
     }
 
+    // A database server is asked only twice: for the sizes, and for the logs that are not cached.
+    private List<(string Topic, EncodedLog? Log)> ReadTogether(IBatchJournal server, string[] topics)
+    {
+        try
+        {
+            ContentHash[] ids = [.. topics.Select(topic => ContentHash.Parse(topic))];
+            var sizes = server.GetSizes(ids).Where(size => size.Value is > 0 and <= StoredBytesMax).ToDictionary();
+            int count = 0;
+            for (long bytes = 0; count < ids.Length && bytes < StoredBytesMax; count++) bytes += sizes.GetValueOrDefault(ids[count]);
+            var logs = ids[..count].Distinct().Where(sizes.ContainsKey).ToDictionary(id => id, id => FindCached(id, sizes[id]));
+            var stored = server.ReadLogs([.. logs.Keys.Where(id => logs[id] is null)], StoredBytesMax);
+            foreach (var (id, entries) in stored) logs[id] = Encode(id, entries);
+            foreach (var (id, log) in logs.Where(one => one.Value is not null)) Cache(id, new(sizes[id], log!));
+            return [.. topics[..count].Zip(ids, (topic, id) => (topic, logs.GetValueOrDefault(id)))];
+        }
+        catch (Exception failure) when (failure is JournalException or InvalidDataException)
+        {
+            return [.. topics.Select(topic => (topic, (EncodedLog?)null))];
+        }
+    }
+
     private EncodedLog? Find(ContentHash id)
     {
         try
         {
             long storedBytes = journal.BytesOf(id);
             if (storedBytes is 0 or > StoredBytesMax) return null;
-            var log = FindCached(id, storedBytes) ?? Encode(id);
+            var log = FindCached(id, storedBytes) ?? Encode(id, ReadEntries(id));
             if (log is not null) Cache(id, new(storedBytes, log));
             return log;
         }
@@ -50,16 +72,25 @@ internal sealed class SmallLogs(IJournal journal)
         }
     }
 
-    private EncodedLog? Encode(ContentHash id)
+    // Returns no entries if a payload is missing, or the object has grown too large since its size was read.
+    private List<JournalEntry> ReadEntries(ContentHash id)
     {
-        var (entries, heads, keys) = (new List<EntryText>(), new HashSet<ContentHash>(), new TagCode.KeyPool());
-        // The object can grow after its size was read.
-        int bytes = 0;
+        var (entries, bytes) = (new List<JournalEntry>(), 0);
         foreach (var (header, tags) in journal.ReadIndex(id).Take(EntriesMax).ToList())
         {
-            if (!journal.TryReadPayload(id, header.Hash, entries.Count, out var json)) return null;
+            if (!journal.TryReadPayload(id, header.Hash, entries.Count, out var json)) return [];
             bytes += json.Length;
-            if (bytes > StoredBytesMax) return null;
+            if (bytes > StoredBytesMax) return [];
+            entries.Add(new(header, json, tags));
+        }
+        return entries;
+    }
+
+    private static EncodedLog? Encode(ContentHash id, List<JournalEntry> stored)
+    {
+        var (entries, heads, keys) = (new List<EntryText>(), new HashSet<ContentHash>(), new TagCode.KeyPool());
+        foreach (var (header, json, tags) in stored)
+        {
             entries.Add(new(header, json) { IsRespelled = ReplicaStorage.DecodeTags(id, header, tags, keys).Contains(Replica.RespelledTag) });
             heads.ExceptWith(header.PrevEntryHashes);
             heads.Add(header.Hash);
@@ -96,6 +127,6 @@ internal sealed class SmallLogs(IJournal journal)
     /// <summary>The size of the largest object whose log is sent whole, as <see cref="IJournal.BytesOf"/> counts it.</summary>
     public const int StoredBytesMax = 256 << 10;
     private const int EntriesMax = StoredBytesMax / JournalEntry.OverheadBytes;
-    private const int BatchBytesMax = 128 << 10;
+    private const int BatchBytesMax = 128 << 10, BatchTopicsMax = 256;
     private const int CacheBytesMax = 8 << 20, CacheItemBytes = 256;
 }

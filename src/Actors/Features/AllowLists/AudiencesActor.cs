@@ -51,6 +51,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         });
         Receive<ReloadNow>(_ => Reload());
         Receive<Get>(get => Sender.Tell(Of(_journal, get.Object)));
+        ReceiveWithRetry<SharedSettings.ReloadAllowList>(reload => Reload(reload.Object));
         ReceiveWithRetry<MeshProtocol.ReadPolicies>(read => ReadPolicies(read.Topics));
         ReceiveWithRetry<MeshProtocol.ListStored>(list =>
         {
@@ -125,7 +126,7 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         _journal.PutSetting(StoreKeys.Audience + set.Object, value);
         Apply([(set.Object, text)]);
         if (_server is { IsShared: false } && !IsHidden(text) && _journal.TryGetSummary(set.Object, out _)) Offer([set.Object], then: null);
-        Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
+        Context.System.EventStream.Publish(new SharedSettings.AllowListSet(set.Object));
         Sender.Tell(new Status.Success(null));
     }
 
@@ -167,6 +168,14 @@ internal sealed class AudiencesActor : HandlerActor, IWithTimers
         (ContentHash, byte[]?)[] removed = [.. _applied.Keys.Where(id => !stored.ContainsKey(id)).Select(id => (id, (byte[]?)null))];
         Apply([.. changed.Select(list => (list.Key, (byte[]?)list.Value.ToArray())), .. removed]);
         if (_hasListed && !_server!.IsShared) ListStored(then: null);
+    }
+
+    private void Reload(ContentHash id)
+    {
+        byte[]? text = _journal.TryGetSetting(StoreKeys.Audience + id, out var stored) ? stored.ToArray() : null;
+        byte[]? before = _applied.GetValueOrDefault(id);
+        bool isSame = text is null ? before is null : before is not null && text.AsSpan().SequenceEqual(before);
+        if (!isSame) Apply([(id, text)]);
     }
 
     // A null text allows every peer.

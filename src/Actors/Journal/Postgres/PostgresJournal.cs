@@ -99,6 +99,20 @@ namespace Hhs.Actors.Journal.Postgres;
         return acquired.Epoch;
     }
 
+    HashSet<ContentHash> IBatchJournal.FenceWriters(IReadOnlyCollection<ContentHash> objectIds) => Read(connection =>
+    {
+        using var command = connection.Command(
+            """
+            UPDATE object SET epoch = nextval('epoch'), holder = $2, acquired = now()
+            WHERE id = ANY (ARRAY(SELECT id FROM object WHERE hash = ANY ($1) FOR UPDATE SKIP LOCKED)) RETURNING hash
+            """, ToBytes(objectIds), _connections.WriterName);
+        using var rows = command.ExecuteReader();
+        var fenced = new HashSet<ContentHash>();
+        while (rows.Read()) fenced.Add(ContentHash.FromDigest(rows.GetFieldValue<byte[]>(0)));
+        foreach (var id in fenced) _acquired.TryRemove(id, out _);
+        return fenced;
+    });
+
     void IServerStore.Release(ContentHash objectId) => _acquired.TryRemove(objectId, out _);
 
     bool IServerStore.IsLatest(ContentHash objectId, Epoch epoch) =>

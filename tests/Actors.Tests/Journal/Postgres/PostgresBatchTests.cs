@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Journal.Postgres;
 
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-public sealed class PostgresBatchReadTests(SharedPostgres shared)
+public sealed class PostgresBatchTests(SharedPostgres shared)
 {
     private readonly string _schema = SharedPostgres.NewSchema();
 
@@ -43,6 +43,20 @@ public sealed class PostgresBatchReadTests(SharedPostgres shared)
 
         Assert.Equal(chain.Skip(IBatchJournal.BlockEntries).SkipLast(1).Select(entry => entry.Entry).ToHashSet(), block.Select(one => one.Entry).ToHashSet());
         Assert.Equal(asked.Payload.ToArray(), Assert.Single(journal.ReadPayloadsAround(ObjectId(1), asked.Entry, payloadBytesMax: 1)).Payload.ToArray());
+    }
+
+    [Fact]
+    public void Fencing_many_objects_refuses_their_writers_next_commit_and_creates_no_object()
+    {
+        using IBatchJournal writer = shared.Open(_schema), successor = shared.Open(_schema);
+        var chain = Chain(2);
+        var epoch = writer.Acquire(ObjectId(1));
+        writer.Append([new(ObjectId(1), [chain[0]], epoch)]);
+
+        Assert.Equal(ObjectId(1), Assert.Single(successor.FenceWriters([ObjectId(1), ObjectId(2)])));
+
+        Assert.Equal(JournalFault.Fenced, Assert.Throws<JournalException>(() => writer.Append([new(ObjectId(1), [chain[1]], epoch)])).Fault);
+        Assert.Empty(successor.GetSizes([ObjectId(2)]));
     }
 
     private void DamageLastPayload() =>
