@@ -32,6 +32,19 @@ internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Nam
         return false;
     }
 
+    /// <summary>Finds many names in one call of the store. Unlike <see cref="TryFind"/>, it tries only the first spelling of each.</summary>
+    public Dictionary<string, ContentHash> FindAll(IEnumerable<string> names)
+    {
+        var keys = names.Distinct().ToDictionary(name => name, name => prefix + NameNormalizer.Spellings(name)[0]);
+        var stored = journal.GetSettings(keys.Values);
+        var found = new Dictionary<string, ContentHash>(StringComparer.Ordinal);
+        foreach (var (name, key) in keys)
+        {
+            if (stored.TryGetValue(key, out var value) && ContentHash.TryParse(value.Span, out var id)) found[name] = id;
+        }
+        return found;
+    }
+
     /// <summary>Assigns a name to an object durably, even if another object had that name.</summary>
     public void Assign(string name, ContentHash id) => journal.PutSetting(prefix + NameNormalizer.Clean(name), Encoding.ASCII.GetBytes(id.ToString()));
 

@@ -36,6 +36,9 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     /// <summary>Returns the objects of a registered name, after finishing any deletion or forgetting of that name.</summary>
     public Task<ServedCollection> FindAsync(string name) => WithStepsAsync(steps => steps.FindAsync(name));
 
+    /// <inheritdoc cref="GenerationSteps.FindSettled"/>
+    public Dictionary<string, ServedCollection> FindSettled(HhsNode node, IEnumerable<string> registered) => StepsOn(node).FindSettled(registered);
+
     /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name stays deleted.</summary>
     public Task<ServedCollection> CreateForDeviceAsync(string name) => WithStepsAsync(steps => steps.OpenAsync(name, mayReuse: false));
 

@@ -41,6 +41,9 @@ internal interface ILoginHost : IServerObjects
     /// <inheritdoc cref="ServedObjects.FindAsync"/>
     Task<ServedCollection> FindAsync(string name);
 
+    /// <summary>Finds registered names together, if that saves round trips to a database. The others need <see cref="FindAsync"/>.</summary>
+    Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names) => [];
+
     /// <inheritdoc cref="ServedObjects.CreateForDeviceAsync"/>
     Task<ServedCollection> CreateForDeviceAsync(string name);
 

@@ -38,6 +38,8 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public Task<ServedCollection> FindAsync(string name) => _served.FindAsync(name);
 
+    public Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names) => Journal is IBatchJournal ? _served.FindSettled(Node, names) : [];
+
     public Task<ServedCollection> CreateForDeviceAsync(string name) => _served.CreateForDeviceAsync(name);
 
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);

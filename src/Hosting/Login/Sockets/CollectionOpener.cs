@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Protocols.Login;
@@ -36,8 +37,22 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     public bool IsOutdated(OpenCollection open) =>
         OpeningRules.IsOutdated(open.Allowed, open.Request.Copy?.Generation, open.Generation, _generations.Read(open.Request.Name));
 
+    /// <summary>Returns the names of the collections for which <see cref="IsOutdated"/> is true, with one call of the store.</summary>
+    public HashSet<string> FindOutdated(IReadOnlyList<OpenCollection> collections)
+    {
+        var stored = _generations.Read(collections.Select(open => open.Request.Name));
+        var outdated = collections.Where(open =>
+            OpeningRules.IsOutdated(open.Allowed, open.Request.Copy?.Generation, open.Generation, stored[open.Request.Name]));
+        return [.. outdated.Select(open => open.Request.Name)];
+    }
+
+    /// <summary>Reads the generations that <see cref="ReportDeletionAsync"/> needs in one query, if the store is a database server.</summary>
+    public Dictionary<string, NameGeneration> PrefetchGenerations(IEnumerable<LoginMessage.Open> requests) =>
+        host.Journal is IBatchJournal ? _generations.Read(requests.Where(request => request.Copy is not null).Select(request => request.Name)) : [];
+
     /// <inheritdoc cref="OpenResponder.ReportDeletionAsync"/>
-    public Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request) => _responder.ReportDeletionAsync(request);
+    public Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request, NameGeneration? prefetched) =>
+        _responder.ReportDeletionAsync(request, prefetched);
 
     /// <summary>Answers requests for different names.</summary>
     public async Task AnswerAsync(IReadOnlyList<AccessDecision> decisions)
@@ -59,7 +74,8 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     private async Task<List<AccessDecision>> TryAnswerAsync(IReadOnlyList<AccessDecision> decisions, bool mayRetry)
     {
         List<Opening> openings = [.. decisions.Select(decision => new Opening(decision, host.RegistrationOf(decision.Request.Name)))];
-        await ForEachAsync(openings, FindAsync).ConfigureAwait(false);
+        var settled = FindSettled(openings.Where(opening => opening.Type is not null).Select(opening => opening.Request.Name));
+        await ForEachAsync(openings, opening => FindAsync(opening, settled)).ConfigureAwait(false);
         await StoreRightsAsync(openings.FindAll(opening => opening is { Response: null, Failure: null })).ConfigureAwait(false);
         await RespondAsync(openings).ConfigureAwait(false);
 
@@ -88,10 +104,22 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         }
     }
 
-    private async Task FindAsync(Opening opening)
+    private Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names)
+    {
+        try
+        {
+            return host.FindSettled(names);
+        }
+        catch (JournalException)
+        {
+            return [];   // Each request then meets the failure itself, and reports it.
+        }
+    }
+
+    private async Task FindAsync(Opening opening, Dictionary<string, ServedCollection> settled)
     {
         if (opening.Type is not { } type) return;
-        opening.Collection = await host.FindAsync(opening.Request.Name).ConfigureAwait(false);
+        opening.Collection = settled.GetValueOrDefault(opening.Request.Name) ?? await host.FindAsync(opening.Request.Name).ConfigureAwait(false);
         if (opening.Allowed != Access.None && WhyCannotSync(opening.Request, type, opening.Collection.Generation) is { } why)
             opening.Response = new LoginMessage.Trouble(opening.Request.Name, why);
     }
@@ -104,6 +132,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
             await Session.WithUserLockAsync(async rights =>
             {
                 await rights.BeginBatchAsync(Session.Device, Session.ConnectedKeys, openings.Select(RequestedRight)).ConfigureAwait(false);
+                rights.PrefetchSummaries(openings.Select(opening => opening.Collection));
                 await ForEachAsync(openings, opening => ApplyAsync(rights, opening)).ConfigureAwait(false);
                 foreach (string overtaken in await rights.CommitAsync().ConfigureAwait(false))
                     openings.Find(opening => opening.Request.Name == overtaken)!.Failure = new HhsException(FrozenObjects.Refusal);

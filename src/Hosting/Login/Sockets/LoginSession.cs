@@ -169,15 +169,14 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         await RunGuardedAsync(name, work).ConfigureAwait(false);
     }
 
-    // In a cluster, the news of a replaced collection can be lost. Finding one costs a query, so the names take turns.
+    // In a cluster, the news of a replaced collection can be lost. Finding one costs a row of a query, so the names take turns.
     private async Task CheckRegularlyAsync()
     {
         int turns = 1 + (Collections.ByName.Count / GenerationsPerCheck);
         int position = _regularChecks++;
-        await RecheckAllAsync(mustAnswer: open => IsOutdated(open) || socket.LostAccess.IsStalled(open.Request.Name)).ConfigureAwait(false);
+        var outdated = Host.IsShared ? _opener.FindOutdated([.. Collections.ByName.Values.Where(_ => position++ % turns == 0)]) : [];
+        await RecheckAllAsync(mustAnswer: open => outdated.Contains(open.Request.Name) || socket.LostAccess.IsStalled(open.Request.Name)).ConfigureAwait(false);
         if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
-
-        bool IsOutdated(OpenCollection open) => Host.IsShared && position++ % turns == 0 && _opener.IsOutdated(open);
     }
 
     // The device's key may have been retired even if its access is the same. So only a right that is still on record needs no answer.
@@ -216,12 +215,13 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     private async Task<List<AccessDecision>> DecideAsync(Queue<LoginMessage.Open> waiting)
     {
         var (decisions, start) = (new List<AccessDecision>(), Host.Time.GetTimestamp());
+        var generations = _opener.PrefetchGenerations(waiting);
         await using var scope = Host.CreateScope();
         while (waiting.TryDequeue(out var request))
         {
             await RunGuardedAsync(request.Name, async () =>
             {
-                var current = await _opener.ReportDeletionAsync(request).ConfigureAwait(false);
+                var current = await _opener.ReportDeletionAsync(request, generations.GetValueOrDefault(request.Name)).ConfigureAwait(false);
                 Validate(current, decisions);
                 decisions.Add(new(current, await GetAccessAsync(current.Name, scope).ConfigureAwait(false)));
             }).ConfigureAwait(false);

@@ -15,10 +15,10 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
 
     /// <summary>Tells the device to erase its copy if the collection was deleted. Returns the request that describes the device afterwards.</summary>
     /// <remarks>Call it before the access callback, which may well throw for a collection that the app no longer knows.</remarks>
-    public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request)
+    public async Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request, NameGeneration? prefetched)
     {
         if (socket.Version <= LoginMessage.FirstVersion || request.Copy is null) return request;
-        if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, _generations.Read(request.Name))) return request;
+        if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, prefetched ?? _generations.Read(request.Name))) return request;
         await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
         return request with { Copy = null };
     }

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
@@ -20,6 +21,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
 {
     private readonly LoginRecords _records = new(host.Journal);
     private readonly List<DeviceRight> _recorded = [];   // The rights of the current batch.
+    private Dictionary<ContentHash, ObjectSummary>? _summaries;   // The objects of the current batch, until a revocation changes one.
 
     private ReplayPermits Permits => new(_records, user);
 
@@ -57,6 +59,13 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         if (!_records.HasDevice(user, device.Key)) await BindAsync(device, connected).ConfigureAwait(false);
         _records.StartBuffering();
         _records.Prefetch(user, requested);
+    }
+
+    /// <summary>Reads the summaries that <see cref="ApplyAsync"/> needs for a batch in one query, if the store is a database server.</summary>
+    public void PrefetchSummaries(IEnumerable<ServedCollection> collections)
+    {
+        if (host.Journal is not IBatchJournal server) return;
+        _summaries = server.GetSummaries([.. collections.SelectMany(collection => new[] { collection.Id, collection.Permissions }).OfType<ContentHash>()]);
     }
 
     /// <summary>Stores the batch's records. Returns the names that a deletion or a move has overtaken: apply their requests again.</summary>
@@ -127,7 +136,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var old = _records.FindRight(user, name, device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
 
-        var permissions = WritePermissions.Find(host, name, collection);
+        var permissions = WritePermissions.Find(host, name, collection, _summaries);
         if (permissions is not null && await FindRetiredAsync(permissions, request, access).ConfigureAwait(false) is { } retired) return retired;
         if (access == Access.None) return new LoginMessage.Opened(name, Access.None, "", []);
 
@@ -289,7 +298,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         if (host.RegistrationOf(right.Name) is null) return;
         var collection = await host.FindAsync(right.Name).ConfigureAwait(false);
         if (WritePermissions.Find(host, right.Name, collection) is not { } permissions) return;
-        HasRevoked = true;
+        (HasRevoked, _summaries) = (true, null);
         var deferred = writer == right.Device && PublicKey.TryDecodeBase64(right.DeferredKey, out var key, out _) ? key : null;
         if (deferred is not null) await permissions.AppendDeferredGrantAsync(deferred).ConfigureAwait(false);
         // The permit comes first, because a device on another instance can learn of the revocation at once.

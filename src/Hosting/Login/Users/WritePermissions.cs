@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -15,12 +16,15 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
     /// <summary>True if the collection is a space, which holds its own permissions.</summary>
     public bool IsSpace => permissions == collection;
 
+    private ObjectSummary? Prefetched { get; init; }
+
     /// <summary>Finds the permissions, without loading them. Returns null if the collection does not exist, or was made without permissions.</summary>
     /// <exception cref="HhsException">A deletion or a forgetting has dropped the object. Call it inside <see cref="RetryIfReplacedAsync"/>.</exception>
-    public static WritePermissions? Find(ILoginHost host, string name, ServedCollection collection)
+    public static WritePermissions? Find(ILoginHost host, string name, ServedCollection collection, Dictionary<ContentHash, ObjectSummary>? summaries = null)
     {
         if (collection is not { Id: { } id, Permissions: { } permissions }) return null;
-        if (host.Journal.Contains(id, id)) return new(host, name, id, permissions);
+        bool isStored = summaries?.ContainsKey(id) == true || host.Journal.Contains(id, id);
+        if (isStored) return new(host, name, id, permissions) { Prefetched = summaries?.GetValueOrDefault(permissions) };
         return FrozenObjects.Contains(host.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
     }
 
@@ -89,7 +93,9 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
     // Reading a small log from the store costs less than loading its object. A large one belongs to a shared collection, which stays loaded.
     private bool MayHaveRevoke(KeyId writer)
     {
-        if (IsSpace || !host.Journal.TryGetSummary(permissions, out var summary) || summary.EntryCount > ReadEntriesMax) return true;
+        if (IsSpace) return true;
+        var summary = Prefetched ?? (host.Journal.TryGetSummary(permissions, out var stored) ? stored : null);
+        if (summary is null || summary.EntryCount > ReadEntriesMax) return true;
         if (summary.EntryCount == 1) return false;
         var keys = new TagCode.KeyPool();
         var tags = host.Journal.ReadIndex(permissions).Select(entry => ReplicaStorage.DecodeTags(permissions, entry.Header, entry.Tags, keys));

@@ -28,6 +28,19 @@ internal sealed class GenerationSteps(IGenerationHost host)
     /// <summary>Finishes a name's pending step, and returns its objects.</summary>
     public Task<ServedCollection> FindAsync(string name) => InOrderAsync(name, () => FinishAsync(name));
 
+    /// <summary>Finds many collections in two calls of the store. It leaves out those that are missing, or need <see cref="FindAsync"/>.</summary>
+    public Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names)
+    {
+        var ids = _names.FindAll(names);   // The names come first, as in FinishAsync.
+        var settled = new Dictionary<string, ServedCollection>(StringComparer.Ordinal);
+        foreach (var (name, state) in _store.Read(ids.Keys).Where(one => one.Value.Pending is null))
+        {
+            var payloads = host.PayloadsOf(name, state.Origin, state.Number);
+            if (ids[name] == IdOf(payloads[^1])) settled[name] = new(state, ids[name], IdOf(payloads[0]));
+        }
+        return settled;
+    }
+
     /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name begins again only with <c>mayReuse</c>.</summary>
     public Task<ServedCollection> OpenAsync(string name, bool mayReuse) => InOrderAsync(name, async () =>
     {

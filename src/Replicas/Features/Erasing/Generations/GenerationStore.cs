@@ -16,6 +16,14 @@ internal sealed class GenerationStore(IJournal journal)
 
     public NameGeneration Read(string name) => journal.TryGetSetting(Prefix + HashOf(name), out var value) ? Decode(value) : First;
 
+    /// <summary>Reads the states of many names in one call of the store.</summary>
+    public Dictionary<string, NameGeneration> Read(IEnumerable<string> names)
+    {
+        var keys = names.Distinct().ToDictionary(name => name, name => Prefix + HashOf(name));
+        var stored = journal.GetSettings(keys.Values);
+        return keys.ToDictionary(one => one.Key, one => stored.TryGetValue(one.Value, out var value) ? Decode(value) : First);
+    }
+
     /// <summary>Returns true if the name still has the given state.</summary>
     public bool Holds(string name, NameGeneration state) => Encode(Read(name)).AsSpan().SequenceEqual(Encode(state));
 
