@@ -52,16 +52,17 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
 
     public async Task CreateAsync(string name, IReadOnlyList<Literal.Map> payloads)
     {
-        // The name is recorded first, because the object looks its check up by that record.
-        var id = GenerationSteps.IdOf(payloads[^1]);
-        _records.SetName(id, name);
+        ContentHash[] ids = [.. payloads.Select(GenerationSteps.IdOf)];
+        var id = ids[^1];
+        var hidden = new Audience.Keys([node.KeyId]);
+        // The name is recorded first, because the object looks its check up by that record. The allow lists share that commit.
+        List<KeyValuePair<string, ReadOnlyMemory<byte>?>> settings = [LoginRecords.NameSetting(id, name)];
+        foreach (var each in ids) settings.Add(new(StoreKeys.Audience + each, hidden.Write()));
+        Journal.PutSettings(settings);
         try
         {
-            foreach (var payload in payloads)
-            {
-                await node.Peers.OfferToAsync(GenerationSteps.IdOf(payload), new Audience.Keys([node.KeyId])).ConfigureAwait(false);
-                await node.Objects.CreateAsync(payload).ConfigureAwait(false);
-            }
+            await Task.WhenAll(ids.Select(each => node.Peers.OfferToAsync(each, hidden))).ConfigureAwait(false);
+            foreach (var payload in payloads) await node.Objects.CreateAsync(payload).ConfigureAwait(false);
         }
         catch (HhsException) when (FrozenObjects.Contains(Journal, id))
         {

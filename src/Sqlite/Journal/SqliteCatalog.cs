@@ -78,6 +78,9 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         if (Writer.IsDeviceStore) _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT MAX(id) FROM dropped"));
 
         var found = new Findings([], [], []);
+        // The scan reads each page once, and would otherwise fill the page cache.
+        bool isLarge = highest > newest;
+        if (isLarge) Writer.Execute($"PRAGMA cache_size = -{ScanCacheKibibytes}");
         var rows = Writer[$"{Select} WHERE id > ? OR frontier IS NULL OR bytes IS NULL OR folded IS NULL OR next - folded >= ? ORDER BY id"]
             .Bind(highest - newest).Bind(blockEntries);
         while (rows.Step())
@@ -91,7 +94,8 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
             if (rows.IsNull(5) || o.Uncompacted > backlogMax) found.Uncompacted.Add(o.Hash);
             if (rows.IsNull(6)) found.Unmeasured.Add(o.Hash);
         }
-        if (highest <= newest) _isComplete = true;
+        if (isLarge) Writer.Execute($"PRAGMA cache_size = -{SqliteConnections.WriterCacheKibibytes}");
+        else _isComplete = true;
         return found;
     }
 
@@ -217,6 +221,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         return bytes;
     }
 
+    private const int ScanCacheKibibytes = 256;
     private const string Select = "SELECT id, hash, entries, next, frontier, folded, bytes FROM object";
 
     /// <summary>The objects that need maintenance.</summary>

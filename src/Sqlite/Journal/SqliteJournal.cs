@@ -428,8 +428,8 @@ public sealed class SqliteJournal
     private void CommitSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
     {
         BeginWriting();
-        // A call that changes nothing must not fail on a full disk.
-        if (_options.IsDevice && changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
+        // A call that changes nothing needs no flush, and must not fail on a full disk.
+        if (changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
         Write(() => _connections.Commit(() =>
         {
             foreach (var (name, value) in changes) PutSettingRow(name, value);

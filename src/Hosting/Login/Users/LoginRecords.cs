@@ -138,6 +138,10 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void SetName(ContentHash objectId, string name) => Put($"collection/{objectId}", name);
 
+    /// <summary>Returns the setting that <see cref="SetName"/> writes, for a commit with other settings.</summary>
+    public static KeyValuePair<string, ReadOnlyMemory<byte>?> NameSetting(ContentHash objectId, string name) =>
+        new($"{StoreKeys.Login}collection/{objectId}", Encoding.UTF8.GetBytes(name));
+
     public void DeleteName(ContentHash objectId) => Put($"collection/{objectId}", null);
 
     public void SetChecked(ContentHash objectId, bool isChecked) => CheckedObjects.Mark(_settings, objectId, isChecked);
