@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Bench.Runner;
 using Hhs.CompanyApp;
 using Hhs.Peer;
@@ -14,7 +15,7 @@ internal sealed class HhsCompany : ICompany
     private readonly HhsPeer[] _devices;
     private readonly HashSet<string> _warnings = [];
     private volatile TaskCompletionSource _mayConnect = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _itemsWritten, _sharedItems = ICompany.ItemsPerSharedMap;
+    private int _failedCalls, _itemsWritten, _sharedItems = ICompany.ItemsPerSharedMap;
 
     public HhsCompany(int devices, int jobsPerDevice, CompanyOptions options)
     {
@@ -42,6 +43,7 @@ internal sealed class HhsCompany : ICompany
         await OnEachDeviceAsync((device, _) => Task.WhenAll(WhenLoadedAsync(device, "jobs"), WhenLoadedAsync(device, "shared")));
         await WhenAllHaveAsync(_ => SharedMap, _sharedItems);
         await WhenAllHaveAsync(FirstJob, TestRoutes.ItemsPerJob);
+        if (_failedCalls > 0) Console.WriteLine($"WARNING: {_failedCalls} calls of devices failed, and were repeated");
     }
 
     public async Task ShareChangeAsync()
@@ -102,6 +104,25 @@ internal sealed class HhsCompany : ICompany
         }
     }
 
+    // A crowd in one process can miss its own timeouts on a small machine. An app would then try again, too.
+    private async Task WhenLoadedAsync(HhsPeer device, string family)
+    {
+        while (true)
+        {
+            try
+            {
+                await device.Maps(family, CompanyJson.Default.Item).WhenLoadedAsync();
+                return;
+            }
+            catch (HhsException failure)
+            {
+                Interlocked.Increment(ref _failedCalls);
+                PrintOnce(failure.Message);
+                await Task.Delay(TimeSpan.FromSeconds(1));
+            }
+        }
+    }
+
     private async Task WriteAsync(HhsPeer device, string name, int count)
     {
         var map = MapOf(device, name);
@@ -136,8 +157,6 @@ internal sealed class HhsCompany : ICompany
     private Item NextItem() => Item.Of(Interlocked.Increment(ref _itemsWritten));
 
     private static IReplicatedMap<Item> MapOf(HhsPeer device, string name) => device.Map(name, CompanyJson.Default.Item);
-
-    private static Task WhenLoadedAsync(HhsPeer device, string family) => device.Maps(family, CompanyJson.Default.Item).WhenLoadedAsync();
 
     private const string SharedMap = "shared/a";
     private const long StoreBytes = 8 << 20;

@@ -39,7 +39,8 @@ internal sealed class BoardApp : IDisposable
         return server;
     }
 
-    public static BoardApp StartDevice(string program, string folder, BoardApp server, string user) => new(program, "device", folder, $"{server.Address}", user);
+    public static BoardApp StartDevice(string program, string folder, BoardApp server, string user) =>
+        new(program, "device", folder, $"{server.Address}", user);
 
     public async Task<string> AskAsync(string command)
     {

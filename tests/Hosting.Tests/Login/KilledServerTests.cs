@@ -26,7 +26,8 @@ public sealed class KilledServerTests : IDisposable
 
         // If the server had lost a right, it would not revoke that key now. It would then take the key's offline write from the readmitted user.
         foreach (string user in _writableBoards.Keys) await server.AskAsync($"remove-and-readmit {user}");
-        Assert.All(await Task.WhenAll(_writableBoards.Select(right => RejectedKeysAsync(server, right.Key, right.Value))), keys => Assert.Contains(Offline, keys));
+        var rejected = await Task.WhenAll(_writableBoards.Select(right => RejectedKeysAsync(server, right.Key, right.Value)));
+        Assert.All(rejected, keys => Assert.Contains(Offline, keys));
         foreach (string board in _writableBoards.Values.Distinct()) Assert.DoesNotContain(Offline, (await server.AskAsync($"show {board}")).Split(' '));
     }
 
@@ -35,14 +36,17 @@ public sealed class KilledServerTests : IDisposable
     private async Task RushAndKillAsync(BoardApp server)
     {
         using var killed = new CancellationTokenSource();
-        var writers = Enumerable.Range(0, 6).Select(number => RunDeviceAsync(server, $"writer{number}", BoardOf(number), writes: true, killed.Token)).ToList();
+        var writers = StartDevices("writer", writes: true);
         await Eventually.Holds(() => _saved.Count >= 30 || writers.Exists(writer => writer.IsCompleted), "the writers are under way");
-        var newcomers = Enumerable.Range(0, 6).Select(number => RunDeviceAsync(server, $"newcomer{number}", BoardOf(number), writes: false, killed.Token)).ToList();
+        var newcomers = StartDevices("newcomer", writes: false);
         await Task.WhenAny([_newcomerOpened.Task, .. writers, .. newcomers]);
         server.Kill();
         await killed.CancelAsync();
         await Task.WhenAll([.. writers, .. newcomers]);
         Assert.True(_newcomerOpened.Task.IsCompleted);
+
+        List<Task> StartDevices(string role, bool writes) =>
+            [.. Enumerable.Range(0, 6).Select(number => RunDeviceAsync(server, $"{role}{number}", BoardOf(number), writes, killed.Token))];
 
         static string BoardOf(int number) => number % 2 == 0 ? "shared" : $"team{number}";
     }
