@@ -243,7 +243,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             Advance(_peers.Add(joined, Now));
             if (joined.Before is null || !joined.Before.Equals(_setup.Passivation)) return;
             Process(joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
-            if (_handOver.HasPending) Timers.StartSingleTimer(nameof(HandOverTick), HandOverTick.Instance, HandOver.HandOverTimeout);
+            ScheduleHandOverTick();
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
@@ -261,11 +261,26 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
         Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));
-        Receive<PassivationProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.OnHandedOver(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(OnHandedOver);
         Receive<HandOverTick>(_ =>
         {
             foreach (var (_, peer, messages) in _handOver.TakeOverdue(Now)) Process(peer, messages);
+            ScheduleHandOverTick();
         });
+    }
+
+    private void OnHandedOver(PassivationProtocol.HandedOver handed)
+    {
+        // After a timeout, the peer's later messages must not be held again, because its session will not join a second time.
+        bool hasTimedOut = _peers.All.Contains(handed.Peer) && !_handOver.IsPending(_topic, handed.Peer);
+        Process(handed.Peer, hasTimedOut ? handed.Messages : _handOver.OnHandedOver(handed, Now));
+        ScheduleHandOverTick();
+    }
+
+    private void ScheduleHandOverTick()
+    {
+        if (!_handOver.HasPending || Timers.IsTimerActive(nameof(HandOverTick))) return;
+        Timers.StartSingleTimer(nameof(HandOverTick), HandOverTick.Instance, HandOverTickAfter);
     }
 
     private void OnJudged(ObjectProtocol.Judged judged)
@@ -333,6 +348,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private const int UnannouncedMax = 64;
     // The maximum number of received entries that get trace spans during a large sync. Tracing every entry would cost more than processing it.
     private const int TracedMax = 64;
+    private static readonly TimeSpan HandOverTickAfter = TimeSpan.FromMilliseconds(500);
 }
 
 /// <summary>Services and settings of a gossip actor.</summary>

@@ -5,7 +5,8 @@ namespace Hhs.Actors.Passivation;
 
 /// <summary>
 /// Tracks the peers that sync passivated objects.
-/// An app's server forgets an object that no peer syncs, and a cluster node gives up its ownership. Other nodes do not need this class.
+/// An app's server tells them of a change that they have missed. It forgets an object that no peer syncs, and a cluster node gives up its ownership.
+/// Other nodes do not need this class.
 /// </summary>
 internal sealed class Participants
 {

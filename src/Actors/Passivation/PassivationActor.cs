@@ -201,7 +201,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind, joined.IsLogin))) Context.Watch(joined.Session);
         var id = ContentHash.Parse(joined.Topic);
         _agreeing.MarkUnknown(id, joined.Peer);
-        if (_setup.IsShared || _setup.IsOnDemand) _participants.Joined(id, joined.Peer);
+        if (_setup.IsShared || _setup.IsOnDemand || joined.IsLogin) _participants.Joined(id, joined.Peer);
         ReadIfUnknown(id)?.Add(joined);
         if (joined.Before is not null)
         {
@@ -229,12 +229,13 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     }
 
     // On a busy server, an object can be activated, changed and passivated again before a session has switched to its actor.
-    // The session's peer has then not heard of the change.
+    // The session's peer has then not heard of the change. Neither has a device whose round of pushes was still due at the passivation.
     private void AnnounceIfMissed(ContentHash id, PeerId peer)
     {
-        if (!_setup.IsOnDemand || !_agreeing.IsUnknown(id, peer) || _held.Has(id, peer) || _handOver.IsPending(id.ToString(), peer)) return;
-        if (_passivated.GetValueOrDefault(id).Frontier is not { } frontier) return;
-        if (_peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native) AnnounceFrontier(id, peer, known.Session, frontier);
+        if (!_peers.TryGetValue(peer, out var known) || known.Kind != PeerKind.Native) return;
+        if (!known.IsLogin && !_setup.IsOnDemand) return;
+        if (!_agreeing.IsUnknown(id, peer) || _held.Has(id, peer) || _handOver.IsPending(id.ToString(), peer)) return;
+        if (_passivated.GetValueOrDefault(id).Frontier is { } frontier) AnnounceFrontier(id, peer, known.Session, frontier);
     }
 
     private void OnLeft(MeshProtocol.PeerLeft left)
@@ -383,7 +384,10 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         WakeNext();
         if (!_handOver.HasPending) return;
         foreach (var (topic, peer, messages) in _handOver.TakeOverdue(Now))
-            if (_passivated.ContainsKey(ContentHash.Parse(topic))) ProcessAll(topic, peer, messages);
+        {
+            // Nothing would ever take the held messages of a session that has ended.
+            if (_passivated.ContainsKey(ContentHash.Parse(topic)) && _peers.ContainsKey(peer)) ContinueHandOver(topic, peer, messages);
+        }
     }
 
     private void AnnounceFrontier(ContentHash id, PeerId peer, IActorRef session, Position frontier)

@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Passivation;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Set;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Actors.Tests.Passivation;
+
+/// <summary>On a busy node, the steps of a session's switch between an object and the passivation actor can arrive very late.</summary>
+public sealed class LateHandOverTests
+{
+    [Fact]
+    public async Task A_write_is_stored_although_the_hand_over_of_its_session_arrives_after_the_timeout()
+    {
+        await using var host = await new SleepingHost(1, new()).StartedAsync();
+        var (id, session) = (host.Ids[0], new FakeSession(host.System, "session-1") { IsLogin = true });
+        host.Keep(id);
+        var channel = await host.WokenAsync(id);
+
+        // This join has no pending hand-over, like one whose hand-over has timed out.
+        session.Join(channel, id);
+        channel.Tell(new PassivationProtocol.HandedOver(id.ToString(), session.Peer, []));
+        session.Push(channel, id, Entry.Make(SetPayloads.Add("written"), host.FrontierOf(id)));
+
+        await Eventually.Holds(() => host.LogOf(id).Count == 4, "the write is stored");
+    }
+
+    [Fact]
+    public async Task An_object_is_unloaded_although_a_hand_over_arrives_after_its_session_has_ended()
+    {
+        await using var host = await new SleepingHost(1, Hasty).StartedAsync();
+        var id = host.Ids[0];
+        var keeper = host.Keep(id);
+        var channel = await host.WokenAsync(id);
+
+        channel.Tell(new PassivationProtocol.HandedOver(id.ToString(), new("session-1"), []));
+        host.System.Stop(keeper);
+
+        await host.LeavesAsync(id);
+    }
+
+    [Fact]
+    public async Task A_device_of_a_server_that_lists_its_objects_hears_of_a_change_although_its_session_switches_too_late()
+    {
+        await using var host = await new SleepingHost(1, Hasty).StartedAsync();
+        var (id, session) = (host.Ids[0], new FakeSession(host.System, "session-1") { IsLogin = true });
+        session.Join(host.Sleepers, id);
+        await session.HearsAsync<SyncMessage.NewFrontier>();
+        session.Announce(host.Sleepers, id, [.. host.FrontierOf(id)]);
+        await Eventually.Holds(() => session.Released == 1, "the announcement is processed");
+        await host.Say(id, new ObjectProtocol.Apply(new SetMessages.Add("missed")));
+        var channel = await host.WokenAsync(id);
+        await Eventually.Holds(async () => await host.FindAsync(id) is null, "the object is unloaded");
+
+        session.Move(id, host.Sleepers, channel);
+        session.Move(id, channel, host.Sleepers);
+
+        Assert.Equal(host.FrontierOf(id), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
+    }
+
+    private static readonly ObjectSettings Hasty = new() { PassivateAfter = TimeSpan.FromMilliseconds(20) };
+}
