@@ -34,6 +34,8 @@ public sealed class LogScanTests
         await (await eve.OpenAsync()).PutAsync("job", new("job", File: await eve.AttachAsync()));
         await Eventually.Holds(async () => await server.TitlesAsync() is ["job"], "the server has the item");
         await server.GiveAsync("eve", Access.None);
+        // The server sends this answer after it has begun to fetch the file.
+        await Eventually.Holds(() => eve.Heard.Any(message => message is LoginMessage.Opened { Access: Access.None }), "Eve has lost her access");
         var socket = Assert.Single(server.Users.SocketsOf(HhsUsers.HashOf("eve")));
         await Eventually.Holds(() => socket.LostAccess.IsStalled("boards/a"), "all attempts have failed");
 
