@@ -30,6 +30,9 @@ internal sealed class LoginServer(ILoginHost host)
 
     public IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => _sockets.OfUser(user);
 
+    /// <summary>Returns the user of a device that is connected to this instance, or null.</summary>
+    public ContentHash? UserOf(KeyId device) => _sockets.OfDevice(device) is [var socket, ..] ? socket.User : null;
+
     public void Add(LoginSocket socket) => _sockets.Add(socket);
 
     public void OnIdentified(LoginSocket socket, KeyId device) => _sockets.SetDevice(socket, device);

@@ -36,7 +36,8 @@ internal sealed partial class WriteQuota(IServiceProvider services) : IWriteQuot
         ForgetEarlierDays();
         if (_byDevice.TryGetValue(device, out var account)) return account;
         var records = new LoginRecords(journal);
-        if (records.OwnerOf(device) is not { } user) return null;
+        // A connected device has no owner on record after a copy of it has signed out.
+        if ((records.OwnerOf(device) ?? Users.UserOf(device)) is not { } user) return null;
         return _byDevice[device] = _byUser.GetOrAdd(user, _ => new(user, records, this));
     }
 

@@ -44,6 +44,19 @@ public sealed class QuotaTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_connected_device_whose_key_has_lost_its_owner_is_still_limited()
+    {
+        await using var server = await StartAsync(isChecked: false);
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await ann.OpenAsync();
+        // The sign-out of a copy removes this record.
+        new LoginRecords(server.Node.Journal).SetOwner(ann.Peer.Identity.KeyId, null);
+
+        await WriteTooMuchAsync(ann);
+        Assert.InRange(await server.Boards["a"].CountAsync(), 0, Count - 1);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_attachment_beyond_the_quota_stays_unsaved()
     {
         await using var server = await StartAsync(isChecked: false);

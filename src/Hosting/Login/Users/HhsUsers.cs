@@ -4,6 +4,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
@@ -80,6 +81,9 @@ public sealed class HhsUsers
     internal static ContentHash HashOf(string userId) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/user {ArgumentChecks.NotNull(userId)}"));
 
     internal IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => _server?.SocketsOf(user) ?? [];
+
+    /// <inheritdoc cref="LoginServer.UserOf"/>
+    internal ContentHash? UserOf(KeyId device) => _server?.UserOf(device);
 
     /// <summary>Returns the server for a new socket. From now on, that server also gets the news from other cluster nodes.</summary>
     internal LoginServer ListenOn(HhsNode node)

@@ -25,7 +25,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
 
     private ReplayPermits Permits => new(_records, user);
 
-    /// <summary>True if this instance has revoked a key, so that the user's sockets must check their rights again.</summary>
+    /// <summary>True if this instance has revoked a key or removed a device, so that the user's sockets must check their rights again.</summary>
     public bool HasRevoked { get; private set; }
 
     /// <summary>Returns true if the app has revoked a device's login.</summary>
@@ -41,11 +41,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var evicted = RightsRules.ChooseEvicted(others, connected, host.Options.DevicesMax)
             ?? throw HhsException.Invalid($"you have {host.Options.DevicesMax} devices connected: close one of them");
         foreach (var other in evicted) await RetireAsync(other).ConfigureAwait(false);
-        _records.StartBuffering();
-        if (!IsRecordCurrent(device, devices)) _records.Put(device);
-        _records.SetOwner(device.Key, user);
-        _records.DeleteRetired(device);
-        _records.StopBuffering();
+        Register(device, IsRecordCurrent(device, devices));
     }
 
     /// <summary>Begins a series of calls of <see cref="ApplyAsync"/>, whose records wait for <see cref="CommitAsync"/>.</summary>
@@ -56,7 +52,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     public async Task BeginBatchAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected, IEnumerable<DeviceRight> requested)
     {
         // A connected device loses its record if a copy of it signs out, or if another instance evicts it.
-        if (!_records.HasDevice(user, device.Key)) await BindAsync(device, connected).ConfigureAwait(false);
+        if (!_records.HasDevice(user, device.Key)) await BindAgainAsync(device, connected).ConfigureAwait(false);
         _records.StartBuffering();
         _records.Prefetch(user, requested);
     }
@@ -90,6 +86,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         Permits.KeepClaimsOf(device);
         _records.SetOwner(device.Key, null);
         _records.Delete(device);
+        // The device may be connected to another instance. It must register again there, or its uploads would count for nobody's quota.
+        HasRevoked |= host.IsShared;
     }
 
     /// <summary>Revokes a device's rights in the collections that it has closed, except in the most recent ones.</summary>
@@ -110,11 +108,14 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         return RemoveAsync(_records.RightsOf(user), mayReplay: false);
     }
 
-    /// <summary>Revokes one device's rights if its latest login is revoked. A socket can notice a revocation before all keys have lost their rights.</summary>
+    /// <summary>Revokes one device's rights, unless it has a valid login. A socket can notice a revocation before all keys have lost their rights.</summary>
+    /// <remarks>The device's record is missing if another instance has deleted the user while this one was storing new rights.</remarks>
     public Task FinishRevocationAsync(KeyId device)
     {
-        if (_records.FindDevice(user, device) is not { } stored || !IsLoginRevoked(stored)) return Task.CompletedTask;
-        return RemoveAsync(_records.RightsOf(user).Where(right => right.Device == device), mayReplay: false);
+        // The rights are read first, because a new login on another instance stores them after its device.
+        var rights = _records.RightsOf(user).Where(right => right.Device == device);
+        bool hasValidLogin = _records.FindDevice(user, device) is { } stored && !IsLoginRevoked(stored);
+        return hasValidLogin ? Task.CompletedTask : RemoveAsync(rights, mayReplay: false);
     }
 
     /// <summary>Revokes all rights, and deletes the user's devices with their claims.</summary>
@@ -197,6 +198,24 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             if (!Permits.Has(name, former) && await permissions.IsRetiredAsync(former).ConfigureAwait(false)) return new(name, former);
         }
         return null;
+    }
+
+    // An instance does not know the connections of the others. If it evicted a device here, connected devices could evict each other without end.
+    private Task BindAgainAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)
+    {
+        if (!host.IsShared) return BindAsync(device, connected);
+        RequireOwnKey(device.Key);
+        Register(device, isRecordCurrent: false);
+        return Task.CompletedTask;
+    }
+
+    private void Register(LoginDevice device, bool isRecordCurrent)
+    {
+        _records.StartBuffering();
+        if (!isRecordCurrent) _records.Put(device);
+        _records.SetOwner(device.Key, user);
+        _records.DeleteRetired(device);
+        _records.StopBuffering();
     }
 
     // The time of a reconnect is not worth a commit, unless it changes the order in which the user's devices are evicted.
@@ -307,7 +326,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         // A move during the revocation can have applied the earlier permissions to the new object.
         if ((await host.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
             await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);
-        if (writer != right.Device) _records.SetOwner(writer, null);
+        // A modified client can name the key of the user's other device as its writer. That device must keep its owner.
+        if (writer != right.Device && !_records.HasDevice(user, writer)) _records.SetOwner(writer, null);
     });
 
     private void RequireOwnKey(KeyId key)

@@ -75,6 +75,7 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take([entries.Identity, entries.Grant])).ConfigureAwait(false);
     }
 
+    /// <summary>Revokes a key, and waits until the collection applies that.</summary>
     /// <param name="writer">The key.</param>
     /// <param name="mayBeDeferred">True if the device may still upload a grant. The collection then needs the revoke even if the key cannot write now.</param>
     public async Task RevokeAsync(KeyId writer, bool mayBeDeferred)
