@@ -139,7 +139,7 @@ public sealed class ActorThreadTests
     // Callees that call what they are given before they return, or later while the actor handles a message.
     private static readonly HashSet<string?> OnOwnThread =
     [
-        "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ObjectStrategy", "OneForOneStrategy", "nameof",
+        "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ReceiveWithRetry", "ObjectStrategy", "OneForOneStrategy", "nameof",
         "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine", "ProgressWaiters",
         .. typeof(Enumerable).GetMethods().Select(method => method.Name), "ConvertAll", "Exists", "FindAll", "RemoveAll", "RemoveWhere",
     ];
