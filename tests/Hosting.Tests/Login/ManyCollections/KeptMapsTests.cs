@@ -175,6 +175,25 @@ public sealed partial class KeptMapsTests : IDisposable
         await FailsAsync("'jobs' cannot be opened", peer.Maps("jobs", WorkJson.Default.Work).NamesAsync());
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_device_whose_first_request_has_failed_gets_its_maps_at_the_next_call(bool usesQuery)
+    {
+        await using var server = await StartAsync();
+        var token = Task.FromException<string?>(new IOException("no network"));
+        await using var peer = new HhsPeer { Folder = _folder.Path, Server = server.Address, Token = _ => Volatile.Read(ref token) };
+        var jobs = peer.Maps("jobs", WorkJson.Default.Work);
+        await FailsAsync("no network", ReadAsync());
+
+        Volatile.Write(ref token, Task.FromResult<string?>(TeamServer.TokenOf("tina")));
+        await ReadAsync();
+        await jobs.WhenLoadedAsync();
+        Assert.Equal(["1", "2/b"], await jobs.NamesAsync());
+
+        Task ReadAsync() => usesQuery ? jobs.Items.CountAsync() : jobs.WhenLoadedAsync();
+    }
+
     private async Task<TeamServer> StartAsync(int namesMax = 100)
     {
         var server = await new TeamServer { Callback = (ClaimsPrincipal _, string _) => Access.Write }.StartAsync((builder, hhs) =>

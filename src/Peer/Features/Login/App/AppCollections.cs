@@ -41,6 +41,16 @@ internal sealed class AppCollections(HhsPeer app)
         return app.Lifetime.OpenForUserAsync(cancel);
     }
 
+    /// <summary>Opens the store for a call that needs the server's list of a family.</summary>
+    public async Task<LoopPeer> OpenForFamilyAsync(CancellationToken cancel)
+    {
+        RequireServer();
+        var running = await app.Lifetime.OpenAsync(cancel);
+        // A new device cannot dial without the server's key, so it must repeat a request for that key that has failed.
+        if (running.Peer.Login is { IsDialling: false, Error: not null }) await running.Server!.CheckLoginAsync(running.Peer, cancel).ConfigureAwait(false);
+        return await OpenStoreAsync(cancel);
+    }
+
     /// <summary>Opens a collection, and returns its id. A collection that is already stored opens without the network.</summary>
     /// <exception cref="HhsException">The server refuses the name, or has another kind of collection than the app expects.</exception>
     public async Task<ContentHash> OpenAsync(string name, string? expectedKind, CancellationToken cancel)

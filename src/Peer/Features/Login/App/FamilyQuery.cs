@@ -19,7 +19,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
 
     public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
     {
-        var peer = await app.ServerCollections.OpenStoreAsync(cancel);
+        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
         var maps = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, () => ReadItems(peer), cancel).ConfigureAwait(false);
         var matches = new List<QueryMatch<T>>();
         foreach (var (map, items) in maps)
@@ -38,7 +38,7 @@ internal sealed class FamilyQuery<T>(HhsPeer app, string family, ItemSerializer<
 
     public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        var peer = await app.ServerCollections.OpenStoreAsync(cancel);
+        var peer = await app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
         List<MapVersion>? last = null;
         while (true) yield return last = await peer.Login.States.Signals.WaitUntilAsync(StateSignals.Store, IfChanged, cancel).ConfigureAwait(false);
 

@@ -53,7 +53,7 @@ public sealed class KeptMaps<T> where T : notnull
 
     private async IAsyncEnumerable<KeptNames> WatchAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        var peer = await _app.ServerCollections.OpenStoreAsync(cancel);
+        var peer = await _app.ServerCollections.OpenForFamilyAsync(cancel).ConfigureAwait(false);
         await foreach (var names in peer.Login.Kept.WatchAsync(_family, cancel).ConfigureAwait(false)) yield return names;
     }
 }
