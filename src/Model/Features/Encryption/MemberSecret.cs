@@ -15,7 +15,6 @@ internal sealed class MemberSecret
     {
         Signing = signing;
         signing.CopySeedTo(_secret);
-        Boxes = new([.. X25519.PublicKeyOf(Derive("x25519")), .. XWing.PublicKeyOf(Derive("xwing"))]);
     }
 
     /// <summary>The signing key.</summary>
@@ -25,7 +24,8 @@ internal sealed class MemberSecret
     public string Id => Signing.KeyId.ToString();
 
     /// <summary>The public keys with which others encrypt an object's keys for the holder of this secret.</summary>
-    public BoxKeys Boxes { get; }
+    /// <remarks>They are computed at first use, because that is slow, and most callers only derive a key.</remarks>
+    public BoxKeys Boxes => field ??= new([.. X25519.PublicKeyOf(Derive("x25519")), .. XWing.PublicKeyOf(Derive("xwing"))]);
 
     /// <summary>Derives a key for one purpose from the secret.</summary>
     public byte[] Derive(string label, params ReadOnlySpan<byte[]> data) => KeyDerivation.Derive(_secret, label, data);
