@@ -118,7 +118,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     private SqliteObject? ReadIntoCache(ContentHash objectId)
     {
         using var locked = _readLock.EnterScope();
-        using var reader = connections.Rent();
+        using var reader = connections.RentForOneQuery();
         var row = reader.Session[$"{Select} WHERE hash = ?"].Bind(objectId.ToBytes());
         var o = row.Step() ? ReadRow(row, out _) : null;
         row.Reset();

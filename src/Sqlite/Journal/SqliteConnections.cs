@@ -91,7 +91,16 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     }
 
     /// <summary>Takes a reading connection from the pool, or opens one, and begins a read transaction on it.</summary>
+    /// <remarks>All of the caller's queries see the same state, even if the writer commits meanwhile.</remarks>
     internal RentedReader Rent()
+    {
+        var reader = RentForOneQuery();
+        reader.Session["BEGIN"].Run();
+        return reader;
+    }
+
+    /// <summary>Like <see cref="Rent"/>, but begins no transaction, which a single query does not need.</summary>
+    internal RentedReader RentForOneQuery()
     {
         ThrowIfClosed();
         var readers = _readers;
@@ -104,8 +113,6 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             if (NeedsOverlay) SqliteSchema.Overlay(session);
             session.Execute("PRAGMA query_only = 1");
         }
-        // All of the caller's queries see the same state, even if the writer commits meanwhile.
-        session["BEGIN"].Run();
         return new(this, readers, session);
     }
 
@@ -219,7 +226,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         while (_readers.TryPop(out var reader)) reader.Dispose();
     }
 
-    /// <summary>A reading connection with an open read transaction. Dispose it to return it to the pool.</summary>
+    /// <summary>A reading connection. Dispose it to end its transaction, and to return it to the pool.</summary>
     internal readonly struct RentedReader(SqliteConnections owner, ConcurrentStack<SqliteSession> pool, SqliteSession session) : IDisposable
     {
         internal SqliteSession Session => session;

@@ -286,6 +286,8 @@ public sealed class SqliteJournal
     {
         using var locked = LockForLookup();
         if (!_catalog.TryGet(objectId, out var o)) return false;
+        _connections.ThrowIfClosed();
+        if (o.Frontier?.Contains(entry) == true) return true;
         using var reader = _connections.Rent();
         return _locator.Contains(reader.Session, o.Id, entry);
     }
@@ -374,7 +376,7 @@ public sealed class SqliteJournal
     {
         byte[]? stored;
         bool isDamaged;
-        using (var reader = _connections.Rent()) stored = _settings.Read(reader.Session, name, out isDamaged);
+        using (var reader = _connections.RentForOneQuery()) stored = _settings.Read(reader.Session, name, out isDamaged);
         if (isDamaged) QuarantineSettings([name]);
         value = stored;
         return stored is not null;

@@ -147,6 +147,7 @@ internal sealed class SqliteSession : IDisposable
 internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session) : IDisposable
 {
     private int _bound;
+    private bool _isStarted;
 
     internal SqliteStatement Bind(long value)
     {
@@ -170,6 +171,7 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
     /// <summary>Moves to the next row. After the last row, it resets the statement and returns false.</summary>
     internal bool Step()
     {
+        _isStarted = true;
         int code = raw.sqlite3_step(handle);
         if (code == raw.SQLITE_ROW) return true;
         if (code != raw.SQLITE_DONE) session.Check(code);
@@ -203,7 +205,8 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
 
     internal void Reset()
     {
-        raw.sqlite3_reset(handle);
+        if (_isStarted) raw.sqlite3_reset(handle);
+        _isStarted = false;
         _bound = 0;
     }
 

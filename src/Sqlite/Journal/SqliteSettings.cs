@@ -11,10 +11,12 @@ internal sealed class SqliteSettings(SqliteSession store)
 
     private string Select => HasChecksums ? "SELECT name, value, checksum FROM setting" : "SELECT name, value FROM setting";
 
+    private string SelectOne => field ??= $"{Select} WHERE name = ?";
+
     /// <summary>Returns a setting's value, or null if it is absent or damaged.</summary>
     internal byte[]? Read(SqliteSession session, string name, out bool isDamaged)
     {
-        var row = session[$"{Select} WHERE name = ?"].Bind(name);
+        var row = session[SelectOne].Bind(name);
         bool exists = row.Step();
         isDamaged = exists && !IsIntact(row, name);
         byte[]? value = exists && !isDamaged ? row.Blob(1).ToArray() : null;

@@ -23,7 +23,7 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
     public static WritePermissions? Find(ILoginHost host, string name, ServedCollection collection, Dictionary<ContentHash, ObjectSummary>? summaries = null)
     {
         if (collection is not { Id: { } id, Permissions: { } permissions }) return null;
-        bool isStored = summaries?.ContainsKey(id) == true || host.Journal.Contains(id, id);
+        bool isStored = summaries?.ContainsKey(id) == true || host.Journal.TryGetSummary(id, out _);
         if (isStored) return new(host, name, id, permissions) { Prefetched = summaries?.GetValueOrDefault(permissions) };
         return FrozenObjects.Contains(host.Journal, id) ? throw new HhsException(FrozenObjects.Refusal) : null;
     }
