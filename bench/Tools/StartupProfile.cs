@@ -26,6 +26,7 @@ internal sealed class StartupProfile : EventListener
         try
         {
             await RunAsync(folder);
+            await LoginWorkload.RunAsync(folder);
             await Task.Delay(EventsWithin);
             profile.Write(file);
         }
@@ -124,13 +125,14 @@ internal sealed class StartupProfile : EventListener
         : type.IsGenericType ? type.GetGenericTypeDefinition().MakeGenericType([.. type.GetGenericArguments().Select(Shared)])
         : type;
 
-    private static bool IsOurs(MethodBase method) => $"{method.DeclaringType} {method}".Contains(typeof(StartupProfile).Namespace!, StringComparison.Ordinal);
+    private static bool IsOurs(MethodBase method) => OwnNamespaces.Any($"{method.DeclaringType} {method}".Contains);
 
     private const string AnyClass = "System.__Canon";
     private const int CompiledMethods = 0x10;
     private const int Entries = 10_000;
     private const uint IsDynamic = 1;
     private const BindingFlags Members = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private static readonly string[] OwnNamespaces = [typeof(StartupProfile).Namespace!, typeof(CompanyApp.Item).Namespace!];
     private static readonly TimeSpan EventsWithin = TimeSpan.FromSeconds(2);   // they are told on a thread of the runtime's own
     private static readonly Type AnyClassOfProfiles = AssemblyBuilder.DefineDynamicAssembly(new("System.Private.Canon"), AssemblyBuilderAccess.Run)
         .DefineDynamicModule("Canon").DefineType(AnyClass, TypeAttributes.Public).CreateType();
