@@ -26,8 +26,6 @@ internal sealed class AppCallback<TResult>
         _usesServices = _parameters.Any(parameter => parameter.IsService);
     }
 
-    public IEnumerable<Type> ServiceTypes => _parameters.Where(parameter => parameter.IsService).Select(parameter => parameter.Type);
-
     public static bool HasResultType(Delegate callback)
     {
         var result = callback.Method.ReturnType;

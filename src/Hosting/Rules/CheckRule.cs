@@ -24,16 +24,12 @@ internal sealed class CheckRule
         if (Array.Find(check.Method.GetParameters(), parameter => IsOtherChange(parameter.ParameterType)) is { ParameterType: var other })
             throw new ArgumentException($"the check of '{name}' takes {Describe(other)}: it has to take {Describe(reader.ChangeType)}", nameof(check));
         Callback = new(check, typeof(ClaimsPrincipal), reader.ChangeType);
-        TakesAppServices = Callback.ServiceTypes.Any(type => type.Namespace is not ("Hhs.Actors.Collections" or "Hhs.Actors.Spaces"));
     }
 
     public IChangeReader Reader { get; }
 
     /// <summary>The app's callback. Its arguments are the user and the change.</summary>
     public AppCallback<string?>? Callback { get; }
-
-    /// <summary>True if the callback takes other services than collections. Those can read collections unnoticed, for example through an actor.</summary>
-    public bool TakesAppServices { get; }
 
     /// <summary>Throws if the callback takes a service that the app has not registered.</summary>
     public void RequireServices(IServiceProvider services)

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -26,21 +25,17 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     // The devices that were told of a failure, by the keys that signed their writes.
     private readonly ConcurrentDictionary<KeyId, KeyId> _waitingDevices = new();
     private volatile Author? _lastAuthor;
-    private RequestDetector _lastRequests = new();
 
     public IWritePreview Preview { get; } = rule.Reader.CreatePreview();
 
     public bool MayReadOtherCollections => rule.Callback is not null;
 
-    public bool MayHaveReadCollections => rule.TakesAppServices || _lastRequests.HasDetected;
-
     public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
     {
         using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
-        var requests = _lastRequests = new();
         try
         {
-            var refusals = await Task.Run(() => AskAppAsync(author, changes, requests, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
+            var refusals = await Task.Run(() => AskAppAsync(author, changes, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
             if (_waitingDevices.TryRemove(author, out var device)) _users.Report(new(device, name, CheckOutcome.Recovered, []));
             return refusals;
         }
@@ -56,10 +51,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));
 
-    private async Task<List<ItemRefusal>> AskAppAsync(
-        KeyId author, IReadOnlyList<IProposedChange> changes, RequestDetector requests, CancellationTokenSource timeout)
+    private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
     {
-        requests.Start();
         var cancel = timeout.Token;
         var login = await FindLoginAsync(author).ConfigureAwait(false);
         var refusals = new List<ItemRefusal>();

@@ -15,7 +15,10 @@ namespace Hhs.Model.Types.Authority;
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, string typeId, Position prevEntryHashes)
     {
         var authored = payload.With(SignedPayload.Author, author.KeyId.ToString());
-        return authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(MessageOf(authored, scope, typeId, prevEntryHashes))));
+        byte[] signature = author.Sign(MessageOf(authored, scope, typeId, prevEntryHashes));
+        var signed = authored.With(SignedPayload.Signature, Convert.ToBase64String(signature));
+        if (signature.Length == SignatureBytes) scope.VerifiedSignatures.Own = new(signed, author.PublicKey, new(scope, typeId, prevEntryHashes));
+        return signed;
     }
 
     /// <summary>Returns true if the payload was signed with the key for this object and these predecessors.</summary>

@@ -11,6 +11,9 @@ internal sealed class VerifiedSignatureCache
     /// <summary>One further verified signature, for an entry that is validated after its batch has left the cache.</summary>
     public SignatureClaim? Extra { get; set; }
 
+    /// <summary>The signature that this process has made last. Verifying it would cost more than making it.</summary>
+    public SignatureClaim? Own { get; set; }
+
     /// <summary>Replaces the cache's content with the given signatures, which the caller must have verified.</summary>
     public void Set(IReadOnlyList<SignatureClaim> claims)
     {
@@ -25,5 +28,9 @@ internal sealed class VerifiedSignatureCache
         Find(payload) is { } claim && claim.Key.Equals(key) && claim.Binding.IsSameAs(binding);
 
     /// <summary>Returns the payload's verified signature, or null if the cache has none.</summary>
-    public SignatureClaim? Find(Literal.Map payload) => ReferenceEquals(Extra?.Payload, payload) ? Extra : _claims?.GetValueOrDefault(payload);
+    public SignatureClaim? Find(Literal.Map payload)
+    {
+        if (ReferenceEquals(Own?.Payload, payload)) return Own;
+        return ReferenceEquals(Extra?.Payload, payload) ? Extra : _claims?.GetValueOrDefault(payload);
+    }
 }

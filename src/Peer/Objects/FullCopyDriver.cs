@@ -15,6 +15,7 @@ namespace Hhs.Peer.Objects;
 internal sealed class FullCopyDriver : ObjectDriver
 {
     private readonly ObjectSync _sync;
+    private readonly SyncedLog _syncedLog;
     private readonly EntryIntake _intake;
     private readonly LoopTimers<ObjectTimer> _timers;
     private bool _isCreatedLocally, _isInCommit;
@@ -27,6 +28,7 @@ internal sealed class FullCopyDriver : ObjectDriver
         local.Durable.AdvanceTo(replica.Log.Count);
         Machine = new(local, objects.Setup, Execute) { IsFrozen = objects.Setup.Checks is not null && FrozenObjects.Contains(objects.Journal, id) };
         _sync = new(id);
+        _syncedLog = new(local.Durable);
         _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin);
         _timers = new(Loop, Machine.TimerFired);
         objects.RegisterIfAttachment(this);
@@ -42,6 +44,9 @@ internal sealed class FullCopyDriver : ObjectDriver
     /// <summary>The sync state machine; null until the object's create entry is stored, or if the peer never syncs.</summary>
     public TopicSync? Sync { get; private set; }
 
+    /// <summary>The log that peers sync with instead of the stored one, or null. It stays until the object is reopened.</summary>
+    public ISubstituteLog? Substitute { get => _syncedLog.Substitute; set => _syncedLog.Substitute = value; }
+
     public override bool IsRequested => !IsStored && !_isCreatedLocally;
 
     /// <summary>Whether the object came as a whole log. Other objects then use it at once, so that their logs can share its commit.</summary>
@@ -49,7 +54,7 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     /// <summary>Whether the stored heads can stand in for this driver: no work is unfinished, and all peers have the same entries.</summary>
     public bool CanUnload =>
-        Sync is { IsIdle: true } sync && !Machine.MustStayLoaded && !HasProgressWaiters
+        Sync is { IsIdle: true } sync && Substitute is null && !Machine.MustStayLoaded && !HasProgressWaiters
         && Local.Durable.Frontier.Count <= FrontierCodec.HashesMax
         && OpenedDependencies.All(id => Objects.FindOpen(id) is { IsStored: true })
         && Peers.All(connection => UnloadedObject.Supports(connection) && sync.AgreedWith(connection.Peer) is not null);
@@ -95,6 +100,12 @@ internal sealed class FullCopyDriver : ObjectDriver
         _isInCommit = false;
     }
 
+    /// <summary>Tells the sync about new or judged entries of the log that it reads.</summary>
+    public void Announce(ObjectProtocol.Judged judged)
+    {
+        foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
+    }
+
     public override void End(Reject why)
     {
         _timers.CancelAll();
@@ -102,7 +113,12 @@ internal sealed class FullCopyDriver : ObjectDriver
         Sync?.Release();
     }
 
-    protected override SyncProgress GetProgress(ContentHash[]? keys) => Sync?.ProgressAt(Loop.Now, keys) ?? default;
+    protected override SyncProgress GetProgress(ContentHash[]? keys)
+    {
+        var progress = Sync?.ProgressAt(Loop.Now, keys) ?? default;
+        // The stored log exchanges no entries while it has a substitute.
+        return Substitute is null ? progress : progress with { IsUnderWay = true, Untaken = Local.Durable.Frontier.Count };
+    }
 
     protected override void Step(SyncInput input) => ExecuteAll(_sync.Advance(input));
 
@@ -167,18 +183,21 @@ internal sealed class FullCopyDriver : ObjectDriver
     private void StartSyncing()
     {
         if (Objects.IsOffline) return;
-        Sync = new(Local.Durable, Objects.Random, Objects.Sync, Objects.WaitingEntriesBudget);
+        Sync = new(_syncedLog, Objects.Random, Objects.Sync, Objects.WaitingEntriesBudget);
         ExecuteAll(_sync.Start(Sync.Advance, Loop.Now));
     }
 
     private void Gossip(ObjectProtocol.Judged judged)
     {
         if (Sync is null) StartSyncing();
-        else foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
+        else if (Substitute is null) Announce(judged);
     }
 
-    private void ValidateOffered(SyncEffect.Offer offer) =>
-        _intake.Add(offer.Entries, () => Machine.Judge(offer.Entries, from: this, sender: offer.Sender));
+    private void ValidateOffered(SyncEffect.Offer offer) => _intake.Add(offer.Entries, () =>
+    {
+        if (Substitute is null) Machine.Judge(offer.Entries, from: this, sender: offer.Sender);
+        else if (Objects.FindOpen(Id) == this) Announce(Substitute.Judge(offer.Entries));
+    });
 
     private void ExecuteAll(IReadOnlyList<SyncEffect> effects)
     {

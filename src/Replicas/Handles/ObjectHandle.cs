@@ -273,7 +273,6 @@ public sealed partial class ObjectHandle
         IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
-        RequestDetector.OnRequest();
         await foreach (object change in _host.ChangesAsync(Root, WrapForRoot(delta), first, cancel).ConfigureAwait(false))
             yield return (T)change;
     }
@@ -665,7 +664,6 @@ public sealed partial class ObjectHandle
     /// </summary>
     internal Task<T> SendAsync<T>(object message, CancellationToken cancel = default)
     {
-        RequestDetector.OnRequest();
         // The privacy check sends GetStatus through this method. So GetStatus must skip the check, or the calls would recurse forever.
         bool needsPrivacyCheck = _isPrivate == false && message is not ObjectProtocol.GetStatus;
         return needsPrivacyCheck ? SendCheckedAsync<T>(message, cancel) : _host.AskAsync<T>(Root, message, cancel);

@@ -64,6 +64,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// </summary>
     public Action<Exception>? CallFailed { get; init; }
 
+    /// <summary>The version that a write treats as the latest, if the log has branches that the write must ignore. Otherwise null.</summary>
+    public DagVersion? AssumedLatest { get; set; }
+
     /// <summary>The store that holds the object.</summary>
     public IJournal Journal => payloads.Journal;
 
@@ -397,7 +400,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             if (command is ObjectMessages.At at) command = at.Command;
             if (Build(command, replica.Object!, on, author, out why) is not { } payload) return null;
-            var latest = replica.Log.FrontierVersion;
+            var latest = AssumedLatest ?? replica.Log.FrontierVersion;
             if (payload is not Literal.Map operation) return payload;
             bool isOnLatest = ReferenceEquals(on, latest) || replica.Log.Includes(on, latest);
             if (isOnLatest) return payload;

@@ -92,24 +92,6 @@ public sealed class BacklogTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Refusals_that_alternate_between_collections_need_few_rounds()
-    {
-        await using var server = await StartAsync();
-        await using var ann = await UserDevice.LogInAsync(server, "ann");
-        var (parts, events) = (await ann.MapAsync<Part>(Map), await ann.LogAsync<Part>(Log));
-        await ann.LeaveAsync();
-        for (int i = 0; i < Count; i++)
-        {
-            await parts.PutAsync($"{i}", new(i % 2 == 0 ? "bad" : "good"));
-            await events.AppendAsync(new(i % 2 == 0 ? "bad" : "good"));
-        }
-
-        Assert.Equal(Count / 2, (await ann.ReturnAsync(server)).Refused.Count);
-        Assert.Equal(Count / 2, (await ann.SavedAsync(Log)).Refused.Count);
-        AssertFewRounds(ann);
-    }
-
-    [Fact(Timeout = Hang.Test)]
     public async Task A_write_that_fails_only_because_of_a_write_that_is_refused_later_is_saved()
     {
         // Ann's first sale passes when the server looks ahead. The rule changes before its replay arrives.

@@ -148,7 +148,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
     [
         .. new RefusedWrites(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
-        (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null), DeferredGrants.RemovalOf(id),
+        (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null), DeferredGrants.RemovalOf(id), .. PendingRefusals.RemovalOf(id, Journal),
     ];
 
     // Returns true for a file that the server may lack, and will not fetch.

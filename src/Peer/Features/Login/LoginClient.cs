@@ -72,6 +72,7 @@ internal sealed class LoginClient
         Subscribe();
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
         Loop.Post(Copies.Start);
+        foreach (var id in Replayers.Pending.Objects.ToList()) Loop.Post(() => _states.ScheduleRefresh(id));
     }
 
     public CopyLifecycle Copies { get; }
@@ -287,6 +288,7 @@ internal sealed class LoginClient
 
     private void OnMessage(LoginFrames socket, LoginMessage? message)
     {
+        foreach (var affected in FindAffected(message)) _states.FinishReplay(affected);
         if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
         if (socket != _link.Socket) return;
         Kept.OnMessage(message);
@@ -323,7 +325,7 @@ internal sealed class LoginClient
                 return;
             case LoginMessage.Refused refused when Find(refused.Name) is { } collection:
                 Replayers.Of(collection).Add(refused);
-                if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ReplayAndRefresh(collection));
+                if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ContinueReplay(collection));
                 return;
             case LoginMessage.Opened opened when Find(opened.Name) is { } collection:
                 if (_link.IsRevoked) RefreshStates();
@@ -355,6 +357,24 @@ internal sealed class LoginClient
                 return;
         }
         RefreshStates();
+    }
+
+    // Returns the collections whose keys, access or copy a message can change. Their stored logs must first get the entries that the server has saved.
+    private List<ServerCollection> FindAffected(LoginMessage? message)
+    {
+        string? name = message switch
+        {
+            null or LoginMessage.Welcome or LoginMessage.Ended => "",
+            LoginMessage.Gone gone => gone.Name,
+            LoginMessage.Moved moved => moved.Name,
+            LoginMessage.Opened opened => opened.Name,
+            LoginMessage.Retired retired => retired.Name,
+            LoginMessage.Saved saved => saved.Name,
+            LoginMessage.Trouble trouble => trouble.Name,
+            _ => null,
+        };
+        if (name == "") return [.. _collections.All];
+        return name is not null && Find(name) is { } collection ? [collection] : [];
     }
 
     private void OnBatch(LoginFrames socket, IReadOnlyList<LoginMessage> messages)

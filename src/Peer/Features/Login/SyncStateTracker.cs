@@ -134,6 +134,7 @@ internal sealed class SyncStateTracker(
     public void ScheduleRefresh(ContentHash id)
     {
         if (!collections.ById.TryGetValue(id, out var collection)) return;
+        if (replayers.Of(collection).Windows is not null) Loop.Post(() => ContinueReplay(collection));
         // The sync forgets the server's heads when the connection closes, which may be before the refresh.
         bool isLastSaved = objects.FindOpen(id) is FullCopyDriver replica
             && UpdateSaved(collection, replica)
@@ -146,7 +147,21 @@ internal sealed class SyncStateTracker(
         // A replay after a change of keys must not wait either, because the user's writes are invisible until then.
         bool isUrgent = hasFinishedUpload || collection.Published.Latest is null or { IsAllSaved: true } || collection.Keys.ReplacedCount > 0;
         if (isUrgent) Loop.Post(() => ReplayAndRefresh(collection));
-        else Loop.Schedule(RefreshDelay, () => ReplayAndRefresh(collection));
+        else Loop.Schedule(DelayFor(collection.Published.Latest!), () => ReplayAndRefresh(collection));
+    }
+
+    /// <summary>Like <see cref="ReplayAndRefresh"/>, but skips the refresh while a <see cref="WindowedReplay"/> goes on, which changes no state.</summary>
+    public void ContinueReplay(ServerCollection collection)
+    {
+        if (!replayers.Of(collection).TryContinueWindows()) ReplayAndRefresh(collection);
+    }
+
+    /// <summary>Finishes a collection's <see cref="WindowedReplay"/> now, if it has one. Call it at the start of a work item.</summary>
+    public void FinishReplay(ServerCollection collection)
+    {
+        if (replayers.Of(collection).Windows is not { } windows) return;
+        windows.End();
+        ReplayAndRefresh(collection);
     }
 
     /// <summary>Runs a collection's replay if one is due, and refreshes its state. Call it from a work item of its own.</summary>
@@ -226,6 +241,9 @@ internal sealed class SyncStateTracker(
     private EventLoop Loop => objects.Loop;
 
     private IJournal Journal => objects.Journal;
+
+    // A refresh counts all unsaved writes, so a large backlog is refreshed less often.
+    private static TimeSpan DelayFor(CopyState latest) => RefreshDelay * Math.Clamp(latest.CountedUnsaved / WritesPerDelay, 1, DelayFactorMax);
 
     private ServerCollection GetCollection(ContentHash id) =>
         collections.ById.GetValueOrDefault(objects.Redirects.Resolve(id))
@@ -352,6 +370,7 @@ internal sealed class SyncStateTracker(
 
     public static readonly TimeSpan RefreshDelay = TimeSpan.FromMilliseconds(20);
 
+    private const int WritesPerDelay = 200, DelayFactorMax = 25;
     private static readonly SyncState Closed = new(Access.None, SyncStatus.Offline, "the collection is closed", 0, []);
     // The delay grows with the number of downloads, so that the cost of polling does not.
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(100);

@@ -24,22 +24,28 @@ namespace Hhs.Peer.Login;
 /// A replay is one work item of the event loop, so no write comes in between. After a crash or with a full disk, the old log is still whole.
 /// Refusals are kept only in memory, because the server repeats them when it is offered the same entries again.
 /// </para>
+/// <para>If a replayed backlog is refused again, a <see cref="WindowedReplay"/> first finds its other refusals, so that one more replay is enough.</para>
 /// </remarks>
-internal sealed class Replayer(ServerCollection collection, OpenObjects objects, Connections connections)
+internal sealed class Replayer(ServerCollection collection, OpenObjects objects, Connections connections, PendingRefusals pending)
 {
     private readonly List<EntryRefusal> _openRound = [];
     private readonly HashSet<EntryRefusal> _refusals = [];
     private readonly List<Action> _heldRequests = [];
     private Position? _awaitedHeads;   // The server's heads when the first replay of this connection became due.
+    private ContentHash _lastReplayed;   // The last entry that the previous replay has written.
+    private IDisposable? _windowsTimer;
     private bool _isPaused, _isConnected;
 
     /// <summary>The reason why the last replay could not be stored; null if it was stored.</summary>
     public string? Error { get; private set; }
 
+    /// <summary>The replay in windows that has taken over the collection's sync, or null.</summary>
+    public WindowedReplay? Windows => collection.Id is { } id ? WindowedReplay.Of(objects.FindOpen(id)) : null;
+
     /// <summary>Collects a refusal. A round counts only when it is complete, because several refusals can name items of one entry.</summary>
     public void Add(LoginMessage.Refused refused)
     {
-        bool isKnown = collection.Id is { } id && objects.Journal.Contains(id, refused.Entry);
+        bool isKnown = Windows?.Entries.Contains(refused.Entry) ?? (collection.Id is { } id && objects.Journal.Contains(id, refused.Entry));
         if (isKnown && _openRound.Count + _refusals.Count < RefusalsMax) _openRound.Add(new(refused.Entry, refused.Key, refused.Reason));
         if (refused.More) return;
         _refusals.UnionWith(_openRound);
@@ -67,11 +73,22 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         return true;
     }
 
+    /// <summary>Passes the server's verdicts to the replay in windows. Returns false if there is none, or if it has ended.</summary>
+    public bool TryContinueWindows()
+    {
+        if (Windows?.TryContinue(_refusals) != true) return false;
+        _refusals.Clear();
+        return true;
+    }
+
     /// <summary>Replays if that is needed and possible now. Call it from a work item of its own, because it may reopen the object.</summary>
     public void RunIfDue()
     {
-        bool isDue = !_isPaused && !collection.IsMoving && (_refusals.Count > 0 || collection.Keys.ReplacedCount > 0);
+        if (TryContinueWindows()) return;
+        bool hasRefusals = _refusals.Count > 0 || pending.Of(collection.Id!.Value).Count > 0;
+        bool isDue = !_isPaused && !collection.IsMoving && (hasRefusals || collection.Keys.ReplacedCount > 0);
         if (isDue && objects.Commit() is null && FindReadable() is { } driver && IsKeySettled(driver) && HasEarlierReplays(driver)) Run(driver);
+        if (Windows is { HasEnded: true }) SyncStoredLog();
         if (IsAwaitingGrant) return;
         Action[] held = [.. _heldRequests];
         _heldRequests.Clear();
@@ -91,6 +108,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     private bool HasEarlierReplays(FullCopyDriver driver)
     {
         if (!_isConnected || collection.Access == Access.None) return true;   // Nothing can arrive, and the user must be able to go on.
+        if (driver.Substitute is not null) return true;   // The server's heads are in the substitute.
         var log = driver.Local.Replica.Log;
         if (_refusals.Any(refusal => AlreadySaved.EntryIn(refusal.Reason) is { } saved && !log.Contains(saved))) return false;
         var announced = driver.Sync?.AnnouncedByLastPeer;   // The server is the only peer of its collections.
@@ -106,14 +124,17 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         var stillValid = keys.Replaced.Where(key => ServerCollection.MayWrite(source, key)).Select(key => $"{key.KeyId}").ToList();
         // A refusal of the current key can overtake the message that retires the key. Only that message says whether to replay.
         var due = _refusals.Where(refusal => !IsOfCurrentKey(refusal) || refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
+        due.AddRange(pending.Of(driver.Id));
         var isIgnored = keys.ReplacedCount > 0 ? collection.Rules.FindIgnored(source) : null;
         var plan = new ReplayPlan(source, RoleOf, collection.Receipts.Covered(log), due, isIgnored);
         if (due.Exists(refusal => log.TryIndex(refusal.Entry, out int entry) && plan.IsAccepted(entry)))
             objects.Log($"'{collection.Name}' has a saved write that the restored server refuses: it waits for a device with a receipt");
 
-        Error = plan.Originals.Count > 0 ? Replace(driver, plan)?.Detail : null;
+        if (TryStartWindows(driver, plan)) return;
+        Error = (plan.Originals.Count > 0 ? Replace(driver, plan) : RemovePendingRefusals(driver.Id))?.Detail;
         if (Error is null)
         {
+            pending.OnRemoved(driver.Id);
             _refusals.ExceptWith(due);
             keys.EndReplay();
             collection.Save();
@@ -124,6 +145,37 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
 
         bool IsOfCurrentKey(EntryRefusal refusal) => log.TryIndex(refusal.Entry, out int entry) && RoleOf(entry) == KeyRole.Current;
     }
+
+    // The server's first round usually has all refusals of a backlog, so windows would only slow the first replay down.
+    private bool TryStartWindows(FullCopyDriver driver, ReplayPlan plan)
+    {
+        bool isRefusedAgain = driver.Local.Replica.Log.TryIndex(_lastReplayed, out int last) && plan.Removed.Contains(last);
+        bool canUpload = _isConnected && driver.HasPeers && collection is { Access: Access.Write, Keys.ReplacedCount: 0, Answer.Error: null };
+        if (!isRefusedAgain || !canUpload || pending.Of(driver.Id).Count > 0) return false;
+        if (!WindowedReplay.TryStart(driver, plan, collection, objects, pending)) return false;
+        _refusals.Clear();
+        Error = null;
+        _windowsTimer?.Dispose();
+        _windowsTimer = objects.Loop.Schedule(WindowedReplay.DurationMax, EndWindows);
+        return true;
+    }
+
+    private void EndWindows()
+    {
+        if (Windows is not { } windows) return;
+        windows.End();
+        objects.OnSyncActivity?.Invoke(collection.Id!.Value);
+    }
+
+    // The replay at the end of the windows was not stored, so it has not reopened the object.
+    private void SyncStoredLog()
+    {
+        var driver = (FullCopyDriver)objects.FindOpen(collection.Id!.Value)!;
+        objects.Reopen(driver, [], () => connections.RestartSync(driver.Id));
+    }
+
+    private Reject? RemovePendingRefusals(ContentHash id) =>
+        pending.Of(id).Count == 0 ? null : OpenObjects.TryStore(() => objects.Settings.Write(PendingRefusals.RemovalOf(id, objects.Journal)));
 
     private Reject? Replace(FullCopyDriver driver, ReplayPlan plan)
     {
@@ -143,12 +195,14 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         var replacement = new LogReplacement(driver.Id, removed, copy.TakeUnstored(),
         [
             .. RefusedWrites.SettingsFor(driver.Id, collection.Refused.All.Count, writer.Rejected, repeated),
+            .. PendingRefusals.RemovalOf(driver.Id, objects.Journal),
             .. (collection.Stored with { DismissedUpTo = dismissedUpTo, ReplacedKeys = 0 }).ToSettings(collection.Name),
         ]);
         var views = OpenViews.Capture(driver.Machine, removed);
         collection.Voided.Exclude(removed, log);
         if (OpenObjects.TryStore(() => ((IReplacingJournal)objects.Journal).Replace(replacement)) is { } error) return error;
 
+        _lastReplayed = replacement.Added is [.., var last] ? last.Entry : default;
         collection.OnReplayed(dismissedUpTo, writer.Rejected);
         views.Detach();
         views.Attach(objects.Reopen(driver, replacement.Added, () => connections.RestartSync(driver.Id)).Machine, writer.Replayed);

@@ -9,9 +9,11 @@ internal sealed class Replayers(OpenObjects objects, Connections connections)
 {
     private readonly ConditionalWeakTable<ServerCollection, Replayer> _replayers = [];
 
+    public PendingRefusals Pending { get; } = new(objects.Journal);
+
     public Replayer Of(ServerCollection collection)
     {
-        if (!_replayers.TryGetValue(collection, out var replayer)) _replayers.Add(collection, replayer = new(collection, objects, connections));
+        if (!_replayers.TryGetValue(collection, out var replayer)) _replayers.Add(collection, replayer = new(collection, objects, connections, Pending));
         return replayer;
     }
 }

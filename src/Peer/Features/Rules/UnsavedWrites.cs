@@ -2,7 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 
@@ -87,17 +86,13 @@ internal sealed class UnsavedWrites(CollectionTable collections, ISyncStates sta
         return collection.Keys.ReplacedCount > 0 || !states.HasServerAnnounced(collection);
     }
 
-    private ReplicatedObject? ObjectOf(ServerCollection collection) =>
-        collection is { Id: { } id, IsRemoved: false } && objects.Find(id) is { } driver ? ServerCollection.ReadableObjectOf(driver) : null;
+    // During a replay in windows, the server judges the entries of that replay's copy.
+    private ReplicatedObject? ObjectOf(ServerCollection collection) => collection is { Id: { } id, IsRemoved: false } && objects.Find(id) is { } driver
+        ? WindowedReplay.Of(driver)?.Target ?? ServerCollection.ReadableObjectOf(driver)
+        : null;
 
-    private static IEnumerable<int> OwnEntries(ServerCollection collection, ReplicatedObject target)
-    {
-        var log = target.Scope.Log;
-        var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
-        var unsaved = log.EntriesBetween(saved, log.FrontierVersion);
-        bool hasAuthors = target is not GuardedObject { Authority: null };
-        return hasAuthors ? unsaved.Where(entry => collection.RoleOf(target, entry) is KeyRole.Current or KeyRole.Replaced) : unsaved;
-    }
+    private IEnumerable<int> OwnEntries(ServerCollection collection, ReplicatedObject target) =>
+        WindowedReplay.Of(objects.FindOpen(target.Id))?.Unsaved ?? collection.UnsavedEntriesIn(target);
 
     private static UnsavedWrite WriteAt(ServerCollection collection, ReplicatedObject target, int entry) =>
         new(collection, target.Scope.Log.HashOf(entry), target.Scope.StampOf(entry)?.Time ?? 0);

@@ -152,6 +152,16 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
 
     public KeyRole RoleOf(ReplicatedObject target, int entry) => Keys.RoleOf(Rules.AuthorOf(target, entry));
 
+    /// <summary>Returns this device's entries that the server is not known to have saved, oldest first.</summary>
+    public IEnumerable<int> UnsavedEntriesIn(ReplicatedObject target)
+    {
+        var log = target.Scope.Log;
+        var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
+        var unsaved = log.EntriesBetween(saved, log.FrontierVersion);
+        bool hasAuthors = target is not GuardedObject { Authority: null };
+        return hasAuthors ? unsaved.Where(entry => RoleOf(target, entry) is KeyRole.Current or KeyRole.Replaced) : unsaved;
+    }
+
     /// <summary>Returns the state to store if the copy is the given object.</summary>
     public StoredCollection StoredAs(ContentHash id) => new(id, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
     {

@@ -35,4 +35,9 @@ internal interface IReplayRules
     void OnAdopted(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
     {
     }
+
+    /// <summary>Called when the replay of an entry is taken back.</summary>
+    void Forget(ReplicatedObject source, int entry, ReplayWriter writer)
+    {
+    }
 }

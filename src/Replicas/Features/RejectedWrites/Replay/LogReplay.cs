@@ -39,18 +39,36 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     public void Run()
     {
         if (_successors.Count > 0) throw new UnreachableException("a second run would repeat the writes");
+        FindEarlierReplays();
+        foreach (int entry in plan.Originals) Write(entry);
+    }
+
+    /// <summary>The first step of <see cref="Run"/>.</summary>
+    public void FindEarlierReplays()
+    {
         // A replay is never an ancestor of its original, so the history that all originals share needs no search.
         var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
         foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
         {
             if (IsOwnAndCounts(entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
         }
-        foreach (int entry in plan.Originals)
-        {
-            writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry), undos.IsUndo(entry));
-            Replay(entry);
-            _successors[entry] = writer.At;
-        }
+    }
+
+    /// <summary>Replays the next original.</summary>
+    public void Write(int entry)
+    {
+        writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry), undos.IsUndo(entry));
+        Replay(entry);
+        _successors[entry] = writer.At;
+    }
+
+    /// <summary>Takes back the last <see cref="Write"/>, so that the original can be replayed again. No undo may be replayed afterwards.</summary>
+    /// <remarks>The written entry stays in the copy, but no later entry follows it.</remarks>
+    public void Forget(int entry)
+    {
+        _successors.Remove(entry);
+        ReplaysOf(entry).RemoveAll(writer.Replayed[OldLog.HashOf(entry)].Contains);
+        rules.Forget(plan.Source, entry, writer);
     }
 
     /// <summary>The reason for a write whose user had lost the right to write.</summary>
@@ -80,7 +98,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
         if (isOfFormerKey && IsSettled(entry)) return;
         var intents = rules.Read(plan.Source, entry);
-        var refusals = plan.Refusals[OldLog.HashOf(entry)].Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
+        var refusals = plan.RefusalsOf(entry).Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
         var replays = ReplaysOf(entry);
         var doneKeys = replays.SelectMany(replay => rules.Read(writer.Target, NewIndexOf(replay))).Select(intent => intent.Key).ToHashSet();
         replays.ForEach(writer.Adopt);
@@ -127,7 +145,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
 
     private DagVersion BaseOf(int entry)
     {
-        if (rules.WritesAtHeads) return NewLog.FrontierVersion;
+        if (rules.WritesAtHeads) return writer.Heads;
         var tips = new List<int>();
         foreach (int previous in OldLog.PrevOf(entry))
         {

@@ -29,6 +29,7 @@ internal sealed class ReplayPlan
 {
     private readonly DagLog _log;
     private readonly DagVersion _accepted;
+    private readonly Dictionary<ContentHash, List<EntryRefusal>> _refusals = [];
 
     /// <param name="source">The object. If a key is <see cref="KeyRole.Replaced"/>, the grant of the current key must have arrived.</param>
     /// <param name="roleOf">Returns the role of an entry's key.</param>
@@ -40,11 +41,11 @@ internal sealed class ReplayPlan
     {
         (Source, RoleOf, _log) = (source, roleOf, source.Scope.Log);
         _accepted = FindAccepted(_log, receipted, roleOf);
-        Refusals = refusals.ToLookup(refusal => refusal.Entry);
+        foreach (var refusal in refusals) Add(refusal);
         foreach (int entry in _log.EntriesBetween(_accepted, _log.FrontierVersion).Order())
         {
             bool followsRemoved = _log.PrevOf(entry).ToArray().Any(Removed.Contains);
-            if (followsRemoved || Refusals.Contains(_log.HashOf(entry)) || roleOf(entry) == KeyRole.Replaced) Removed.Add(entry);
+            if (followsRemoved || _refusals.ContainsKey(_log.HashOf(entry)) || roleOf(entry) == KeyRole.Replaced) Removed.Add(entry);
         }
         Originals.UnionWith(Removed);
         if (isIgnored is null) return;
@@ -56,13 +57,22 @@ internal sealed class ReplayPlan
 
     public Func<int, KeyRole> RoleOf { get; }
 
-    public ILookup<ContentHash, EntryRefusal> Refusals { get; }
+    public IEnumerable<EntryRefusal> Refusals => _refusals.Values.SelectMany(refusals => refusals);
 
     /// <summary>The entries that leave the log. The set includes the descendants of each.</summary>
     public HashSet<int> Removed { get; } = [];
 
     /// <summary>The entries whose writes are replayed or rejected.</summary>
     public SortedSet<int> Originals { get; } = [];
+
+    public IEnumerable<EntryRefusal> RefusalsOf(int entry) => _refusals.GetValueOrDefault(_log.HashOf(entry)) ?? [];
+
+    /// <summary>Adds a refusal. After the construction, it must name one of the <see cref="Removed"/> entries.</summary>
+    public void Add(EntryRefusal refusal)
+    {
+        _refusals.TryAdd(refusal.Entry, []);
+        _refusals[refusal.Entry].Add(refusal);
+    }
 
     /// <summary>Returns whether the server is known to have accepted an entry.</summary>
     public bool IsAccepted(int entry) => _log.Includes(_accepted, entry);

@@ -26,6 +26,13 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>The version that the next write is based on.</summary>
     public DagVersion At { get; private set; } = DagVersion.Empty;
 
+    /// <summary>The latest version of <see cref="Target"/>. Set it if that object has branches that the writes must not follow.</summary>
+    public DagVersion Heads
+    {
+        get => local.AssumedLatest ?? Log.FrontierVersion;
+        set => local.AssumedLatest = value;
+    }
+
     /// <summary>For each original entry so far, the entries that were written for it.</summary>
     public IReadOnlyDictionary<ContentHash, IReadOnlyList<ContentHash>> Replayed => _replayed;
 
@@ -49,8 +56,8 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Gives the new entries of the current original the next revision of its id, so that the server judges them anew.</summary>
     public void ReviseWriteId() => _nonce = WriteIds.WithNextRevision(_nonce);
 
-    /// <summary>Bases the next write on all entries of <see cref="Target"/>.</summary>
-    public void MoveToHeads() => At = Log.FrontierVersion;
+    /// <summary>Bases the next write on the <see cref="Heads"/>.</summary>
+    public void MoveToHeads() => At = Heads;
 
     /// <summary>Writes an operation with the original's time and author name. If the object refuses it, the intents that it stands for are rejected.</summary>
     public void Write(Literal.Map operation, IEnumerable<WriteIntent> intents)
@@ -74,7 +81,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
         Log.TryIndex(entry, out int index);
         At = Log.MinimalVersionOf([.. At.Tips, index]);
         // Queries are faster on the log's own instance of the latest version.
-        if (IsAtHeads) MoveToHeads();
+        if (IsAtHeads) At = Log.FrontierVersion;
     }
 
     /// <summary>Adds a change to the rejected writes.</summary>

@@ -59,6 +59,12 @@ internal sealed class SpaceReplayRules : IReplayRules
         foreach (var intent in intents.Cast<TransactionIntent>()) ids.Add(intent.Payload, intent.Entry, writer.Replayed[intent.Entry][^1]);
     }
 
+    public void Forget(ReplicatedObject source, int entry, ReplayWriter writer)
+    {
+        var (payload, hash) = (source.Scope.PayloadOf(entry), source.Scope.Log.HashOf(entry));
+        if (payload.Text("action") == "transact" && _ids.TryGetValue(writer, out var ids)) ids.Add(payload, hash, newEntry: hash);
+    }
+
     // A failed precondition is worded as on the server, because either side may be the first to notice it.
     private static string ReasonOf(ObjectProtocol.Refused refused, ReplayWriter writer) => refused.More switch
     {

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Objects;
 /// <list type="bullet">
 /// <item>The app refuses the write after the assumed writes, and also without them.</item>
 /// <item>The app has not read this collection, which still lacks the assumed writes.</item>
-/// <item>The app has read no other collection, or the device's earlier writes there are judged.</item>
+/// <item>The device's earlier writes to other collections are judged. A check can depend on them unnoticed, for example through a cache.</item>
 /// </list>
 /// <para>Any other write is left to a later round. The review pauses after each entry, so that other devices get their turns.</para>
 /// </remarks>
@@ -146,7 +146,7 @@ internal sealed class BacklogReview
     {
         if (!asked.NeedsCheck) return true;
         if (_wasObjectUsed && _mayLackWrites) return false;
-        return _cursor.IsInOrder || !_check.MayHaveReadCollections;
+        return _cursor.IsInOrder || !_check.MayReadOtherCollections;
     }
 
     private void Assume(ProposedWrite proposal, IReadOnlyList<ItemRefusal> refusals)

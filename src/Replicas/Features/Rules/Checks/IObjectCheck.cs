@@ -26,9 +26,6 @@ internal interface IObjectCheck
     /// <summary>True if a verdict can depend on other collections, so that a refusal must wait for the device's earlier writes to them.</summary>
     bool MayReadOtherCollections { get; }
 
-    /// <summary>False if the last finished call of <see cref="CheckAsync"/> is known to have read no collection.</summary>
-    bool MayHaveReadCollections => MayReadOtherCollections;
-
     /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
     /// <remarks>
     /// The next call comes only after the task has ended, so the task needs a timeout.
