@@ -32,8 +32,15 @@ internal static class RushScenario
             var change = await Cost.MeasureAsync(company.Server, company.ShareChangeAsync);
             await company.RestartAsync();
             var reconnect = await Cost.MeasureAsync(company.Server, company.ReconnectAsync);
-            return new(firstSync, change, reconnect, idle == TimeSpan.Zero ? null : await Cost.MeasureAsync(company.Server, () => Task.Delay(idle)));
+            return new(firstSync, change, reconnect, idle == TimeSpan.Zero ? null : await MeasureIdleAsync(company.Server, idle));
         }
+    }
+
+    // After a rush, the runtime goes on optimizing its busiest methods for some seconds. That is no cost of idle devices.
+    private static async Task<Cost> MeasureIdleAsync(IMeasuredServer server, TimeSpan idle)
+    {
+        await Task.Delay(SettlingTime);
+        return await Cost.MeasureAsync(server, () => Task.Delay(idle));
     }
 
     private static void Print(Report report, Costs ours, Costs? theirs)
@@ -53,4 +60,6 @@ internal static class RushScenario
     }
 
     private sealed record Costs(Cost FirstSync, Cost Change, Cost Reconnect, Cost? Idle);
+
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(15);
 }
