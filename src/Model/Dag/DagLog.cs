@@ -251,14 +251,11 @@ public sealed class DagLog
         int[] tips = entries.ToArray();
         Array.Sort(tips);
         int distinct = 0;
-        var clock = HistoryClock.Empty;
         for (int i = 0; i < tips.Length; i++)
         {
-            if (i > 0 && tips[i] == tips[i - 1]) continue;
-            tips[distinct++] = tips[i];
-            clock = UnionClock(clock, tips[i]);
+            if (i == 0 || tips[i] != tips[i - 1]) tips[distinct++] = tips[i];
         }
-        return new(tips[..distinct], clock);
+        return new(tips[..distinct], UnionClock(tips.AsSpan(0, distinct)));
     }
 
     /// <summary>Returns the version that contains the given entries and their ancestors, with no head that is an ancestor of another head.</summary>
@@ -517,6 +514,9 @@ public sealed class DagLog
 
     internal bool Includes(HistoryClock clock, int entry) => clock.Get(_chainOf[entry]) > _positionOf[entry];
 
+    /// <summary>Returns the entry's vector clock as it is stored. Its count for the entry's own chain can be too low.</summary>
+    internal HistoryClock StoredClockOf(int entry) => _clocks[entry];
+
     /// <summary>Returns the vector clock of the entry's history, including the entry itself.</summary>
     internal HistoryClock ClockOf(int entry) => _clocks[entry].With(_chainOf[entry], _positionOf[entry] + 1);
 
@@ -532,12 +532,14 @@ public sealed class DagLog
         if (entries.Length <= 1) return entries.ToArray();
         var maximal = new List<int>();
         var ancestors = HistoryClock.Empty;
+        var flat = FlatClock.Suits(this, entries.Length) ? new FlatClock(this) : null;
         // Descendants have higher numbers, so iterating backwards visits them before their ancestors.
         for (int i = entries.Length - 1; i >= 0; i--)
         {
-            if (Includes(ancestors, entries[i])) continue;
+            if (flat?.Includes(entries[i]) ?? Includes(ancestors, entries[i])) continue;
             maximal.Add(entries[i]);
-            if (i > 0) ancestors = UnionClock(ancestors, entries[i]);
+            if (flat is not null) flat.Add(entries[i]);
+            else if (i > 0) ancestors = UnionClock(ancestors, entries[i]);
         }
         maximal.Reverse();
         return [.. maximal];
@@ -557,6 +559,19 @@ public sealed class DagLog
         var hashes = new ContentHash[entries.Length];
         for (int i = 0; i < hashes.Length; i++) hashes[i] = _hashes[entries[i]];
         return Position.Of(hashes);
+    }
+
+    private HistoryClock UnionClock(ReadOnlySpan<int> entries)
+    {
+        if (FlatClock.Suits(this, entries.Length))
+        {
+            var flat = new FlatClock(this);
+            for (int i = entries.Length - 1; i >= 0; i--) flat.Add(entries[i]);
+            return flat.ToClock();
+        }
+        var clock = HistoryClock.Empty;
+        foreach (int entry in entries) clock = UnionClock(clock, entry);
+        return clock;
     }
 
     private static long SizeOf(HistoryClock clock) => HistoryClock.Differences(HistoryClock.Empty, clock).Sum(part => (long)part.Right);

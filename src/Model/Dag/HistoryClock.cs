@@ -81,6 +81,41 @@ public sealed class HistoryClock
         return found;
     }
 
+    /// <summary>Returns the clock with the given count for each chain.</summary>
+    internal static HistoryClock Of(ReadOnlySpan<int> counts)
+    {
+        int height = 0;
+        while (counts.Length > Slots << (height * SlotBits)) height++;
+        return new(Build(counts, height), height);
+    }
+
+    /// <summary>Raises each count to that of this clock. The span needs an item for each chain.</summary>
+    internal void Raise(Span<int> counts) => Raise(_root, _height, counts);
+
+    private static object Build(ReadOnlySpan<int> counts, int height)
+    {
+        if (height == 0) return counts.ToArray();
+        int width = 1 << (height * SlotBits);
+        var children = new object?[(counts.Length + width - 1) / width];
+        for (int i = 0; i < children.Length; i++) children[i] = Build(counts[(i * width)..Math.Min((i + 1) * width, counts.Length)], height - 1);
+        return children;
+    }
+
+    private static void Raise(object node, int height, Span<int> counts)
+    {
+        if (height == 0)
+        {
+            int[] leaf = (int[])node;
+            for (int i = 0; i < leaf.Length; i++) counts[i] = Math.Max(counts[i], leaf[i]);
+            return;
+        }
+        var children = (object?[])node;
+        for (int i = 0; i < children.Length; i++)
+        {
+            if (children[i] is { } child) Raise(child, height - 1, counts[(i << (height * SlotBits))..]);
+        }
+    }
+
     // Wraps the node in a new root, which makes the trie one level higher.
     private static object Lift(object node) => new object?[] { node };
 

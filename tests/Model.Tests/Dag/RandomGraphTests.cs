@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Tests.Dag;
 
@@ -18,6 +19,35 @@ public class RandomGraphTests
             Assert.Empty(HistoryClock.Differences(cover.Clock, graph.Log.VersionOf(position).Clock));
         }
     });
+
+    [Theory]
+    [InlineData(16)]
+    [InlineData(17)]
+    [InlineData(300)]
+    public void A_version_with_many_heads_has_the_history_and_the_minimal_heads_of_a_naive_graph_implementation(int writers)
+    {
+        var (log, naive, random) = (new DagLog(), new NaiveGraph(), new Random(writers));
+        Append([]);
+        for (int i = 0; i < writers; i++) Append([0]);
+        for (int i = 0; i < 200; i++) Append([.. AnyEntries(3).Distinct()]);
+
+        for (int i = 0; i < 20; i++)
+        {
+            int[] heads = AnyEntries(8 + i);
+            var version = log.VersionOf(heads);
+            Assert.Equal(naive.History(heads).Order(), log.EntriesBetween(DagVersion.Empty, version));
+            Assert.Equal(naive.MinimalCover(heads), naive.Sorted(log.MinimalCover(version).Tips.ToArray()));
+        }
+
+        int[] AnyEntries(int count) => [.. Enumerable.Range(0, count).Select(_ => random.Next(log.Count))];
+
+        void Append(int[] prev)
+        {
+            var header = new Header(ContentHash.Of(BitConverter.GetBytes(log.Count)), Position.Of([.. prev.Select(log.HashOf)]));
+            log.Append(header, []);
+            naive.Append(header.Hash, prev, []);
+        }
+    }
 
     [Theory]
     [MemberData(nameof(Blocks))]

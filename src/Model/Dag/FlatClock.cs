@@ -1,0 +1,28 @@
+namespace Hhs.Model.Dag;
+
+/// <summary>A mutable vector clock with one count for each chain of a log. It unites the histories of many concurrent entries.</summary>
+/// <remarks>Uniting immutable <see cref="HistoryClock"/>s allocates new nodes for each entry. This class allocates once, but visits all chains.</remarks>
+internal sealed class FlatClock(DagLog log)
+{
+    private readonly int[] _counts = new int[log.Chains.Count];
+    private HistoryClock? _lastAdded;
+
+    /// <summary>Returns true if this class is the faster way to unite the histories of so many entries.</summary>
+    public static bool Suits(DagLog log, int entries) => entries >= EntriesMin && log.Chains.Count <= Math.Min(entries, EntriesCounted) * ChainsPerEntryMax;
+
+    public bool Includes(int entry) => _counts[log.ChainOf(entry)] > log.PositionInChain(entry);
+
+    /// <summary>Adds an entry and its ancestors.</summary>
+    public void Add(int entry)
+    {
+        if (Includes(entry)) return;
+        var clock = log.StoredClockOf(entry);
+        if (clock != _lastAdded) clock.Raise(_counts);
+        _lastAdded = clock;
+        _counts[log.ChainOf(entry)] = log.PositionInChain(entry) + 1;
+    }
+
+    public HistoryClock ToClock() => HistoryClock.Of(_counts);
+
+    private const int EntriesMin = 8, EntriesCounted = 32, ChainsPerEntryMax = 32;
+}
