@@ -18,12 +18,12 @@ internal sealed class LoginServer(ILoginHost host)
     // The hash of the user's id selects the queue.
     private readonly SerialQueue[] _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
     private readonly SocketTable _sockets = new();
-    private long _loginCount;
+    private long _changeCount;
 
     public ILoginHost Host => host;
 
-    /// <summary>The number of logins that this instance has stored. Cached claims may be outdated once it changes.</summary>
-    public long LoginCount => Interlocked.Read(ref _loginCount);
+    /// <summary>How often this instance may have changed a user's logins or rights. Cached records may be outdated once it rises.</summary>
+    public long ChangeCount => Interlocked.Read(ref _changeCount);
 
     /// <summary>Lets each user cause scans of 100,000 entries at once, and of 1,000 entries a second in the long run.</summary>
     public LogScanBudget LogScans { get; set; } = new(costPerEntry: TimeSpan.FromMilliseconds(1));
@@ -38,8 +38,6 @@ internal sealed class LoginServer(ILoginHost host)
     public void OnIdentified(LoginSocket socket, KeyId device) => _sockets.SetDevice(socket, device);
 
     public void Remove(LoginSocket socket) => _sockets.Remove(socket);
-
-    public void CountLogin() => Interlocked.Increment(ref _loginCount);
 
     /// <summary>Asks the app's access callback again about all collections of a user, and lowers the rights where needed.</summary>
     public Task RefreshAsync(ContentHash user) => ChangeAsync(user, rights => rights.RefreshAsync());
@@ -60,6 +58,7 @@ internal sealed class LoginServer(ILoginHost host)
         }
         finally
         {
+            Interlocked.Increment(ref _changeCount);
             if (rights.HasRevoked) _ = RecheckEverywhereAsync(user);
         }
     }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
@@ -20,11 +19,10 @@ namespace Hhs.Hosting;
 internal sealed partial class CollectionCheck(string name, ContentHash id, CheckRule rule, LoginRecords records, IServiceProvider services) : IObjectCheck
 {
     private readonly HhsUsers _users = services.GetRequiredService<HhsUsers>();
-    private readonly HostedNode _host = services.GetRequiredService<HostedNode>();
+    private readonly AuthorLogins _logins = new(name, id, records, services.GetRequiredService<HhsUsers>(), services.GetRequiredService<HostedNode>());
     private readonly ILogger _log = services.GetRequiredService<ILogger<HhsUsers>>();
     // The devices that were told of a failure, by the keys that signed their writes.
     private readonly ConcurrentDictionary<KeyId, KeyId> _waitingDevices = new();
-    private volatile Author? _lastAuthor;
 
     public IWritePreview Preview { get; } = rule.Reader.CreatePreview();
 
@@ -54,7 +52,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
     {
         var cancel = timeout.Token;
-        var login = await FindLoginAsync(author).ConfigureAwait(false);
+        var login = await _logins.FindAsync(author).ConfigureAwait(false);
         var refusals = new List<ItemRefusal>();
         var approved = new OrderedDictionary<string, object>(StringComparer.Ordinal);
         foreach (var proposed in changes)
@@ -73,35 +71,13 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         return refusals;
     }
 
-    // Returns the latest login of the device that writes with a key. A backlog has many writes by one key, so the result is cached.
-    // A new login at this instance ends the cache at once. The time limit covers logins at other instances.
-    private async ValueTask<LoginDevice> FindLoginAsync(KeyId key)
-    {
-        long loginCount = _users.LoginCount;
-        if (_lastAuthor is { } last && last.Key == key && last.LoginCount == loginCount && Stopwatch.GetElapsedTime(last.ReadAt) < CacheLifetime)
-            return last.Login;
-        var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        var login = await node.Scheduler.EnterAsync(() => Task.FromResult(ReadLogin(key))).ConfigureAwait(false)
-            ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
-        _lastAuthor = new(key, login, loginCount, Stopwatch.GetTimestamp());
-        return login;
-    }
-
-    private LoginDevice? ReadLogin(KeyId key)
-    {
-        if (records.UserIdOf(id, key) is not { } userId) return null;
-        var user = HhsUsers.HashOf(userId);
-        if (records.RightsOf(user, name).FirstOrDefault(right => right.Writers.Contains(key)) is not { } held) return null;
-        return records.FindDevice(user, held.Device) is { } device ? device with { UserId = userId } : null;
-    }
-
     private void ReportFailure(KeyId author, Exception failure, bool isTimeout)
     {
         if (isTimeout) LogTimeout(_log, name, _users.Options.CallbackTimeout);
         else LogFailure(_log, failure, name);
-        if (_lastAuthor is not { } last || last.Key != author) return;
-        _waitingDevices[author] = last.Login.Key;
-        _users.Report(new(last.Login.Key, name, CheckOutcome.Failed, []));
+        if (_logins.LastOf(author) is not { } login) return;
+        _waitingDevices[author] = login.Key;
+        _users.Report(new(login.Key, name, CheckOutcome.Failed, []));
     }
 
     [LoggerMessage(6, LogLevel.Error, "The check of '{Name}' has failed. The write stays unsaved, and is tried again")]
@@ -109,8 +85,4 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     [LoggerMessage(7, LogLevel.Error, "The check of '{Name}' has not returned within {CallbackTimeout}. The write stays unsaved, and is tried again")]
     private static partial void LogTimeout(ILogger log, string name, TimeSpan callbackTimeout);
-
-    private sealed record Author(KeyId Key, LoginDevice Login, long LoginCount, long ReadAt);
-
-    private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(250);
 }

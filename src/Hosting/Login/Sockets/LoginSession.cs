@@ -64,7 +64,6 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
         _ = Host.RunAsync(async () =>
         {
             await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys))).ConfigureAwait(false);
-            server.CountLogin();
             if (!socket.IsClosed) socket.Progress.Save(Device, isConnected: true);
             _queue.Start();
         });

@@ -36,8 +36,8 @@ public sealed class HhsUsers
 
     internal TimeProvider Time { get; }
 
-    /// <inheritdoc cref="LoginServer.LoginCount"/>
-    internal long LoginCount => _server?.LoginCount ?? 0;
+    /// <inheritdoc cref="LoginServer.ChangeCount"/>
+    internal long ChangeCount => _server?.ChangeCount ?? 0;
 
     /// <summary>
     /// Calls the app's access callback again for all collections of a user, even for offline devices. Call this method after you change a user's rights.

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Hosting;
+
+/// <summary>Finds the latest login of the device that writes to a collection with a key. Any thread may call this class.</summary>
+/// <remarks>
+/// The logins are cached, because each write needs one. Any change of a user's records at this instance ends the cache at once.
+/// In a cluster, a time limit covers the changes at other instances.
+/// </remarks>
+internal sealed class AuthorLogins(string name, ContentHash id, LoginRecords records, HhsUsers users, HostedNode host)
+{
+    private readonly ConcurrentDictionary<KeyId, Cached> _byKey = new();
+
+    /// <summary>Returns the login that was last found for a key, even if it is outdated, or null.</summary>
+    public LoginDevice? LastOf(KeyId key) => _byKey.TryGetValue(key, out var cached) ? cached.Login : null;
+
+    public async ValueTask<LoginDevice> FindAsync(KeyId key)
+    {
+        long changeCount = users.ChangeCount;
+        if (_byKey.TryGetValue(key, out var cached) && cached.ChangeCount == changeCount && !cached.IsExpired) return cached.Login;
+        var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        var login = await node.Scheduler.EnterAsync(() => Task.FromResult(Read(key))).ConfigureAwait(false)
+            ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
+        _byKey[key] = new(login, changeCount, Stopwatch.GetTimestamp(), node.IsShared);
+        return login;
+    }
+
+    private LoginDevice? Read(KeyId key)
+    {
+        if (records.UserIdOf(id, key) is not { } userId) return null;
+        var user = HhsUsers.HashOf(userId);
+        if (records.RightsOf(user, name).FirstOrDefault(right => right.Writers.Contains(key)) is not { } held) return null;
+        return records.FindDevice(user, held.Device) is { } device ? device with { UserId = userId } : null;
+    }
+
+    private sealed record Cached(LoginDevice Login, long ChangeCount, long ReadAt, bool IsInCluster)
+    {
+        public bool IsExpired => IsInCluster && Stopwatch.GetElapsedTime(ReadAt) >= LifetimeInCluster;
+    }
+
+    private static readonly TimeSpan LifetimeInCluster = TimeSpan.FromMilliseconds(250);
+}
