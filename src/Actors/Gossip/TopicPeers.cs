@@ -29,6 +29,7 @@ internal sealed class TopicPeers(string topic)
             TakesRfc8785 = joined.TakesRfc8785,
             KeyId = joined.KeyId,
             Role = joined.IsLogin ? PeerRole.Device : PeerRole.Mesh,
+            Heads = joined.IsLogin ? joined.PeerHeads : null,
         };
     }
 

@@ -134,7 +134,7 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
         if (!EntryTexts.TryRead(context, [.. Enumerable.Range(firstEntry, count)], EntriesMax, ReadBytesMax, out var entries)) return null;
         if (entries.Count < count || entries.Sum(entry => entry.Json.Length) > TextBytesMax) return null;
         var buffer = context.ResetBuffer();
-        EntriesWriter.WriteAnnouncement(round.Heads, entries, buffer);
+        EntriesWriter.WriteAnnouncementWithHashes(round.Heads, entries, buffer);   // The socket reads the heads again, for its receipt.
         return buffer.Written.ToArray();
     }
 

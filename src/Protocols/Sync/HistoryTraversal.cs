@@ -58,6 +58,8 @@ internal static class HistoryTraversal
         var queue = new PriorityQueue<int, int>();
         int wanted = 0, excludedCount = 0;
         foreach (var limit in limits) { if (replica.TryIndex(limit, out int index) && peerHas.TryAdd(index, true)) queue.Enqueue(index, -index); }
+        // A peer with any entry has the create entry. Each deferred grant follows that entry, and would otherwise cause a search of the whole log.
+        if (peerHas.Count > 0) peerHas.TryAdd(0, true);
         foreach (var stop in stops) { if (replica.TryIndex(stop, out int index)) peerHas.TryAdd(index, true); }
         foreach (var hash in start) { if (replica.TryIndex(hash, out int index)) Include(index); }
         var walked = new List<int>();

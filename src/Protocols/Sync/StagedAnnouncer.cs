@@ -18,6 +18,7 @@ internal sealed class StagedAnnouncer(int stageEntries)
     // The index of the first local entry that the peer may lack. The peer has all earlier entries, and those later entries whose bit is set in `_bits`.
     private int _firstMissing;
     private ulong[] _bits = [];
+    private int _bitsStart;   // The entry of the first bit.
     private int _stageEnd;
     private Position? _tips;
     // The peer's heads that have no successor in the portion of the history (stage) being announced.
@@ -31,6 +32,9 @@ internal sealed class StagedAnnouncer(int stageEntries)
     /// Whether the next portion of the history (stage) is announced as soon as the peer has half of the current portion, instead of all of it.
     /// </summary>
     public bool IsEarly { get; init; }
+
+    /// <summary>Whether the peer is a logged-in device. Thousands can join at once, and most lack only the latest entries.</summary>
+    public bool IsDevice { get; init; }
 
     /// <summary>Records which local entries the peer has, according to its announced frontier. Unknown heads are ignored.</summary>
     public void OnPeerFrontier(Position announced, ISyncReplica replica)
@@ -69,6 +73,7 @@ internal sealed class StagedAnnouncer(int stageEntries)
 
     private void MarkHistory(Position announced, ISyncReplica replica)
     {
+        if (IsDevice && _firstMissing == 0 && _bits.Length == 0) _firstMissing = FindFirstMissing(announced, replica);
         var walk = new Stack<int>();
         foreach (var tip in announced.Hashes) { if (replica.TryIndex(tip, out int index)) Visit(index, walk); }
         while (walk.TryPop(out int index))
@@ -76,6 +81,37 @@ internal sealed class StagedAnnouncer(int stageEntries)
             foreach (int prev in replica.PrevAt(index)) Visit(prev, walk);
         }
         while (Has(_firstMissing) && _firstMissing < replica.Count) _firstMissing++;
+    }
+
+    // Searches back from the local heads, so the cost depends on the entries that the peer lacks. Returns 0 if they reach too far back.
+    private static int FindFirstMissing(Position announced, ISyncReplica replica)
+    {
+        var (shared, missing) = (IndicesOf(announced, replica), IndicesOf(replica.Frontier, replica));
+        int count = missing.Max() + 1, first = count;
+        if (!shared.Any(index => index >= count / 2)) return 0;
+        shared.Add(0);   // Each deferred grant follows the create entry, so that entry must not keep the search going.
+        missing.ExceptWith(shared);
+        for (int index = count - 1; missing.Count > 0; index--)
+        {
+            if (index < count / 2) return 0;
+            bool isMissing = missing.Remove(index);
+            if (isMissing) first = index;
+            else if (!shared.Contains(index)) continue;
+            foreach (int prev in replica.PrevAt(index))
+            {
+                if (!isMissing) shared.Add(prev);
+                if (shared.Contains(prev)) missing.Remove(prev);
+                else missing.Add(prev);
+            }
+        }
+        return first;
+    }
+
+    private static HashSet<int> IndicesOf(Position heads, ISyncReplica replica)
+    {
+        var indices = new HashSet<int>();
+        foreach (var head in heads.Hashes) { if (replica.TryIndex(head, out int index)) indices.Add(index); }
+        return indices;
     }
 
     /// <summary>Returns the frontier to announce to the peer, given the peer's latest frontier.</summary>
@@ -119,12 +155,19 @@ internal sealed class StagedAnnouncer(int stageEntries)
 
     private void Set(int index)
     {
-        int word = index >> 6;
+        if (index < _firstMissing) return;
+        if (_bits.Length == 0) _bitsStart = _firstMissing & ~63;
+        int word = (index - _bitsStart) >> 6;
         if (word >= _bits.Length) Array.Resize(ref _bits, Math.Max(word + 1, _bits.Length * 2));
         _bits[word] |= 1UL << (index & 63);
     }
 
-    private bool Has(int index) => index >> 6 < _bits.Length && (_bits[index >> 6] & (1UL << (index & 63))) != 0;
+    // Call it only for entries from _firstMissing on.
+    private bool Has(int index)
+    {
+        int word = (index - _bitsStart) >> 6;
+        return word < _bits.Length && (_bits[word] & (1UL << (index & 63))) != 0;
+    }
 
     private bool IsOutsideStage(ContentHash tip, ISyncReplica replica) =>
         replica.TryIndex(tip, out int index) && (index >= _stageEnd || _uncoveredTips.Contains(index));

@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Parts;
@@ -64,6 +65,9 @@ namespace Hhs.Protocols.Sync;
 
         /// <summary>Whether the connection has a login, and which side the peer is.</summary>
         internal PeerRole Role { get; init; }
+
+        /// <summary>The heads that a logged-in device has named in its join, or null. They spare it the stages of a history that it has.</summary>
+        internal Position? Heads { get; init; }
 
         /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }

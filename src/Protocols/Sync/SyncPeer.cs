@@ -132,9 +132,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     public Position KnownHeads { get; set; } = Position.Empty;
 
     /// <summary>Tracks which local entries the peer has, and which stage of a long history is announced to it.</summary>
-    public StagedAnnouncer Stage { get; } = new(kind == PeerKind.Original
+    public StagedAnnouncer Stage => field ??= new(Kind == PeerKind.Original
         ? settings.OriginalStageEntries
-        : settings.NativeStageEntries) { IsEarly = takesEntries };
+        : settings.NativeStageEntries) { IsEarly = takesEntries, IsDevice = IsDevice };
 
     /// <summary>The last frontier sent to the peer.</summary>
     public Position? LastSent { get; set; }

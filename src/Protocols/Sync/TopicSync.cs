@@ -341,6 +341,7 @@ namespace Hhs.Protocols.Sync;
         if (joined.IsFollowing) _parts.Follow(peer);
         if (peer.IsDevice) _fanOut.Add(peer);
         else if (peer.Role == PeerRole.Server) _uplink.Add(peer);
+        if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.ReplicaFor(peer));
         _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);
     }

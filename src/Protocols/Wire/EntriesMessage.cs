@@ -90,6 +90,16 @@ internal sealed class EntriesMessage
         return true;
     }
 
+    /// <summary>Returns the frontier of an announcement that this node has written. It parses the entries only if their hashes are needed.</summary>
+    public Position? ReadOwnFrontier()
+    {
+        var rest = _data.Span;
+        if (!TryReadStructure(ref rest, out var names, out int[][] links, out _)) return null;
+        if (!TryReadReferences(ref rest, links.Length, names.Outside, WireLimits.HashesMax, out int[] tips)) return null;
+        if (Array.TrueForAll(tips, tip => tip < 0)) return names.PositionOf(tips);
+        return TryRead(out _, out var frontier, out _) ? frontier : null;
+    }
+
     /// <summary>Parses a batch of headers, and returns them newest first. The errors are those of <see cref="TryRead"/>.</summary>
     public bool TryReadHeaders(out NamedHeader[] headers, out Reject why)
     {

@@ -29,6 +29,13 @@ internal static class EntriesWriter
         WritePayloads(entries, WriteStructure(entries, frontier, to), to);
     }
 
+    /// <summary>Like <see cref="WriteAnnouncement"/>, but includes the hash of each head. The heads can then be read without the entries.</summary>
+    public static void WriteAnnouncementWithHashes(Position frontier, IReadOnlyList<EntryText> entries, JsonBuffer to)
+    {
+        to.Add(EntriesMessage.Announcement);
+        WritePayloads(entries, WriteStructure(entries, frontier, to, includesHeads: true), to);
+    }
+
     /// <summary>Returns the message of <see cref="WriteAnnouncement"/> as a new array.</summary>
     public static byte[] EncodeAnnouncement(Position frontier, IReadOnlyList<EntryText> entries)
     {
@@ -66,7 +73,7 @@ internal static class EntriesWriter
 
     // Writes the predecessors of each entry, and the frontier if there is one.
     // Returns the hashes of the entries that are mentioned but not included in the message.
-    private static List<ContentHash> WriteStructure(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
+    private static List<ContentHash> WriteStructure(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to, bool includesHeads = false)
     {
         var numbers = new Dictionary<ContentHash, int>(entries.Count + 1);
         for (int i = 0; i < entries.Count; i++) numbers.Add(entries[i].Name, i);
@@ -75,6 +82,8 @@ internal static class EntriesWriter
         var outside = new List<ContentHash>();
         foreach (var entry in entries) AssignNumbers(entry.Prev);
         if (frontier is not null) AssignNumbers(frontier);
+        // No entry of the message has a head as its predecessor, so a head's number can change.
+        if (includesHeads) foreach (var head in frontier!.Hashes) MoveOutside(head);
 
         Varint.Write(outside.Count, to);
         foreach (var name in outside) to.AddHash(name);
@@ -93,6 +102,13 @@ internal static class EntriesWriter
         void AssignNumbers(Position names)
         {
             foreach (var name in names.Hashes) if (numbers.TryAdd(name, ~outside.Count)) outside.Add(name);
+        }
+
+        void MoveOutside(ContentHash name)
+        {
+            if (numbers[name] < 0) return;
+            numbers[name] = ~outside.Count;
+            outside.Add(name);
         }
 
         bool IsChained(int at) => entries[at].Prev is { Count: 1 } prev && numbers[prev[0]] == at - 1;

@@ -30,7 +30,8 @@ internal sealed class Star
         host.Wire = (_, message) => device.Up.Send(message);
         StoreLater(host);
         host.Pass(Server.Now);
-        Server.Do(new SyncInput.PeerJoined(id, PeerKind.Native, Server.Now) { TakesEntries = true, Role = PeerRole.Device });
+        var heads = isReleased ? null : host.Replica.Frontier;
+        Server.Do(new SyncInput.PeerJoined(id, PeerKind.Native, Server.Now) { TakesEntries = true, Role = PeerRole.Device, Heads = heads });
         host.Do(new SyncInput.PeerJoined(ServerId, PeerKind.Native, host.Now) { TakesEntries = true, Role = isReleased ? PeerRole.Mesh : PeerRole.Server });
         return device;
     }

@@ -1,4 +1,6 @@
+using Hhs.Model.Dag;
 using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Tests.Sync;
 
@@ -229,6 +231,42 @@ public class StarTests
             foreach (var device in star.Devices) star.Server.Leave(device.Id);
             return star.Server.Replica.Reads;
         }
+    }
+
+    [Fact]
+    public void The_servers_work_for_a_device_that_lacks_few_entries_does_not_grow_with_the_log()
+    {
+        Assert.InRange(ReadsFor(entries: 2_000), 1, 2 * ReadsFor(entries: 200));
+
+        static long ReadsFor(int entries)
+        {
+            var star = new Star(SyncSettings.Default with { NativeStageEntries = 64 });
+            var copy = MemoryReplica.Fresh();
+            for (int i = 0; i < entries; i++) Assert.Equal(star.Server.Replica.Write($"old {i}").Hash, copy.Write($"old {i}").Hash);
+            star.Server.Replica.Write("new");
+            star.Server.Replica.Write("a deferred grant", at: Position.Of(copy.Id));
+            star.Join(1);
+            long before = star.Server.Replica.Reads;
+
+            star.Join(copy);
+            star.Deliver();
+
+            AssertAllHaveTheServersHeads(star);
+            return star.Server.Replica.Reads - before;
+        }
+    }
+
+    [Fact]
+    public void The_heads_of_a_pushed_change_can_be_read_without_its_payloads()
+    {
+        var star = new Star();
+        var device = star.Join(1)[0];
+
+        star.Server.Write("news");
+        star.Deliver();
+
+        Assert.True(EntriesMessage.TryOpen(Assert.Single(device.Down.Messages).ToArray().AsMemory(..^1), out var truncated, out _));
+        Assert.Equal(device.Heads, truncated.ReadOwnFrontier());
     }
 
     private static void WriteConcurrently(Star star, int rounds)

@@ -6,7 +6,7 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Hosting;
 
-/// <summary>Issues the receipts of a pushed change once for all the sockets that carry it, because finding its heads takes hashing each entry.</summary>
+/// <summary>Issues the receipts of a pushed change once for all the sockets that carry it.</summary>
 /// <remarks>A message is recognized by its memory, which those sockets share, and its receipts are freed with it. Any thread may call this class.</remarks>
 internal static class SharedReceipts
 {

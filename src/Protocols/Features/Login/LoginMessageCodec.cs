@@ -44,7 +44,25 @@ internal static class LoginMessageCodec
         return message is not null;
     }
 
-    private static byte[] ToJson(LoginMessage message) => JsonText.Write(new Literal.Array([.. PartsOf(message).Select(part => (Literal)part)]));
+    private static byte[] ToJson(LoginMessage message) => message is Receipt receipt ? ToJson(receipt) : ToJson(PartsOf(message));
+
+    private static byte[] ToJson(string[] parts) => JsonText.Write(new Literal.Array([.. parts.Select(part => (Literal)part)]));
+
+    // Each pushed change has a receipt, with a head for each concurrent writer. Hashes need no escaping, so they are appended directly.
+    private static byte[] ToJson(Receipt receipt)
+    {
+        var json = new JsonBuffer();
+        json.Add(ToJson(["receipt", receipt.Name, receipt.Mac]).AsSpan(..^1));
+        foreach (var head in receipt.Heads.Hashes)
+        {
+            json.Add(",\""u8);
+            head.FormatTo(json.Room(ContentHash.TextLength));
+            json.Advance(ContentHash.TextLength);
+            json.Add((byte)'"');
+        }
+        json.Add((byte)']');
+        return json.Written.ToArray();
+    }
 
     private static byte[] Join(byte mark, IEnumerable<byte[]> lines)
     {
@@ -148,8 +166,15 @@ internal static class LoginMessageCodec
         return ReadHashes(lists[(separator + 1)..]) is { Length: <= Saved.FilesMax } files ? new(name, heads, files) : null;
     }
 
-    private static ContentHash[]? ReadHashes(string[] texts) =>
-        texts.All(text => ContentHash.TryParse(text, out _)) ? Array.ConvertAll(texts, text => ContentHash.Parse(text)) : null;
+    private static ContentHash[]? ReadHashes(string[] texts)
+    {
+        var hashes = new ContentHash[texts.Length];
+        for (int i = 0; i < hashes.Length; i++)
+        {
+            if (!ContentHash.TryParse(texts[i], out hashes[i])) return null;
+        }
+        return hashes;
+    }
 
     private static bool AreSignatures(params string[] texts) =>
         Array.TrueForAll(texts, text => BoundSignature.IsCanonicalBase64(text, new byte[BoundSignature.SignatureBytes]));
@@ -183,7 +208,6 @@ internal static class LoginMessageCodec
         Recheck(var name, var entries) => ["recheck", name, .. entries.Select(entry => $"{entry}")],
         Refused(var name, var entry, var key, var reason, var more) =>
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
-        Receipt(var name, var mac, var heads) => ["receipt", name, mac, .. heads.Select(head => $"{head}")],
         Moved(var name, var generation, var id, var heads) moved =>
             ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
         LastWrite(var name, var time) => ["last-write", name, $"{time}"],

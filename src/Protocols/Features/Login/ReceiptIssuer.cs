@@ -46,8 +46,8 @@ internal sealed class ReceiptIssuer(SecretKey server)
 
     private static IEnumerable<ContentHash> HeadsIn(EntriesMessage message)
     {
-        if (message.Kind == EntriesMessage.Headers || !message.TryRead(out var entries, out var frontier, out _)) return [];
-        if (message.Kind == EntriesMessage.Announcement) return frontier;
+        if (message.Kind == EntriesMessage.Announcement) return message.ReadOwnFrontier() ?? Position.Empty;
+        if (message.Kind == EntriesMessage.Headers || !message.TryRead(out var entries, out _, out _)) return [];
         return entries.Select(one => one.Entry.Hash).Except(entries.SelectMany(one => one.Entry.Header.PrevEntryHashes));
     }
 

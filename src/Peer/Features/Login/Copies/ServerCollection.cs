@@ -36,6 +36,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     private WriteTally? _tally;
     private StoredReceipts? _receipts;
     private DeferredGrants? _grants;
+    private (Position? Announced, Position? Saved, int LogLength) _lastUpdate;   // The positions are compared by reference.
     // Whether the server denies writing without having retired this device's key, because its backup is older than the key's grant.
     private bool _hasForgottenGrant;
 
@@ -244,15 +245,19 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void UpdateSaved(Position announced, DagLog log)
     {
+        // Each message and each commit causes several calls.
+        if (_lastUpdate.Announced == announced && _lastUpdate.Saved == Saved && _lastUpdate.LogLength == log.Count) return;
+        Saved = FindSaved(announced, log);
+        _lastUpdate = (announced, Saved, log.Count);
+    }
+
+    private Position FindSaved(Position announced, DagLog log)
+    {
         // Usually the server's heads are the device's own, or are all still on their way. Both cases need no search for ancestors.
-        if (announced.Equals(log.Frontier))
-        {
-            Saved = announced;
-            return;
-        }
-        if (!announced.Any(log.Contains) && Saved.All(log.Contains)) return;
+        if (announced.Equals(log.Frontier)) return announced;
+        if (!announced.Any(log.Contains) && Saved.All(log.Contains)) return Saved;
         ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Where(log.Contains).Distinct()];
-        if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
+        return log.TryVersion(Position.Of(tips), out var version) ? log.PositionOf(log.MinimalCover(version)) : Saved;
     }
 
     /// <summary>Takes over the result of a stored replay. The indices of the log's entries have changed.</summary>

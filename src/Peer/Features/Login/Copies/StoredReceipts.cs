@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Json;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 
@@ -60,18 +61,27 @@ internal sealed class StoredReceipts(string name, IJournal journal)
 
     private (string Name, byte[]? Value) Setting => (Prefix + name, ToBytes(_receipts));
 
-    private static byte[] ToBytes(IEnumerable<LoginMessage.Receipt> receipts) => [.. receipts.SelectMany(each => each.ToBytes().Append(Separator))];
+    private static byte[] ToBytes(IEnumerable<LoginMessage.Receipt> receipts)
+    {
+        var lines = new JsonBuffer();
+        foreach (var receipt in receipts)
+        {
+            lines.Add(receipt.ToBytes());
+            lines.Add(Separator);
+        }
+        return lines.Written.ToArray();
+    }
 
     // Keeps each receipt that proves an entry which no newer receipt proves, and the newest of those whose heads are still to come.
     private static List<LoginMessage.Receipt> Prune(List<LoginMessage.Receipt> receipts, DagLog log)
     {
-        var (kept, covered, awaited) = (new List<LoginMessage.Receipt>(), DagVersion.Empty, 0);
+        var (kept, covered, awaited) = (new List<LoginMessage.Receipt>(), new List<DagVersion>(), 0);
         foreach (var receipt in Enumerable.Reverse(receipts))
         {
             int[] heads = HeadsIn(log, receipt);
-            bool provesMore = heads.Any(head => !log.Includes(covered, head));
+            bool provesMore = heads.Any(head => !covered.Exists(version => log.Includes(version, head)));
             bool isAwaited = heads.Length < receipt.Heads.Count && awaited++ < AwaitedMax;
-            if (provesMore) covered = log.MinimalVersionOf([.. covered.Tips, .. heads]);
+            if (provesMore) covered.Add(log.VersionOf(heads));
             if ((provesMore || isAwaited) && kept.Count < LoginMessage.Receipt.CountMax) kept.Insert(0, receipt);
         }
         return kept;
