@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -139,7 +140,20 @@ internal class SimulatedDevice : SimulatedProcess
     {
         _view = null;
         Open();
-        Post(() => Peer.Login.Start(new("ws://server"), World.Server.WelcomeFor(this)));
+        Post(StartLogin);
+    }
+
+    // A new store cannot record its owner on a full disk. An app's call then fails, and the app tries again later.
+    private void StartLogin()
+    {
+        try
+        {
+            Peer.Login.Start(new("ws://server"), World.Server.WelcomeFor(this));
+        }
+        catch (JournalException failure) when (failure.Fault == JournalFault.Full)
+        {
+            World.Clock.After(TimeSpan.FromSeconds(1), () => Post(StartLogin));
+        }
     }
 
     protected override void OnCrashed()
