@@ -78,6 +78,14 @@ public sealed partial class AppRefusalTests : IDisposable
         Assert.Contains(reason, connection.Trouble, StringComparison.Ordinal);
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task A_first_read_succeeds_although_one_connection_to_a_busy_server_times_out()
+    {
+        await using var server = await StartAsync(new() { HoldsFirstSocket = true });
+        await using var app = Start(server);
+        Assert.Equal(0, await app.Map("boards/a", RefusalJson.Default.Card).CountAsync());
+    }
+
     private static async Task RefusedAsync(string words, Task call) =>
         Assert.Contains(words, (await Assert.ThrowsAsync<HhsException>(() => call)).Message, StringComparison.Ordinal);
 
@@ -104,8 +112,15 @@ public sealed partial class AppRefusalTests : IDisposable
 
         public bool DropsUpgrade { get; init; }
 
+        public bool HoldsFirstSocket { get; set; }
+
         public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(rest => http =>
         {
+            if (HoldsFirstSocket && http.Request.Headers.Upgrade.Count > 0)
+            {
+                HoldsFirstSocket = false;
+                return Task.Delay(Timeout.Infinite, http.RequestAborted);
+            }
             if (DropsUpgrade) http.Request.Headers.Remove("Upgrade");
             if (!IsDown) return rest(http);
             http.Abort();

@@ -76,7 +76,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         }).ConfigureAwait(false);
     }
 
-    public async Task<IFrameTransport> ConnectAsync(LoopPeer peer)
+    public async Task<IFrameTransport> ConnectAsync(LoopPeer peer, bool mayRetry = true)
     {
         int requestNumber = Interlocked.Increment(ref _requests);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
@@ -97,7 +97,12 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         }
         catch (Exception failure) when (failure is WebSocketException or OperationCanceledException)
         {
-            throw new IOException(await DiagnoseFailureAsync(peer, requestNumber, socket.HttpStatusCode).ConfigureAwait(false), failure);
+            if (socket.HttpStatusCode == HttpStatusCode.TooManyRequests) throw new IOException("it answers 429: there are too many connections", failure);
+            // A plain HTTP request distinguishes a server that is down from one that is busy, or from a proxy that blocks only WebSockets.
+            var response = await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false);
+            bool mayBeBusy = failure is OperationCanceledException && response.Welcome is not null;
+            if (mayBeBusy && mayRetry) return await ConnectAsync(peer, mayRetry: false).ConfigureAwait(false);
+            throw new IOException(ReportFailure(peer, requestNumber, response), failure);
         }
     }
 
@@ -120,12 +125,9 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         peer.Login.Expire(TokenRefused);
     }
 
-    // Returns a message that explains why the WebSocket could not connect.
-    // It sends a plain HTTP request to distinguish a server that is down from a proxy that blocks only WebSockets.
-    private async Task<string> DiagnoseFailureAsync(LoopPeer peer, int requestNumber, HttpStatusCode status)
+    // Returns a message that explains why the WebSocket could not connect, given the response to a plain request.
+    private string ReportFailure(LoopPeer peer, int requestNumber, (LoginMessage.Welcome? Welcome, bool IsRefused, string Why) response)
     {
-        if (status == HttpStatusCode.TooManyRequests) return "it answers 429: there are too many connections";
-        var response = await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false);
         if (response is { Welcome: null, IsRefused: false }) return response.Why;
         peer.Loop.Post(() =>
         {
