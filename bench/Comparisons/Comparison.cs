@@ -21,7 +21,7 @@ internal sealed record Comparison(string What, string Goal, Figures Ours, params
     {
         var first = Theirs.Where(t => t.Figures.Any).Select(t => ((string, Figures)?)t).FirstOrDefault();
         string theirs = first is var (library, figures) ? $"{library} {Text(figures.Median)}" : "";
-        string ratio = first is var (_, other) ? Text(Ours.Median / other.Median) : "";
+        string ratio = first is (_, { Median: > 0 } other) ? Text(Ours.Median / other.Median) : "";
         string others = string.Join(", ", Theirs.Where(t => t.Figures.Any).Skip(1).Select(t => $"{t.Library} {Text(t.Figures.Median)}"));
         return $"| {What} | {Text(Ours.Median)} | {theirs} | {ratio} | {Goal} | {others} |";
     }

@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>What a peer is to this node. An app's server and its logged-in devices form a star, which needs neither slots nor a gossip tree.</summary>
+/// <summary>The role of a peer. An app's server and its logged-in devices form a star, which needs neither slots nor a gossip tree.</summary>
 internal enum PeerRole
 {
     /// <summary>A peer without a login. It may be a stranger, and may get entries from other peers.</summary>

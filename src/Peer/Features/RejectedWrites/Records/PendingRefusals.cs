@@ -17,7 +17,7 @@ internal sealed class PendingRefusals
     {
         _journal = journal;
         foreach (var (name, round) in journal.Settings(Prefix))
-            ListOf(ContentHash.Parse(name[Prefix.Length..name.LastIndexOf('/')])).AddRange(RefusalRound.FromBytes(round.Span).Refusals);
+            ListOf(ContentHash.Parse(name.AsSpan()[Prefix.Length..name.LastIndexOf('/')])).AddRange(RefusalRound.FromBytes(round.Span).Refusals);
     }
 
     /// <summary>The objects that have such refusals.</summary>
