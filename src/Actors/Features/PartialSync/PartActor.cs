@@ -57,11 +57,12 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         ReceiveHandOver();
         ReceivePeers();
         ReceiveQuestions();
+        // Open the topic before a full copy can start. That copy takes the topic over, and would never sync if this message came second.
+        services.Mesh.Tell(new MeshProtocol.OpenTopic(id, Self));
         _machine.Start();
         if (_part.Object is null) Timers.StartPeriodicTimer(nameof(GiveUp), GiveUp.Instance, services.Settings.FetchTimeout);
         else OnSnapshotReady();
         UpdatePhase();
-        services.Mesh.Tell(new MeshProtocol.OpenTopic(id, Self));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
