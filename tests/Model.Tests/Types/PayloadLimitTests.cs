@@ -155,6 +155,9 @@ public sealed class PayloadLimitTests
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
         "SpellingDifferences.SameOrderMax", "UnindexedTags.CachedKeysMax", "UnindexedTags.SearchesMax", "Varint.BytesMax",
 
+        // Thresholds between a fast and a general way to the same result.
+        "FlatClock.ChainsPerEntryMax", "SimpleCapabilities.AttachedHeadsMax",
+
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
         "Patch.OperationBytesMax", "RestoredCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
 
