@@ -22,6 +22,7 @@ namespace Hhs.Actors.Collections;
 internal sealed class GenerationSteps(IGenerationHost host)
 {
     private readonly GenerationStore _store = new(host.Journal);
+    private readonly GenerationIds _ids = new(host);
     private readonly LocalNames _names = new(host.Journal);
     private readonly Dictionary<string, Task> _lastCalls = new(StringComparer.Ordinal);
 
@@ -35,8 +36,8 @@ internal sealed class GenerationSteps(IGenerationHost host)
         var settled = new Dictionary<string, ServedCollection>(StringComparer.Ordinal);
         foreach (var (name, state) in _store.Read(ids.Keys).Where(one => one.Value.Pending is null))
         {
-            var payloads = host.PayloadsOf(name, state.Origin, state.Number);
-            if (ids[name] == IdOf(payloads[^1])) settled[name] = new(state, ids[name], IdOf(payloads[0]));
+            var (own, permissions) = _ids.Of(name, state);
+            if (ids[name] == own) settled[name] = new(state, own, permissions);
         }
         return settled;
     }
@@ -99,9 +100,8 @@ internal sealed class GenerationSteps(IGenerationHost host)
                 continue;
             }
             if (id is null && (state.Number == 0 || state.IsDeleted)) return new(state, null, null);
-            var payloads = host.PayloadsOf(name, state.Origin, state.Number);
-            var own = IdOf(payloads[^1]);
-            if (id == own) return new(state, id, IdOf(payloads[0]));
+            var (own, permissions) = _ids.Of(name, state);
+            if (id == own) return new(state, id, permissions);
 
             // A slow instance may have changed the name for a step that was finished long ago.
             ContentHash? right = host.Journal.Contains(own, own) ? own : null;
@@ -125,9 +125,8 @@ internal sealed class GenerationSteps(IGenerationHost host)
 
     private async Task CreateAsync(string name, NameGeneration state)
     {
-        var payloads = host.PayloadsOf(name, state.Origin, state.Number);
-        await host.CreateAsync(name, payloads).ConfigureAwait(false);
-        await SetNameAsync(name, IdOf(payloads[^1])).ConfigureAwait(false);
+        await host.CreateAsync(name, host.PayloadsOf(name, state.Origin, state.Number)).ConfigureAwait(false);
+        await SetNameAsync(name, _ids.Of(name, state).Data).ConfigureAwait(false);
     }
 
     private async Task RequireCopyableAsync(string name, ContentHash id, ContentHash? permissions)
