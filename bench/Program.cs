@@ -49,6 +49,15 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
         new("many COLLECTIONS=100000 STARTS=3 OPTION...", "Creating collections, and the server's start and feed with them.",
             a => Company(a, options => ManyCollectionsScenario.RunAsync(output, a.Int("COLLECTIONS"), a.Int("STARTS"), options))),
     ],
+    ["A company's apps and pages (bench/README.md has the options)"] =
+    [
+        new("first-sync WRITES=20000 STARTS=3 OPTION...", "The first sync and next start with signed writes, beside SQLite and IndexedDB.",
+            a => CompanyDevices(a, options => FirstSyncScenario.RunSignedAsync(output, a.Int("WRITES"), a.Int("STARTS"), options))),
+        new("catalogue ITEMS=100000 STARTS=3 OPTION...", "The same with a catalogue, and a page's start with a small map beside it.",
+            a => CompanyDevices(a, options => FirstSyncScenario.RunCatalogueAsync(output, a.Int("ITEMS"), a.Int("STARTS"), options))),
+        new("page-login AWAITED=300 UNAWAITED=5000 ROUNDS=3 OPTION...", "A page's start and adds, with and without a login.",
+            a => CompanyDevices(a, options => PageLoginScenario.RunAsync(output, a.Int("AWAITED"), a.Int("UNAWAITED"), a.Int("ROUNDS"), options))),
+    ],
     ["A server with a login"] =
     [
         new("login USERS=1000 BOARDS=100 SECONDS=60.0", "Opening a board, and checking rights every SECONDS (0 skips that).",
@@ -159,6 +168,9 @@ Scenario[] helpers =
     new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),
     new("fuzz-node FOLDER PARSER MINUTES", "Runs instrumented parsers.", a => FuzzNode.Run(output, a["FOLDER"], a["PARSER"], a.Double("MINUTES"))),
     new("import-node KIND ROWS", "Imports one table.", a => ImportScenario.MeasureAsync(output, a["KIND"], a.Int("ROWS"))),
+    new("list-peer FOLDER SERVER NAME ITEMS", "Shows a list of a server's map.",
+        a => ListApps.ShowFromPeerAsync(output, a["FOLDER"], new(a["SERVER"]), a["NAME"], a.Int("ITEMS"))),
+    new("list-sqlite FOLDER DOWNLOAD", "Shows a list of a plain table.", a => ListApps.ShowFromSqliteAsync(output, a["FOLDER"], a["DOWNLOAD"])),
     new("load-node OBJECTS ENTRIES SESSIONS", "Serves many peers.", a => LoadNode.RunAsync(a.Int("OBJECTS"), a.Int("ENTRIES"), a.Int("SESSIONS"))),
     new("login-node FOLDER USERS BOARDS MILLISECONDS", "A server with a login.",
         a => LoginServer.RunAsync(a["FOLDER"], a.Int("USERS"), a.Int("BOARDS"), TimeSpan.FromMilliseconds(a.Int("MILLISECONDS")))),
@@ -180,6 +192,9 @@ Scenario[] helpers =
 return await new ScenarioRunner(scenarios, helpers).RunAsync(args);
 
 Task<int> Company(Arguments arguments, Func<CompanyOptions, Task> scenario) => CompanyOptions.RunAsync(output, arguments.Rest, scenario);
+
+async Task<int> CompanyDevices(Arguments arguments, Func<CompanyOptions, Task> scenario) =>
+    new CompanyOptions(arguments.Rest).MeasuresPage && TabScenario.FilesOrComplain() is null ? 2 : await Company(arguments, scenario);
 
 async Task MeasureBlindRelayAsync(int seconds)
 {

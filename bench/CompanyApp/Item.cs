@@ -46,4 +46,5 @@ public sealed record Item(
 /// <summary>The serializer that devices use.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(Item))]
+[JsonSerializable(typeof(Dictionary<string, Item>))]
 public sealed partial class CompanyJson : JsonSerializerContext;

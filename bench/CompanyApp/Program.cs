@@ -11,8 +11,8 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-// The server of bench/Scenarios/Company. A bearer token is the user's name, and the test routes have no login, so never deploy it.
-// A user whose name is a number keeps the two shared maps, and `Jobs` maps of her own. Everybody may write everywhere.
+// The server of bench/Scenarios/Company. A bearer token or a cookie is the user's name, and the test routes have no login, so never deploy it.
+// A user whose name is a number keeps the two shared maps, and `Jobs` maps of her own. Everybody may write everywhere, except in a catalogue.
 var builder = WebApplication.CreateBuilder(args);
 var config = builder.Configuration;
 builder.Logging.ClearProviders().AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace).SetMinimumLevel(LogLevel.Warning);
@@ -20,6 +20,7 @@ builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLe
 
 int jobsPerUser = config.GetValue<int>("Jobs");
 var hhs = builder.Services.AddHhs(config.GetSection("Hhs"));
+hhs.AddMaps<Item>("catalogue");
 hhs.AddMaps<Item>("shared").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => SharedMapsOf(user));
 hhs.AddMaps<Item>("jobs").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => JobsOf(user));
 builder.Services.Configure<HhsLoginOptions>(options => options.WebFolder = config["WebFolder"]);
@@ -29,12 +30,14 @@ if (config.GetSection("Hhs:Cluster").Exists()) JoinCluster();
 await using var app = builder.Build();
 app.Use((http, next) =>
 {
-    if ($"{http.Request.Headers.Authorization}".Split(' ') is ["Bearer", var name]) http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "Token"));
+    string? name = $"{http.Request.Headers.Authorization}".Split(' ') is ["Bearer", var token] ? token : http.Request.Cookies["user"];
+    if (name is not null) http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "Token"));
     return next(http);
 });
-app.MapHhs("/sync", (ClaimsPrincipal _, string _) => Access.Write);
+app.MapHhs("/sync", (ClaimsPrincipal _, string name) => name.StartsWith("catalogue/", StringComparison.Ordinal) ? Access.Read : Access.Write);
 app.MapHealthChecks("/ready");
 TestRoutes.Map(app);
+Pages.Map(app);
 
 await app.StartAsync();
 Console.WriteLine("listening");

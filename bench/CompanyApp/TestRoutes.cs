@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Hhs.Actors.Collections;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.CompanyApp;
@@ -19,7 +21,15 @@ public static class TestRoutes
         app.MapGet("/count/{family}/{key}", (string family, string key) => Family(family)[key].CountAsync());
         app.MapGet("/create-jobs/{count}", (int count) => CreateJobsAsync(Family("jobs"), count));
         app.MapGet("/time-feed/{jobCount}", (int jobCount) => TimeFeedAsync(Family("jobs"), jobCount));
+
+        // The baselines download the current items as JSON, which is ready in memory.
+        byte[] download = [];
+        app.MapGet("/prepare-download/{family}/{key}", async (string family, string key) => { download = await SerializeAsync(Family(family)[key]); });
+        app.MapGet("/download", () => Results.Bytes(download, "application/json"));
     }
+
+    private static async Task<byte[]> SerializeAsync(IReplicatedMap<Item> map) =>
+        JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, Item>(await map.ToDictionaryAsync()), CompanyJson.Default.DictionaryStringItem);
 
     private static Task CreateJobsAsync(IReplicatedMaps<Item> jobs, int count) =>
         Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 16 },

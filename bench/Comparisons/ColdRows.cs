@@ -164,8 +164,12 @@ internal sealed class ColdProcess : IDisposable
     private readonly Process _process;
 
     public ColdProcess(params string[] scenario)
+        : this(OwnProcess.Of("Hhs.Bench", scenario))
     {
-        var start = OwnProcess.Of("Hhs.Bench", scenario);
+    }
+
+    public ColdProcess(ProcessStartInfo start)
+    {
         start.RedirectStandardInput = true;
         _process = Process.Start(start)!;
     }

@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
+using Hhs.Bench.Runner;
 
 namespace Hhs.Bench.Peers;
 
@@ -13,5 +16,21 @@ internal static class OwnProcess
         return isManaged
             ? new(Environment.ProcessPath!, [$"{path}.dll", .. arguments]) { RedirectStandardOutput = true }
             : new(OperatingSystem.IsWindows() ? $"{path}.exe" : path, arguments) { RedirectStandardOutput = true };
+    }
+
+    /// <summary>This program with an app's default runtime settings, instead of those in its project file.</summary>
+    public static ProcessStartInfo WithDefaultSettings(params string[] arguments)
+    {
+        string program = Path.Combine(AppContext.BaseDirectory, "Hhs.Bench");
+        var config = JsonNode.Parse(File.ReadAllText($"{program}.runtimeconfig.json"))!;
+        var settings = config["runtimeOptions"]!["configProperties"]!.AsObject();
+        foreach (string name in Conditions.Switches) settings.Remove(name);
+        string configFile = Path.Combine(Path.GetTempPath(), "Hhs.Bench.defaults.runtimeconfig.json");
+        File.WriteAllText(configFile, config.ToJsonString());
+
+        string host = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
+        var start = new ProcessStartInfo(host, ["exec", "--runtimeconfig", configFile, $"{program}.dll", .. arguments]) { RedirectStandardOutput = true };
+        foreach (string name in Conditions.RuntimeVariables) start.Environment.Remove(name);
+        return start;
     }
 }

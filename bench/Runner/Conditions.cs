@@ -102,8 +102,8 @@ internal static class Conditions
     private static readonly TimeSpan LoadSample = TimeSpan.FromMilliseconds(200);
     private static readonly string[] VariablePrefixes = ["DOTNET_GC", "DOTNET_Tiered", "DOTNET_TC_", "DOTNET_ReadyToRun", "DOTNET_ThreadPool"];
 
-    // The project file sets these.
-    private static readonly string[] Switches =
+    /// <summary>The runtime settings that the project file changes.</summary>
+    public static readonly string[] Switches =
     [
         "System.GC.Concurrent", "System.GC.Gen0MaxBudget", "System.Runtime.TieredPGO", "System.Runtime.TieredCompilation.CallCountingDelayMs",
         "System.Threading.ThreadPool.MinThreads", "System.Threading.ThreadPool.UnfairSemaphoreSpinLimit",

@@ -13,12 +13,21 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         new("many", TimeoutMinutes: 15),
     ];
 
+    private static readonly Step[] CompanyDeviceSteps =
+    [
+        new("first-sync 20000 3 --no-tenth", TimeoutMinutes: 10),
+        new("catalogue 100000 3 --no-tenth", TimeoutMinutes: 10),
+        new("page-login", TimeoutMinutes: 5),
+    ];
+
     public static readonly Suite[] All =
     [
         new("company", "The figures of a company's server on SQLite.", CompanySteps),
+        new("company-devices", "The figures of a company's apps and pages.", CompanyDeviceSteps),
         new("figures", "Every figure of docs/performance.md, or those of some scenarios.",
         [
             .. CompanySteps,
+            .. CompanyDeviceSteps,
             new("device", TimeoutMinutes: 5),
             new("tab 10000 20"),
             new("tab-writes"),
@@ -50,6 +59,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("writes 2 2 2 --alone", TimeoutMinutes: 10),
             new("backlog 10 --no-tenth", TimeoutMinutes: 10),
             new("many 5 1", TimeoutMinutes: 10),
+            new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),
     ];

@@ -11,6 +11,10 @@ internal sealed class CompanyOptions(string[] words)
 
     public bool UsesPostgres => words.Contains(Postgres) || words.Contains(Cluster);
 
+    public bool MeasuresApp => words.Contains(OnlyApp) || !words.Contains(OnlyPage);
+
+    public bool MeasuresPage => words.Contains(OnlyPage) || !words.Contains(OnlyApp);
+
     /// <summary>Settings for the server, such as <c>--Hhs:mesh:sessions-max=5000</c>.</summary>
     public IEnumerable<string> ServerSettings => words.Where(IsSetting);
 
@@ -53,6 +57,6 @@ internal sealed class CompanyOptions(string[] words)
 
     private static bool IsSetting(string word) => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal);
 
-    private const string Alone = "--alone", NoTenth = "--no-tenth", Postgres = "--postgres", Cluster = "--cluster";
-    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster];
+    private const string Alone = "--alone", NoTenth = "--no-tenth", Postgres = "--postgres", Cluster = "--cluster", OnlyApp = "--app", OnlyPage = "--page";
+    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster, OnlyApp, OnlyPage];
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
+using Hhs.Browser.Tests.Chromium;
 using Hhs.Node.Demo.Clusters;
 
 namespace Hhs.Bench.Company;
@@ -14,7 +15,7 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
 
     public CompanyServer(CompanyOptions options, int jobsPerUser = 0)
     {
-        List<string> common = [$"--Jobs={jobsPerUser}", $"--WebFolder={_folder.CreateSubdirectory("web").FullName}"];
+        List<string> common = [$"--Jobs={jobsPerUser}", $"--WebFolder={Site.Folder ?? _folder.CreateSubdirectory("web").FullName}"];
         if (options.UsesPostgres)
         {
             _database = PostgresServer.Start();
@@ -47,12 +48,17 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
         return clock.Elapsed;
     }
 
-    /// <summary>Replaces the processes with new ones, which have loaded and compiled nothing. Returns the time of their start.</summary>
-    public async Task<TimeSpan> RestartAsync()
+    public Task StopAsync()
     {
         // The instances of a cluster would hand their collections to each other, which only takes time here.
         var grace = _instances.Length == 1 ? TimeSpan.FromSeconds(10) : TimeSpan.Zero;
-        await Task.WhenAll(_instances.Select(instance => instance.StopAsync(grace)));
+        return Task.WhenAll(_instances.Select(instance => instance.StopAsync(grace)));
+    }
+
+    /// <summary>Replaces the processes with new ones, which have loaded and compiled nothing. Returns the time of their start.</summary>
+    public async Task<TimeSpan> RestartAsync()
+    {
+        await StopAsync();
         return await StartAsync();
     }
 
