@@ -10,6 +10,7 @@ using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Peer.Tests;
@@ -19,10 +20,14 @@ namespace Hhs.Peer.Tests;
 /// <param name="lie">Makes the next entry up, and the name that it goes by.</param>
 internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Header Header, Literal Payload)> lie)
 {
-    private readonly SecretKey _identity = SecretKey.Generate(SystemRandom.Instance);
     private int _lies;
 
-    public PeerAddress Address => new(_identity.KeyId.Hash, new("ws://127.0.0.1:1"));
+    public SecretKey Identity { get; init; } = SecretKey.Generate(SystemRandom.Instance);
+
+    /// <summary>The role that the tab's connection gives this peer.</summary>
+    public PeerRole Role { get; init; }
+
+    public PeerAddress Address => new(Identity.KeyId.Hash, new("ws://127.0.0.1:1"));
 
     /// <summary>Lies told.</summary>
     public int Lies => Volatile.Read(ref _lies);
@@ -31,13 +36,14 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
     public Task<IFrameTransport> ConnectAsync(Uri address)
     {
         var (theirs, ours) = MemoryFrames.Pair();
+        theirs.RemoteRole = Role;
         _ = TalkAsync(ours);
         return Task.FromResult<IFrameTransport>(theirs);
     }
 
     private async Task TalkAsync(MemoryFrames frames)
     {
-        var machine = new ResponderHandshake(new(_identity, [KeyAgreement.Native]), SystemRandom.Instance);
+        var machine = new ResponderHandshake(new(Identity, [KeyAgreement.Native]), SystemRandom.Instance);
         var step = machine.Start();
         HandshakeEffect.Establish? established;
         while ((established = step.Effects.OfType<HandshakeEffect.Establish>().SingleOrDefault()) is null)
@@ -89,6 +95,8 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
 /// <summary>One end of a connection in memory.</summary>
 internal sealed class MemoryFrames(ChannelReader<byte[]> incoming, ChannelWriter<byte[]> outgoing) : IFrameTransport
 {
+    public PeerRole RemoteRole { get; set; }
+
     public static (MemoryFrames One, MemoryFrames Other) Pair()
     {
         Channel<byte[]> there = Channel.CreateUnbounded<byte[]>(), back = Channel.CreateUnbounded<byte[]>();

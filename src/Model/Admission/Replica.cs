@@ -333,7 +333,7 @@ namespace Hhs.Model.Types;
     }
 
     private Reject? CheckBounds(Entry entry) =>
-        PayloadBounds.Check(entry.Payload, Rules.DepthMax, Rules.RefusesLoneSurrogates);
+        entry.CanonicalText is not null ? null : PayloadBounds.Check(entry.Payload, Rules.DepthMax, Rules.RefusesLoneSurrogates);
 
     private static Judgement.Refused Refuse(RejectCode code, string detail) => new(new Reject(code, detail));
 

@@ -30,6 +30,7 @@ namespace Hhs.Model.Dag;
 public sealed class Entry
 {
     private TextDifference _difference = Unknown;
+    private Spelling? _hashedAs;   // The form of canonical JSON in which the payload is known to be hashed.
 
     private Entry(Header header, Literal payload) => (Header, Payload) = (header, payload);
 
@@ -45,6 +46,9 @@ public sealed class Entry
     /// <summary>The entry's id, which is the hash of its header.</summary>
     public ContentHash Hash => Header.Hash;
 
+    /// <summary>The received text of the payload, if it is canonical in the sense of <see cref="LiteralReader.TryReadPayload"/>. Otherwise null.</summary>
+    internal byte[]? CanonicalText { get; private init; }
+
     /// <summary>
     /// The features of the payload, such as control characters, that the two supported forms of canonical JSON write differently.
     /// The value is cached, because validation reads it several times.
@@ -57,7 +61,19 @@ public sealed class Entry
 
     /// <summary>Creates an entry whose payload is hashed in the given form of canonical JSON.</summary>
     internal static Entry Make(Literal payload, Position prevEntryHashes, Spelling spelling) =>
-        new(new Header(CanonicalJson.Hash(payload, spelling), prevEntryHashes), payload);
+        new(new Header(CanonicalJson.Hash(payload, spelling), prevEntryHashes), payload) { _hashedAs = spelling };
+
+    /// <summary>Parses a received payload, and creates its entry. Returns false if the text is no valid JSON.</summary>
+    /// <remarks>Most texts are canonical already, which saves writing the payload again for its hash and for the store.</remarks>
+    internal static bool TryRead(ReadOnlySpan<byte> json, Position prevEntryHashes, Spelling spelling, [NotNullWhen(true)] out Entry? entry, out Reject why)
+    {
+        entry = null;
+        if (!LiteralReader.TryReadPayload(json, out var payload, out bool isCanonical, out why)) return false;
+        entry = isCanonical
+            ? new(new Header(ContentHash.Of(json), prevEntryHashes), payload) { CanonicalText = json.ToArray(), _difference = TextDifference.None }
+            : Make(payload, prevEntryHashes, spelling);
+        return true;
+    }
 
     /// <summary>
     /// Rebuilds an object's first entry from its payload and its hash.
@@ -125,7 +141,7 @@ public sealed class Entry
     /// </remarks>
     internal Reject? CheckSpelling(Spelling? spelling)
     {
-        if (spelling is null || SpellingDifference == TextDifference.None) return null;
+        if (spelling is null || spelling == _hashedAs || SpellingDifference == TextDifference.None) return null;
         if (CanonicalJson.IsHashOf(Header.PayloadHash, Payload, spelling)) return null;
         return spelling == Spelling.Ours
             ? new(RejectCode.HashMismatch, $"the payload of entry {Hash.Short} is hashed in a form of canonical JSON that its type does not use")

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Numerics;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -51,9 +50,10 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <summary>Parses untrusted text. Returns false unless the text is the canonical Base64 of 32 bytes. Never throws.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out ContentHash hash)
     {
-        Span<byte> ascii = stackalloc byte[TextLength];
         hash = default;
-        return text.Length == TextLength && Encoding.ASCII.TryGetBytes(text, ascii, out _) && TryParse(ascii, out hash);
+        if (text.Length != TextLength) return false;
+        Span<byte> ascii = stackalloc byte[TextLength];
+        return Encoding.ASCII.TryGetBytes(text, ascii, out _) && TryParse(ascii, out hash);
     }
 
     /// <summary>Parses untrusted ASCII text. Returns false unless the text is the canonical Base64 of 32 bytes. Never throws.</summary>
@@ -126,9 +126,18 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     public override bool Equals(object? obj) => obj is ContentHash other && Equals(other);
 
     // Real digests are uniform, but a hostile peer can send made-up hashes that collide in a hash table. So all 32 bytes go through
-    // .NET's randomized string hash. System.HashCode would first fold each word to 32 bits, which makes collisions easy to construct.
+    // a universal hash with secret keys (Thorup's pair-multiply-shift). System.HashCode would first fold each word to 32 bits,
+    // which makes collisions easy to construct. The string hash is several times slower, above all in a browser.
     /// <inheritdoc/>
-    public override int GetHashCode() => string.GetHashCode(MemoryMarshal.Cast<ContentHash, char>(new ReadOnlySpan<ContentHash>(in this)));
+    public override int GetHashCode()
+    {
+        ulong[] keys = HashKeys;
+        ulong sum = keys[8]
+            + ((keys[0] + (_a >> 32)) * (keys[1] + (uint)_a)) + ((keys[2] + (_b >> 32)) * (keys[3] + (uint)_b))
+            + ((keys[4] + (_c >> 32)) * (keys[5] + (uint)_c)) + ((keys[6] + (_d >> 32)) * (keys[7] + (uint)_d));
+        // Mix once more, because evenly spaced sums would form clusters in a table with linear probing.
+        return (int)(((sum ^ (sum >> 32)) * 0x9E3779B97F4A7C15) >> 32);
+    }
 
     /// <summary>Compares by the ordinal order of the Base64 texts.</summary>
     public int CompareTo(ContentHash other)
@@ -174,6 +183,11 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     private static ReadOnlySpan<byte> Alphabet => "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"u8;
 
     private static readonly sbyte[] Digits = MakeDigits();
+
+    // .NET seeds the hashes of strings randomly in each process.
+    private static readonly ulong[] HashKeys = [KeyOf('0'), KeyOf('1'), KeyOf('2'), KeyOf('3'), KeyOf('4'), KeyOf('5'), KeyOf('6'), KeyOf('7'), KeyOf('8')];
+
+    private static ulong KeyOf(char name) => ((ulong)string.GetHashCode(['h', name]) << 32) | (uint)string.GetHashCode(['l', name]);
 
     private static sbyte[] MakeDigits()
     {

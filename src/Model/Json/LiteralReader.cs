@@ -18,6 +18,7 @@ namespace Hhs.Model.Json;
     private readonly Source _source;
     private int _offset;
     private Reject _error;
+    private bool _isCanonical = true;   // See TryReadPayload.
 
     private LiteralReader(ReadOnlySpan<byte> text, Source source)
     {
@@ -37,6 +38,16 @@ namespace Hhs.Model.Json;
     public static bool TryRead(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, Limits.PayloadBytesMax, out literal, out why);
 
+    /// <summary>Parses a received payload, and tells whether its text can be hashed and stored as it is.</summary>
+    /// <param name="utf8">The JSON text.</param>
+    /// <param name="literal">The parsed value, if the result is true.</param>
+    /// <param name="isCanonical">
+    /// True only if the text equals the stored form and both canonical forms of the value, and the value is within <see cref="PayloadBounds"/>.
+    /// </param>
+    /// <param name="why">The reason, if the result is false.</param>
+    internal static bool TryReadPayload(ReadOnlySpan<byte> utf8, out Literal literal, out bool isCanonical, out Reject why) =>
+        TryRead(utf8, Limits.PayloadBytesMax, Source.Payload, out literal, out isCanonical, out why);
+
     /// <summary>Parses trusted JSON that <see cref="JsonText"/> has written in this process.</summary>
     internal static Literal ReadTrusted(ReadOnlySpan<byte> utf8) =>
         TryRead(utf8, int.MaxValue, out var literal, out var why) ? literal : throw new UnreachableException(why.Detail);
@@ -54,8 +65,12 @@ namespace Hhs.Model.Json;
     internal static bool TryReadCanonical(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, int.MaxValue, Source.Canonical, out literal, out why);
 
-    private static bool TryRead(ReadOnlySpan<byte> utf8, int bytesMax, Source source, out Literal literal, out Reject why)
+    private static bool TryRead(ReadOnlySpan<byte> utf8, int bytesMax, Source source, out Literal literal, out Reject why) =>
+        TryRead(utf8, bytesMax, source, out literal, out _, out why);
+
+    private static bool TryRead(ReadOnlySpan<byte> utf8, int bytesMax, Source source, out Literal literal, out bool isCanonical, out Reject why)
     {
+        isCanonical = false;
         literal = Literal.Boolean.False;
         why = default;
         if (utf8.Length > bytesMax) return Reject.Refuse(RejectCode.OverLimit, $"JSON text of {utf8.Length} bytes, at most {bytesMax} allowed", out why);
@@ -64,7 +79,7 @@ namespace Hhs.Model.Json;
         if (reader.ReadValue(0) is not { } value) { why = reader._error; return false; }
         reader.SkipSpace();
         if (reader._offset != utf8.Length) return Reject.Refuse(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._offset}", out why);
-        literal = value;
+        (literal, isCanonical) = (value, reader._isCanonical);
         return true;
     }
 
@@ -87,6 +102,7 @@ namespace Hhs.Model.Json;
     private Literal.Map? ReadMap(int depth)
     {
         if (depth > Limits.JsonTextDepthMax) { FailTooDeep(); return null; }
+        if (depth > Limits.JsonDepthMax) _isCanonical = false;
         _offset++;
         SkipSpace();
         if (TryConsume((byte)'}')) return Literal.Map.Empty;
@@ -100,6 +116,7 @@ namespace Hhs.Model.Json;
             SkipSpace();
             if (!TryConsume((byte)':')) { Fail("a colon was expected"); return null; }
             if (ReadValue(depth) is not { } value) return null;
+            if (_source == Source.Payload && count > 0 && string.CompareOrdinal(pairs[count - 1].Key, key) >= 0) _isCanonical = false;
             if (count == pairs.Length) System.Array.Resize(ref pairs, count * 2);
             pairs[count++] = new(key, value);
             SkipSpace();
@@ -113,6 +130,7 @@ namespace Hhs.Model.Json;
     private Literal.Array? ReadArray(int depth)
     {
         if (depth > Limits.JsonTextDepthMax) { FailTooDeep(); return null; }
+        if (depth > Limits.JsonDepthMax) _isCanonical = false;
         _offset++;
         SkipSpace();
         if (TryConsume((byte)']')) return new Literal.Array();
@@ -121,6 +139,7 @@ namespace Hhs.Model.Json;
         {
             if (ReadValue(depth) is not { } value) return null;
             items.Add(value);
+            if (items.Count > SpellingDifferences.SameOrderMax) _isCanonical = false;
             SkipSpace();
             if (TryConsume((byte)',')) continue;
             if (TryConsume((byte)']')) return new Literal.Array(_source == Source.Canonical ? CanonicalJson.ToNaturalOrder(items) : [.. items]);
@@ -155,6 +174,7 @@ namespace Hhs.Model.Json;
             _error = new(RejectCode.OverLimit, $"the number {written} would become {new Literal.Number(value)}: write it as text, in quotes");
             return null;
         }
+        if (_source == Source.Payload && !NumberText.IsFormatted(digits, value)) _isCanonical = false;
         return new Literal.Number(value);
     }
 
@@ -256,6 +276,7 @@ namespace Hhs.Model.Json;
     {
         byte escape = _text[_offset + 1];
         _offset += 2;
+        if (escape is not ((byte)'"' or (byte)'\\')) _isCanonical = false;
         if (_source == Source.Canonical && escape is not ((byte)'"' or (byte)'\\'))
         {
             unit = default;
@@ -313,7 +334,11 @@ namespace Hhs.Model.Json;
 
     private void SkipSpace()
     {
-        while (_offset < _text.Length && (_text[_offset] is (byte)' ' or (byte)'\n' or (byte)'\r' or (byte)'\t')) _offset++;
+        while (_offset < _text.Length && (_text[_offset] is (byte)' ' or (byte)'\n' or (byte)'\r' or (byte)'\t'))
+        {
+            _offset++;
+            _isCanonical = false;
+        }
     }
 
     private Literal? Fail(string detail)
@@ -325,5 +350,5 @@ namespace Hhs.Model.Json;
     private void FailTooDeep() => _error = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
 
     // The origin of the text, which selects the parsing rules.
-    private enum Source { Peer, Person, Canonical }
+    private enum Source { Peer, Payload, Person, Canonical }
 }

@@ -25,6 +25,27 @@ internal static class NumberText
         return LayOutDigits(negative, digits[..count], pointAfter, text);
     }
 
+    /// <summary>Returns true if a valid JSON number is written as <see cref="Format"/> writes its value.</summary>
+    public static bool IsFormatted(ReadOnlySpan<byte> text, double value) => IsShortDecimal(text, value) || EqualsFormatted(text, value);
+
+    // No two decimals of up to 15 digits give the same double. So such a text is the shortest one, unless its fraction ends with a zero.
+    private static bool IsShortDecimal(ReadOnlySpan<byte> text, double value)
+    {
+        if (text.Length > ExactDigitsMax || Math.Abs(value) < 1e-6) return false;
+        foreach (byte character in text)
+        {
+            if (character is (byte)'e' or (byte)'E') return false;
+            if (character == (byte)'.' && text[^1] == (byte)'0') return false;
+        }
+        return true;
+    }
+
+    private static bool EqualsFormatted(ReadOnlySpan<byte> text, double value)
+    {
+        Span<byte> formatted = stackalloc byte[BytesMax];
+        return text.SequenceEqual(formatted[..Format(value, formatted)]);
+    }
+
     /// <summary>Returns true if a JSON number loses no information when it is parsed as a double.</summary>
     /// <remarks>
     /// An integer must keep every digit, because it may be an id. A number with a fraction or an exponent may have up to 17 significant digits,
@@ -137,5 +158,6 @@ internal static class NumberText
         return at + written;
     }
 
+    private const int ExactDigitsMax = 15;
     private const int DigitsMax = 17;   // Seventeen significant digits distinguish all doubles.
 }

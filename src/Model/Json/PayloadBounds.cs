@@ -23,6 +23,13 @@ internal static class PayloadBounds
         return new(RejectCode.OverLimit, $"a payload has at most {Limits.PayloadBytesMax} bytes of JSON text");
     }
 
+    /// <summary>Returns true if the literal's JSON is certain to have at most this many bytes. That is much cheaper to find out than the length.</summary>
+    public static bool IsCertainlyWithin(Literal literal, int bytesMax)
+    {
+        long most = 0;
+        return TryMeasure(literal, Limits.JsonDepthMax, ref most) && most <= bytesMax;
+    }
+
     // Adds an upper bound of the literal's JSON length to bytes. Returns false if the literal is nested too deeply.
     private static bool TryMeasure(Literal literal, int depthLeft, ref long bytes)
     {

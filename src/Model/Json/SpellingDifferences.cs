@@ -42,5 +42,6 @@ internal static class SpellingDifferences
 
     private static TextDifference OfText(string text) => JsonText.HasEscapes(text) ? TextDifference.Escapes : TextDifference.None;
 
-    private const int SameOrderMax = 10;
+    /// <summary>The length of the longest array whose items have the same order in both forms.</summary>
+    public const int SameOrderMax = 10;
 }

@@ -50,14 +50,17 @@ internal sealed class TextPacker(int expectedHashes = 0)
         _lastPiece = [];
         if (PieceJson.CiphertextOf(text) is { } ciphertext && TryAddPiece(ciphertext)) return;
         var json = text.Span;
-        while (json.IndexOf((byte)'"') is >= 0 and var quote)
+        int added = 0, start = json.IndexOf((byte)'"') + 1;
+        while (json[start..].IndexOf((byte)'"') is >= 0 and var length)
         {
-            AddPlain(json[..(quote + 1)]);
-            json = json[(quote + 1)..];
-            int length = json.IndexOf((byte)'"');
-            if (length >= MarkedDigitsMin && length % 4 == 0 && TryMark(json[..length])) json = json[length..];
+            if (length >= MarkedDigitsMin && length % 4 == 0 && StartsLikeBase64(json.Slice(start, length)))
+            {
+                AddPlain(json[added..start]);
+                added = TryMark(json.Slice(start, length)) ? start + length : start;
+            }
+            start += length + 1;
         }
-        AddPlain(json);
+        AddPlain(json[added..]);
         _text.Add((byte)TextMark.End);
     }
 
@@ -103,10 +106,12 @@ internal sealed class TextPacker(int expectedHashes = 0)
         _text.Add(json);
     }
 
+    private static bool StartsLikeBase64(ReadOnlySpan<byte> text) => !FirstDigits(text).ContainsAnyExcept(Digits);
+
+    private static ReadOnlySpan<byte> FirstDigits(ReadOnlySpan<byte> text) => text[..Math.Min(text.Length, InspectedDigitsMax)];
+
     private bool TryMark(ReadOnlySpan<byte> digits)
     {
-        var first = digits[..Math.Min(digits.Length, InspectedDigitsMax)];
-        if (first.ContainsAnyExcept(Digits)) return false;
         if (ContentHash.TryParse(digits, out var hash))
         {
             int distance = -1;
@@ -127,7 +132,7 @@ internal sealed class TextPacker(int expectedHashes = 0)
             RegisterHash(hash);
             return true;
         }
-        if (!LooksRandom(first)) return false;
+        if (!LooksRandom(FirstDigits(digits))) return false;
         var bytes = _raw.Room(digits.Length / 4 * 3);
         if (Base64.DecodeFromUtf8(digits, bytes, out _, out int length) != OperationStatus.Done) return false;
         if (!CanonicalBase64.IsCanonical(digits, bytes[..length])) return false;   // Only canonical Base64 can be restored exactly.

@@ -25,9 +25,10 @@ namespace Hhs.Model.Types.Authority;
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.Unsupported"/>, <see cref="RejectCode.BadSignature"/>.</remarks>
     public static bool TryVerify(Literal.Map payload, PublicKey key, ObjectScope scope, string typeId, Position prevEntryHashes, out Reject why)
     {
-        Span<byte> signature = stackalloc byte[SignatureBytes];
         why = default;
+        if (scope.VerifiedSignatures.IsSenderTrusted) return true;
         if (scope.VerifiedSignatures.Contains(payload, key, new(scope, typeId, prevEntryHashes))) return true;
+        Span<byte> signature = stackalloc byte[SignatureBytes];
         if (!TryReadSignature(payload, signature)) return Reject.Refuse(RejectCode.Malformed, "the signature is not 64 bytes in canonical Base64", out why);
         return key.TryVerify(MessageOf(payload, scope, typeId, prevEntryHashes), signature, out why);
     }

@@ -112,6 +112,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// </remarks>
     internal virtual SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => null;
 
+    /// <summary>Returns true if the key is a creator of the object's permissions, and so can give any key any right.</summary>
+    internal virtual bool IsAdministeredBy(KeyId key) => false;
+
     /// <summary>
     /// Detects from an operation which version of the protocol rules the object follows. Returns null if the operation fits several versions.
     /// </summary>

@@ -14,6 +14,9 @@ internal sealed class VerifiedSignatureCache
     /// <summary>The signature that this process has made last. Verifying it would cost more than making it.</summary>
     public SignatureClaim? Own { get; set; }
 
+    /// <summary>True while the entries that are being validated come from the device's own server, which has verified their signatures.</summary>
+    public bool IsSenderTrusted { get; set; }
+
     /// <summary>Replaces the cache's content with the given signatures, which the caller must have verified.</summary>
     public void Set(IReadOnlyList<SignatureClaim> claims)
     {

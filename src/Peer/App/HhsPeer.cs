@@ -82,6 +82,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// </remarks>
     public bool RequireLogin { get; init; }
 
+    /// <summary>Whether to verify the signatures of the changes that the <see cref="Server"/> sends. That makes a first sync slower.</summary>
+    /// <remarks>By default, the device relies on the server, which has verified them. Changes from any other peer are always verified.</remarks>
+    public bool VerifyAllSignatures { get; init; }
+
     /// <summary>The author name that other users see in the history of your changes; null for none.</summary>
     public string? Name { get; init; }
 

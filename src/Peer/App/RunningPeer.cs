@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Hhs.Actors.Objects;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
@@ -17,12 +18,13 @@ internal sealed class RunningPeer
         if (app.Server is not null) (Guard, Server) = (new(store, app.RequireLogin), new(app.Server, app.Token));
         // The event loop and the background work inherit this exemption, so they can use the store while the app's calls are refused.
         Guard?.ExemptCurrentTask();
-        Peer = new(store, ConnectAsync, environment: CreateEnvironment())
+        Peer = new(store, ConnectAsync, EntryIntake.VerifyInParallelAsync, environment: CreateEnvironment())
         {
             NoPeerMessage = NoPeerMessage,
             CheckCaller = () => Guard?.ThrowIfRefused(),
         };
         Peer.Logged += warn;
+        Peer.Replicas.VerifiesAllSignatures = app.VerifyAllSignatures;
         // The login client is created on first access. Access it now, so that two threads cannot race to create it later.
         if (Server is not null) _ = Peer.Login;
         addresses.Peers.ForEach(Peer.AddPeer);

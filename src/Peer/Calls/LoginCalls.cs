@@ -92,6 +92,8 @@ internal static class LoginCalls
     private static Literal Begin(CallArguments call)
     {
         call.Peer.Login.Schemas.AreWanted = true;
+        // All tabs share this peer, so a tab without the option must not turn it off for another.
+        if (call.Flag("verifyAllSignatures")) call.Peer.Replicas.VerifiesAllSignatures = true;
         if (call.Flag("isNew")) call.Peer.Login.Reconnect();
         call.Peer.Login.Start(new(call.Text("address")), call.Has("user") ? new LoginMessage.Welcome(call.Text("user"), call.Key("key")) : null);
         if (call.Flag("isExpired")) call.Peer.Login.Expire();

@@ -36,7 +36,7 @@ internal sealed class ArrivingLog : ISyncTarget
     }
 
     /// <inheritdoc cref="FullCopyDriver.Import"/>
-    public void Import(Action then) => _driver.Import(_entries, then);
+    public void Import(Action then) => _driver.Import(_entries, _server, then);
 
     public void OnPeerJoined(ISyncConnection connection) => _server = connection;
 

@@ -83,12 +83,12 @@ internal sealed class FullCopyDriver : ObjectDriver
     }
 
     /// <summary>Validates a whole log up to its first invalid or waiting entry, and then calls <paramref name="then"/> on the loop.</summary>
-    public void Import(IReadOnlyList<Entry> entries, Action then) => _intake.Add(entries, () =>
+    public void Import(IReadOnlyList<Entry> entries, ISyncConnection? sender, Action then) => _intake.Add(entries, () =>
     {
         // The response is ignored, because the caller checks the object afterwards.
         if (Objects.FindOpen(Id) == this) Machine.Submit(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());
         Loop.Post(then);
-    }, fail: () => Loop.Post(then));
+    }, fail: () => Loop.Post(then), sender?.TrustedKey);
 
     /// <summary>Reports that the journal has stored the entries from <see cref="LocalObject.TakeUnstored"/>.</summary>
     public void OnStored(IReadOnlyList<JournalEntry> entries)
@@ -197,7 +197,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     {
         if (Substitute is null) Machine.Judge(offer.Entries, from: this, sender: offer.Sender);
         else if (Objects.FindOpen(Id) == this) Announce(Substitute.Judge(offer.Entries));
-    });
+    }, trustedSender: Peers.FirstOrDefault(connection => connection.Peer == offer.From)?.TrustedKey);
 
     private void ExecuteAll(IReadOnlyList<SyncEffect> effects)
     {

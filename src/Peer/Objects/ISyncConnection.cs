@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 
@@ -9,6 +10,9 @@ internal interface ISyncConnection
 {
     /// <summary>The id of the connection, which is unique within the local peer.</summary>
     PeerId Peer { get; }
+
+    /// <summary>The remote peer's key if it is the server of this device's login, and the app relies on its check of signatures. Otherwise null.</summary>
+    KeyId? TrustedKey { get; }
 
     /// <summary>Returns the event that tells an object's sync state machine that the remote peer has joined.</summary>
     SyncInput.PeerJoined CreateJoinedInput(TimeSpan now);

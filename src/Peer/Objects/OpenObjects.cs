@@ -58,6 +58,9 @@ internal sealed class OpenObjects(
 
     public VerifySignatures? Verify => verify;
 
+    /// <summary>Whether the signatures of entries from the app's server are verified too.</summary>
+    public bool VerifiesAllSignatures { get; set; }
+
     /// <summary>The allow list of each object.</summary>
     public ObjectAllowLists AllowLists { get; } = new(journal);
 

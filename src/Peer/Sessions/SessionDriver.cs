@@ -5,6 +5,7 @@ using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
@@ -62,6 +63,8 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     /// <summary>The remote peer; null until the handshake has proved its key.</summary>
     public VerifiedPeer? Remote => _session.Remote;
+
+    public KeyId? TrustedKey => _frames.RemoteRole == PeerRole.Server && !_objects.VerifiesAllSignatures ? Remote?.KeyId : null;
 
     public bool IsOpen => _session.Phase == SessionPhase.Open;
 

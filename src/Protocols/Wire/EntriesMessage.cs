@@ -184,16 +184,17 @@ internal sealed class EntriesMessage
         foreach (int[] link in links)
         {
             if (!texts.TryReadNext(out var json, out why)) return false;
-            Entry entry;
+            Entry? entry;
             if (PieceJson.CiphertextOf(json) is { } box) entry = Entry.Make(AttachmentPayloads.Piece(box), names.PositionOf(link));
-            else if (!LiteralReader.TryRead(json.Span, out var payload, out why)) return false;
-            else entry = Entry.Make(payload, names.PositionOf(link), json.Span[0] == RespelledMark ? Spelling.Rfc8785 : Spelling.Ours);
+            else if (!Entry.TryRead(json.Span, names.PositionOf(link), SpellingOf(json.Span), out entry, out why)) return false;
             names.Add(entry.Hash);
             texts.RegisterHash(entry.Hash);
             entries.Add((entry, json.Length));
         }
         return true;
     }
+
+    private static Spelling SpellingOf(ReadOnlySpan<byte> json) => json is [RespelledMark, ..] ? Spelling.Rfc8785 : Spelling.Ours;
 
     // Maps the entry numbers of a message to hashes. Entries in the message are numbered 0, 1, 2, and entries outside it -1, -2, and so on.
     // The list is sorted by number, so the outside entries come first.

@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
@@ -17,6 +18,7 @@ internal delegate Task<IReadOnlyList<SignatureClaim>> VerifySignatures(IReadOnly
 /// It has the signatures of one batch verified on other threads, or by the browser, while the object validates the previous batch.
 /// This is only an optimization: the object still makes every decision, and verifies any signature that was not verified ahead.
 /// A single change is validated without this step.
+/// The signatures of entries from the device's own server are not verified, if that server administers the object.
 /// The queue is bounded, because the sync state machine hands over at most <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/>
 /// unvalidated entries.
 /// </remarks>
@@ -31,7 +33,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     private int _waitingEntries;
     private bool _isPosted;
 
-    private readonly record struct Offer(IReadOnlyList<Entry> Entries, Action Judge, Action? Fail);
+    private readonly record struct Offer(IReadOnlyList<Entry> Entries, Action Judge, Action? Fail, KeyId? TrustedSender);
 
     private sealed class Batch
     {
@@ -54,9 +56,10 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     /// <param name="entries">The entries, in topological order.</param>
     /// <param name="judge">Validates the entries. It is called from <see cref="ProcessNext"/>.</param>
     /// <param name="fail">Called if the validation throws, or if the queue ends before it.</param>
-    public void Add(IReadOnlyList<Entry> entries, Action judge, Action? fail = null)
+    /// <param name="trustedSender">The authenticated key of the sender, if it is the device's own server. Null verifies all signatures.</param>
+    public void Add(IReadOnlyList<Entry> entries, Action judge, Action? fail = null, KeyId? trustedSender = null)
     {
-        _waiting.Enqueue(new(entries, judge, fail));
+        _waiting.Enqueue(new(entries, judge, fail, trustedSender));
         _waitingEntries += entries.Count;
         ScheduleNext();
     }
@@ -117,8 +120,13 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         post();
     }
 
-    private static void Judge(Offer offer)
+    // A server can grant any key in the objects that it administers, so it could sign any entry there anyway. That is not true of other objects.
+    private bool IsTrusted(Offer offer) => offer.TrustedSender is { } server && target()?.IsAdministeredBy(server) == true;
+
+    private void Judge(Offer offer)
     {
+        var signatures = IsTrusted(offer) ? target()!.Scope.VerifiedSignatures : null;
+        signatures?.IsSenderTrusted = true;
         try
         {
             offer.Judge();
@@ -128,18 +136,24 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
             offer.Fail?.Invoke();
             throw;
         }
+        finally
+        {
+            signatures?.IsSenderTrusted = false;
+        }
     }
 
     private void StartVerifying()
     {
         var batch = new Batch();
         var entries = new List<Entry>();
-        while (entries.Count < BatchEntriesMax && _waiting.TryDequeue(out var offer))
+        int count = 0;
+        while (count < BatchEntriesMax && _waiting.TryDequeue(out var offer))
         {
             batch.Offers.Enqueue(offer);
-            entries.AddRange(offer.Entries);
+            count += offer.Entries.Count;
+            if (!IsTrusted(offer)) entries.AddRange(offer.Entries);
         }
-        _waitingEntries -= entries.Count;
+        _waitingEntries -= count;
         _verifying.Enqueue(batch);
         List<SignatureClaim> claims = verify is not null && entries.Count >= signaturesMin && target() is { } replicated ? ClaimsOf(replicated, entries) : [];
         if (claims.Count >= signaturesMin) _ = VerifyAsync(batch, claims);

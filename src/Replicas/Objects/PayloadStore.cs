@@ -32,7 +32,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     /// </summary>
     public JournalEntry Record(Entry entry, IReadOnlyList<Tag> tags)
     {
-        var json = AttachmentPayloads.TextOf(entry.Payload);
+        var json = entry.CanonicalText is { } received ? received : AttachmentPayloads.TextOf(entry.Payload);
         Hold(entry.Hash, json);
         return new(entry.Header, json, TagCode.Encode(tags));
     }

@@ -6,6 +6,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
@@ -23,10 +24,10 @@ internal sealed class UserDevice : IAsyncDisposable
     private IFrameTransport? _socket;
     private string? _cookie;   // sent in addition to the token
 
-    private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity, TimeProvider? time)
+    private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity, TimeProvider? time, VerifySignatures? verify)
     {
         (_address, Server, Token) = (new UriBuilder(server.Address) { Scheme = "ws" }.Uri, server, token);
-        Peer = new(journal, ConnectAsync, environment: PeerEnvironment.Default with { Identity = identity, Time = time ?? TimeProvider.System });
+        Peer = new(journal, ConnectAsync, verify, environment: PeerEnvironment.Default with { Identity = identity, Time = time ?? TimeProvider.System });
     }
 
     /// <summary>The server that answers at its address from now on; null for none. So no test needs a port twice.</summary>
@@ -54,9 +55,9 @@ internal sealed class UserDevice : IAsyncDisposable
 
     public static async Task<UserDevice> LogInAsync(
         TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null, string? cookie = null,
-        Action<UserDevice>? configure = null, TimeProvider? time = null)
+        Action<UserDevice>? configure = null, TimeProvider? time = null, VerifySignatures? verify = null)
     {
-        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity, time) { _cookie = cookie };
+        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity, time, verify) { _cookie = cookie };
         configure?.Invoke(device);
         await device.GreetAsync();
         return device;

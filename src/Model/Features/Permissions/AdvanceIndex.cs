@@ -74,8 +74,8 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
     // Returns false if the entry is a ref-advance whose version has not arrived.
     private bool TryAdd(int entry)
     {
+        if (!authority.Scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any()) return true;
         ContentHash[] named = [.. authority.Scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Select(tag => tag.ValueAsHash!.Value)];
-        if (named.Length == 0) return true;
         if (!caps.Scope.Log.TryVersion(Position.Of(named), out var applied)) return false;
 
         bool isOnCreate = Log.PrevOf(entry) is [0];

@@ -69,6 +69,8 @@ public abstract class GuardedObject : ReplicatedObject
 
     internal sealed override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => Authority?.SignatureOf(payload, prevEntryHashes);
 
+    internal sealed override bool IsAdministeredBy(KeyId key) => Authority?.IsAdministeredBy(key) == true;
+
     /// <inheritdoc/>
     public sealed override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
@@ -144,7 +146,16 @@ public abstract class GuardedObject : ReplicatedObject
     protected static new Reject Invalid(string detail) => ReplicatedObject.Invalid(detail);
 
     /// <summary>Returns the operation without its nonce, author and signature.</summary>
-    internal static Literal.Map WithoutEnvelope(Literal.Map payload) => payload.Without(Nonce).Without(SignedPayload.Author).Without(SignedPayload.Signature);
+    internal static Literal.Map WithoutEnvelope(Literal.Map payload)
+    {
+        var kept = new KeyValuePair<string, Literal>[payload.Count];
+        int count = 0;
+        foreach (var pair in payload.Entries)
+        {
+            if (pair.Key is not (Nonce or SignedPayload.Author or SignedPayload.Signature)) kept[count++] = pair;
+        }
+        return count == kept.Length ? payload : Literal.Map.FromPairs(kept[..count]);
+    }
 
     /// <summary>The name of an optional field of any operation. Its text distinguishes equal operations that two writers base on the same version.</summary>
     /// <remarks>

@@ -22,6 +22,7 @@ public sealed class ObjectAuthority
     private readonly ContentHash? _reference;
     private readonly bool _isBound;
     private AdvanceIndex? _index;
+    private string? _lastAuthor;   // The last text that was a valid key id. Consecutive entries mostly have the same author.
 
     /// <summary>Creates the permission checks of an object.</summary>
     /// <param name="owner">The protected object.</param>
@@ -227,6 +228,9 @@ public sealed class ObjectAuthority
         return TypeScriptSignature.RulesOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
+    /// <inheritdoc cref="ReplicatedObject.IsAdministeredBy"/>
+    internal bool IsAdministeredBy(KeyId key) => Rules.RefAdvanceCreators && Find(out var caps) is null && caps.IsCreator(key.ToString());
+
     /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if the author's key is not known yet.</summary>
     internal SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
     {
@@ -373,7 +377,8 @@ public sealed class ObjectAuthority
     private Verdict? CheckSignature(ICapabilities caps, Literal.Map payload, DagVersion at, bool canWait, out string author)
     {
         author = payload.Text(SignedPayload.Author) ?? "";
-        if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
+        if (author != _lastAuthor && !KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
+        _lastAuthor = author;
         // If the author's key is unknown, it may still be enrolled later, so the entry can wait for it.
         // But an operation that needs a capability is refused at once.
         // The permissions that apply to it have already arrived, and they cannot grant anything to a key that they do not contain.

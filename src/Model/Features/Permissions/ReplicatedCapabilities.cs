@@ -144,6 +144,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return TypeScriptSignature.RulesOf(payload, key, Scope, prevEntryHashes);
     }
 
+    internal override bool IsAdministeredBy(KeyId key) => Type.IsOurs && IsCreator(key.ToString());
+
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
     {
         if (payload.Text(SignedPayload.Author) is not { } author || !TryGetKey(author, out var key)) return null;

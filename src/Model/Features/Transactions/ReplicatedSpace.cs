@@ -102,6 +102,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
+    internal override bool IsAdministeredBy(KeyId key) => Create.IsCreator(key.ToString());
+
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
         SpaceEntryReader.KeyOf(payload, out _) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 

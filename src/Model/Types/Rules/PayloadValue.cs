@@ -17,7 +17,7 @@ namespace Hhs.Model.Types;
         Literal.Boolean or Literal.Number => true,
         // Short strings need no measuring, because a UTF-16 code unit takes at most three bytes in canonical JSON.
         Literal.String text when text.Value.Length <= BytesMax / 4 => true,
-        _ => CanonicalJson.Write(value).Length <= BytesMax,
+        _ => PayloadBounds.IsCertainlyWithin(value, BytesMax) || CanonicalJson.Write(value).Length <= BytesMax,
     };
 
     /// <summary>
