@@ -60,6 +60,7 @@ public static class CanonicalJson
             case Literal.Array { Text: { } json } when form == Form.Stored: to.Add(json.Written); break;
             case Literal.Array array: WriteArray(array.Items, to, form); break;
             case Literal.Boolean boolean: to.Add(boolean.Value ? "true"u8 : "false"u8); break;
+            case Literal.Map { UnparsedText: { } canonical }: to.Add(canonical); break;
             case Literal.Map map: WriteMap(map, to, form); break;
             case Literal.Number number: to.Advance(NumberText.Format(number.Value, to.Room(NumberText.BytesMax))); break;
             case Literal.String { Bytes: { } bytes }: to.Add((byte)'"'); to.AddBase64(bytes); to.Add((byte)'"'); break;

@@ -69,6 +69,11 @@ public abstract class Literal : IEquatable<Literal>
         /// <exception cref="ArgumentNullException">The text is null.</exception>
         public String(string value) => _value = Surrogates.Replace(value ?? throw NullError(nameof(value)));
 
+        private String(object value) => _value = value;
+
+        /// <summary>Wraps a text that is known to have no lone surrogate, such as decoded UTF-8.</summary>
+        internal static String FromWellFormed(string value) => new((object)value);
+
         /// <summary>
         /// Creates a string literal whose value is the Base64 encoding of the bytes, and takes ownership of the array.
         /// The encoding is put off until the string is read. This saves work for chunks of file attachments, which are rarely needed as text.
@@ -136,12 +141,21 @@ public abstract class Literal : IEquatable<Literal>
     [JsonConverter(typeof(LiteralConverter<Map>))]
     public sealed class Map : Literal
     {
-        private readonly KeyValuePair<string, Literal>[] _entries;
+        private KeyValuePair<string, Literal>[]? _entries;
+        private volatile byte[]? _unparsedText;
 
         private Map(KeyValuePair<string, Literal>[] sorted) => _entries = sorted;
 
+        private Map(byte[] canonicalText) => _unparsedText = canonicalText;
+
+        /// <summary>Wraps the text of a map that <see cref="CanonicalScanner"/> has accepted, and takes ownership of the array.</summary>
+        internal static Map FromCanonicalText(byte[] text) => new(text);
+
+        /// <summary>The canonical text of a map that was created from it, until the entries are first read. Otherwise null.</summary>
+        internal byte[]? UnparsedText => _unparsedText;
+
         /// <summary>The map without entries.</summary>
-        public static readonly Map Empty = new([]);
+        public static readonly Map Empty = new(System.Array.Empty<KeyValuePair<string, Literal>>());
 
         /// <summary>Creates a map. If a key occurs more than once, the last value wins, as when JSON is parsed.</summary>
         public static Map Of(params ReadOnlySpan<(string Key, Literal Value)> entries)
@@ -199,26 +213,37 @@ public abstract class Literal : IEquatable<Literal>
         private const int InsertionSortMax = 12;
 
         /// <summary>The entries in ordinal key order.</summary>
-        public ReadOnlySpan<KeyValuePair<string, Literal>> Entries => _entries;
+        public ReadOnlySpan<KeyValuePair<string, Literal>> Entries => Pairs;
+
+        private KeyValuePair<string, Literal>[] Pairs => _entries ?? Parse();
+
+        // Several threads may do this at once, and get equal results.
+        private KeyValuePair<string, Literal>[] Parse()
+        {
+            if (_unparsedText is { } text) _entries = ((Map)LiteralReader.ReadTrusted(text))._entries;
+            _unparsedText = null;
+            return _entries!;
+        }
 
         /// <summary>Number of entries.</summary>
-        public int Count => _entries.Length;
+        public int Count => Pairs.Length;
 
         /// <summary>Gets the value for a key. Returns false if the key is missing.</summary>
         public bool TryGet(string key, [NotNullWhen(true)] out Literal? value)
         {
-            int at = IndexOf(key);
-            value = at < 0 ? null : _entries[at].Value;
+            var entries = Pairs;
+            int at = IndexOf(entries, key);
+            value = at < 0 ? null : entries[at].Value;
             return at >= 0;
         }
 
-        private int IndexOf(string key)
+        private static int IndexOf(KeyValuePair<string, Literal>[] entries, string key)
         {
-            int low = 0, high = _entries.Length - 1;
+            int low = 0, high = entries.Length - 1;
             while (low <= high)
             {
                 int middle = (low + high) >> 1;
-                int order = string.CompareOrdinal(_entries[middle].Key, key);
+                int order = string.CompareOrdinal(entries[middle].Key, key);
                 if (order == 0) return middle;
                 if (order < 0) low = middle + 1; else high = middle - 1;
             }
@@ -237,8 +262,8 @@ public abstract class Literal : IEquatable<Literal>
         /// <summary>Returns a copy of this map in which the key has the given value.</summary>
         public Map With(string key, Literal value)
         {
-            var pairs = new KeyValuePair<string, Literal>[_entries.Length + 1];
-            _entries.CopyTo(pairs, 0);
+            var pairs = new KeyValuePair<string, Literal>[Count + 1];
+            Entries.CopyTo(pairs);
             pairs[^1] = new(key, value);
             return FromPairs(pairs);
         }
@@ -246,17 +271,18 @@ public abstract class Literal : IEquatable<Literal>
         /// <summary>Returns a copy of this map without the key, or this map if the key is missing.</summary>
         public Map Without(string key)
         {
-            int at = IndexOf(key);
-            return at < 0 ? this : new([.. _entries.AsSpan(0, at), .. _entries.AsSpan(at + 1)]);
+            int at = IndexOf(Pairs, key);
+            return at < 0 ? this : new(sorted: [.. Entries[..at], .. Entries[(at + 1)..]]);
         }
 
         /// <inheritdoc/>
         public override bool Equals(Literal? other)
         {
-            if (other is not Map map || map._entries.Length != _entries.Length) return false;
-            for (int i = 0; i < _entries.Length; i++)
+            if (other is not Map map || map.Count != Count) return false;
+            var (ours, theirs) = (Pairs, map.Pairs);
+            for (int i = 0; i < ours.Length; i++)
             {
-                if (_entries[i].Key != map._entries[i].Key || !_entries[i].Value.Equals(map._entries[i].Value)) return false;
+                if (ours[i].Key != theirs[i].Key || !ours[i].Value.Equals(theirs[i].Value)) return false;
             }
             return true;
         }
@@ -265,7 +291,7 @@ public abstract class Literal : IEquatable<Literal>
         public override int GetHashCode()
         {
             var hash = new HashCode();
-            foreach (var (key, value) in _entries) { hash.Add(key, StringComparer.Ordinal); hash.Add(value); }
+            foreach (var (key, value) in Pairs) { hash.Add(key, StringComparer.Ordinal); hash.Add(value); }
             return hash.ToHashCode();
         }
     }

@@ -89,14 +89,30 @@ namespace Hhs.Model.Json;
         if (_offset >= _text.Length) return Fail("the JSON text ends in the middle of a value");
         switch (_text[_offset])
         {
-            case (byte)'{': return ReadMap(depth + 1);
+            case (byte)'{': return ReadUnparsedMap(depth) ?? ReadMap(depth + 1);
             case (byte)'[': return ReadArray(depth + 1);
-            case (byte)'"': return TryReadString(out var text) ? new Literal.String(text) : null;
+            case (byte)'"': return ReadString();
             case (byte)'t': return TryReadKeyword("true"u8) ? Literal.Boolean.True : null;
             case (byte)'f': return TryReadKeyword("false"u8) ? Literal.Boolean.False : null;
             case (byte)'n': return TryReadKeyword("null"u8) ? Fail("null is not a literal") : null;
             default: return ReadNumber();
         }
+    }
+
+    // Validation reads a payload and its fields, but mostly not the fields' values. So such a value is parsed only when it is used.
+    private Literal.Map? ReadUnparsedMap(int depth)
+    {
+        if (_source != Source.Payload || depth != FieldValueDepth) return null;
+        int start = _offset, end = CanonicalScanner.FindEnd(_text, start, Limits.JsonDepthMax - depth);
+        if (end < 0) return null;
+        _offset = end;
+        return Literal.Map.FromCanonicalText(_text[start..end].ToArray());
+    }
+
+    private Literal.String? ReadString()
+    {
+        if (!TryReadString(out string text, out bool hasEscapes)) return null;
+        return hasEscapes ? new(text) : Literal.String.FromWellFormed(text);
     }
 
     private Literal.Map? ReadMap(int depth)
@@ -112,7 +128,7 @@ namespace Hhs.Model.Json;
         {
             SkipSpace();
             if (_offset >= _text.Length || _text[_offset] != (byte)'"') { Fail("a key was expected"); return null; }
-            if (!TryReadString(out var key)) return null;
+            if (!TryReadString(out string key, out _)) return null;
             SkipSpace();
             if (!TryConsume((byte)':')) { Fail("a colon was expected"); return null; }
             if (ReadValue(depth) is not { } value) return null;
@@ -185,9 +201,9 @@ namespace Hhs.Model.Json;
         return _offset - start;
     }
 
-    private bool TryReadString(out string value)
+    private bool TryReadString(out string value, out bool hasEscapes)
     {
-        value = "";
+        (value, hasEscapes) = ("", false);
         int start = ++_offset;
         int end = FindSpecialByte(start);
         if (end == _text.Length) { Fail("a string that does not end"); return false; }
@@ -197,14 +213,16 @@ namespace Hhs.Model.Json;
             value = Encoding.UTF8.GetString(_text[start.._offset++]);
             return true;
         }
+        hasEscapes = true;
         return TryReadEscapedString(start, out value);
     }
 
     // Returns the offset of the next quote, backslash or control character. Short strings use a plain loop, to avoid JIT-compiling the vectorized search.
     private readonly int FindSpecialByte(int at)
     {
-        int end = at + Math.Min(_text.Length - at, JsonText.LongString);
-        while (at < end && _text[at] is >= 0x20 and not (byte)'"' and not (byte)'\\') at++;
+        var text = _text;
+        int end = at + Math.Min(text.Length - at, JsonText.LongString);
+        while (at < end && text[at] is >= 0x20 and not (byte)'"' and not (byte)'\\') at++;
         return at < end || at == _text.Length ? at : at + FindSpecialByteVectorized(_text[at..]);
     }
 
@@ -348,6 +366,8 @@ namespace Hhs.Model.Json;
     }
 
     private void FailTooDeep() => _error = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
+
+    private const int FieldValueDepth = 2;
 
     // The origin of the text, which selects the parsing rules.
     private enum Source { Peer, Payload, Person, Canonical }

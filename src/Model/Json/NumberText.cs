@@ -12,6 +12,9 @@ internal static class NumberText
     /// <summary>The maximum length of a formatted number, in bytes. It allows for a sign, 17 digits, a point, and leading zeros or an exponent.</summary>
     public const int BytesMax = 32;
 
+    /// <summary>The number of decimal digits that every double preserves.</summary>
+    public const int ExactDigitsMax = 15;
+
     /// <summary>Writes the number and returns the count of bytes written.</summary>
     public static int Format(double value, Span<byte> text)
     {
@@ -158,6 +161,5 @@ internal static class NumberText
         return at + written;
     }
 
-    private const int ExactDigitsMax = 15;
     private const int DigitsMax = 17;   // Seventeen significant digits distinguish all doubles.
 }

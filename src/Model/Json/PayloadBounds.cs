@@ -26,6 +26,7 @@ internal static class PayloadBounds
     /// <summary>Returns true if the literal's JSON is certain to have at most this many bytes. That is much cheaper to find out than the length.</summary>
     public static bool IsCertainlyWithin(Literal literal, int bytesMax)
     {
+        if (literal is Literal.Map { UnparsedText: { } text }) return text.Length <= bytesMax;
         long most = 0;
         return TryMeasure(literal, Limits.JsonDepthMax, ref most) && most <= bytesMax;
     }

@@ -32,7 +32,7 @@ internal static class SpellingDifferences
                 if (array.Items.Length > SameOrderMax) found = TextDifference.Order;
                 foreach (var item in array.Items) found |= Of(item);
                 break;
-            case Literal.Map map:
+            case Literal.Map { UnparsedText: null } map:
                 foreach (var (key, value) in map.Entries) found |= Of(value) | OfText(key);
                 break;
             case Literal.String { Bytes: null } text: return OfText(text.Value);

@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 
 namespace Hhs.Model.Tests.Dag;
 
@@ -14,6 +15,9 @@ public sealed class ReceivedPayloadTests
     [InlineData("[0,1,2,3,4,5,6,7,8,9,10]", false)]
     [InlineData("""{"b":1,"a":2}""", false)]
     [InlineData("""{"a":1,"a":2}""", false)]
+    [InlineData("""{"a":1,"a b":2,"ü":{},"€":[]}""", true)]
+    [InlineData("""{"a b":1,"a":2}""", false)]
+    [InlineData("""{"#":1,"\"":2}""", false)]
     [InlineData("{\"\uff00\":1,\"😀\":2}", false)]
     [InlineData("""{"a": 1}""", false)]
     [InlineData(""" {"a":1}""", false)]
@@ -27,8 +31,37 @@ public sealed class ReceivedPayloadTests
     [InlineData("[1e2]", false)]
     [InlineData("[0.0000001]", false)]
     [InlineData("[9007199254740993]", false)]
-    public void Only_a_canonical_text_is_kept_and_every_text_gives_the_hash_of_its_value(string json, bool isCanonical) =>
+    public void Only_a_canonical_text_is_kept_and_every_text_gives_the_hash_of_its_value(string json, bool isCanonical)
+    {
         Assert.Equal(isCanonical, ReadAndCompare(json).CanonicalText is not null);
+        Assert.Equal(isCanonical, ReadAndCompare(InItem(json)).CanonicalText is not null);
+    }
+
+    [Fact]
+    public void An_item_in_a_payload_is_parsed_only_when_it_is_used()
+    {
+        var entry = Read(InItem("[1.5,true]"))!;
+        var item = (Literal.Map)((Literal.Map)((Literal.Map)entry.Payload)["fields"]!)["key/"]!;
+        Assert.True(PayloadValue.IsWithinLimit(item));
+        Assert.NotNull(item.UnparsedText);
+        Assert.Equal(new Literal.Array(1.5, true), item["value"]);
+        Assert.Null(item.UnparsedText);
+    }
+
+    [Fact]
+    public void A_damaged_item_is_accepted_only_if_the_parser_accepts_it()
+    {
+        string valid = InItem("""{"a":[-0.5,10,false,{}],"ab":"x\"y","b":0}""");
+        for (int at = 0; at < valid.Length; at++)
+        {
+            var replaced = "{}[],:\"\\ -.019eatn\n".SelectMany(other => new[] { valid.Insert(at, $"{other}"), valid.Remove(at, 1).Insert(at, $"{other}") });
+            foreach (string json in replaced.Append(valid[..at]).Append(valid.Remove(at, 1)))
+            {
+                if (LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), out _, out _)) ReadAndCompare(json);
+                else Assert.Null(Read(json));
+            }
+        }
+    }
 
     [Theory]
     [InlineData("[", "]")]
@@ -48,19 +81,27 @@ public sealed class ReceivedPayloadTests
         for (int i = 0; i < 20_000; i++)
         {
             string fraction = random.Next(4) == 0 ? "" : $".{new string('0', random.Next(8))}{Digits()}";
-            ReadAndCompare($"{(random.Next(2) == 0 ? "-" : "")}{(random.Next(3) == 0 ? 0 : Digits())}{fraction}");
+            string number = $"{(random.Next(2) == 0 ? "-" : "")}{(random.Next(3) == 0 ? 0 : Digits())}{fraction}";
+            ReadAndCompare(i % 2 == 0 ? number : InItem(number));
         }
 
         long Digits() => random.NextInt64((long)Math.Pow(10, random.Next(1, 18)));
     }
 
+    private static string InItem(string value) => """{"fields":{"key/":{"value":""" + value + "}}}";
+
+    private static Entry? Read(string json) => Entry.TryRead(Encoding.UTF8.GetBytes(json), Previous, Spelling.Ours, out var entry, out _) ? entry : null;
+
     private static Entry ReadAndCompare(string json)
     {
-        var previous = Position.Of(ContentHash.Of([1]));
-        Assert.True(Entry.TryRead(Encoding.UTF8.GetBytes(json), previous, Spelling.Ours, out var entry, out _));
-        Assert.Equal(Entry.Make(entry.Payload, previous).Hash, entry.Hash);
-        Assert.Equal(SpellingDifferences.Of(entry.Payload), entry.SpellingDifference);
-        if (entry.CanonicalText is { } kept) Assert.Equal(JsonText.Write(entry.Payload), kept);
+        Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), out var value, out _));
+        var entry = Assert.IsType<Entry>(Read(json));
+        Assert.Equal(Entry.Make(value, Previous).Hash, entry.Hash);
+        Assert.Equal(SpellingDifferences.Of(value), entry.SpellingDifference);
+        Assert.Equal(JsonText.Write(value), entry.CanonicalText ?? JsonText.Write(entry.Payload));
+        Assert.Equal(value, entry.Payload);
         return entry;
     }
+
+    private static readonly Position Previous = Position.Of(ContentHash.Of([1]));
 }
