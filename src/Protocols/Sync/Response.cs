@@ -33,6 +33,8 @@ internal abstract class Response(string requestId)
         public IReadOnlyList<ContentHash> Start { get; } = start;
 
         public long DrainedBefore { get; } = drainedBefore;
+
+        public TimeSpan StartedAt { get; init; }
     }
 
     /// <summary>A response with one message for each payload.</summary>

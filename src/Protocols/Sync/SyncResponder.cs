@@ -160,7 +160,7 @@ internal sealed class SyncResponder(SyncContext context)
     private void BeginEntries(SyncPeer peer, string requestId, int[] entries, IReadOnlyList<ContentHash> start)
     {
         Array.Sort(entries);
-        if (entries.Length > 0) peer.CurrentResponse = new Response.Packed(requestId, entries, start, peer.DrainedBytes);
+        if (entries.Length > 0) peer.CurrentResponse = new Response.Packed(requestId, entries, start, peer.DrainedBytes) { StartedAt = context.Now };
         else SendEntries(peer, requestId, 0, []);
     }
 
@@ -172,7 +172,7 @@ internal sealed class SyncResponder(SyncContext context)
     private void SendEntries(SyncPeer peer, Response.Packed response)
     {
         // Start with short messages and double their size, so that the peer can begin to validate entries and to measure the transfer speed early.
-        int bytesMax = Math.Min(FirstTextBytes << Math.Min(response.Sequence++, 8), TextBytes);
+        int bytesMax = Math.Min(FirstTextBytes << Math.Min(response.Sequence++, 8), TextBytesFor(peer, response));
         if (!EntryTexts.TryRead(context, response.Entries.AsSpan(response.Sent), EntriesMax, bytesMax, out var entries) && entries.Count == 0)
         {
             // The next entry cannot be read from the store, so end the response. The peer will request the remaining entries from other peers.
@@ -186,9 +186,17 @@ internal sealed class SyncResponder(SyncContext context)
         if (response.Start.Count > 0) peer.SentHeads = Position.Of([.. response.Start]);
     }
 
+    // A device commits each message, so a long download on a fast line gets larger ones. They stay below a quarter second's bytes.
+    private int TextBytesFor(SyncPeer peer, Response.Packed response)
+    {
+        if (!peer.IsDevice || _replica.IsAttachment) return TextBytes;
+        double seconds = (context.Now - response.StartedAt).TotalSeconds;
+        return (int)Math.Clamp((peer.DrainedBytes - response.DrainedBefore) / Math.Max(2, 4 * seconds), TextBytes, LargeTextBytes);
+    }
+
     private void SendEntries(SyncPeer peer, string requestId, int remaining, List<EntryText> entries)
     {
-        EntriesWriter.WriteResponse(requestId, remaining, entries, context.ResetBuffer());
+        EntriesWriter.WriteResponse(requestId, remaining, entries, context.ResetBuffer(), includesHeads: peer.IsDevice && !_replica.IsAttachment);
         context.SendBuffer(peer);
     }
 
@@ -311,6 +319,7 @@ internal sealed class SyncResponder(SyncContext context)
     private const int FirstTextBytes = 8 << 10;
     private const int HashesQueuedMax = 32_768;
     private const int HeaderBytes = 190;
+    private const int LargeTextBytes = 256 << 10;
     private const int MetaPending = -1;
     private const int NativeBatchHeaders = 256;
     // The number of headers per batch for a TypeScript peer.

@@ -100,6 +100,18 @@ internal sealed class EntriesMessage
         return TryRead(out _, out var frontier, out _) ? frontier : null;
     }
 
+    /// <summary>Returns the latest entries of a response that this node has written. It parses the entries only if the message lacks their hashes.</summary>
+    public IEnumerable<ContentHash> ReadOwnHeads()
+    {
+        var rest = _data.Span;
+        if (!TryReadStructure(ref rest, out var names, out int[][] links, out _)) return [];
+        // The heads are listed after the predecessors that are outside the message.
+        int predecessors = -links.SelectMany(link => link).Append(0).Min();
+        if (predecessors < names.Outside) return names.PositionOf([.. Enumerable.Range(-names.Outside, names.Outside - predecessors)]);
+        if (!TryRead(out var entries, out _, out _)) return [];
+        return entries.Select(one => one.Entry.Hash).Except(entries.SelectMany(one => one.Entry.Header.PrevEntryHashes));
+    }
+
     /// <summary>Parses a batch of headers, and returns them newest first. The errors are those of <see cref="TryRead"/>.</summary>
     public bool TryReadHeaders(out NamedHeader[] headers, out Reject why)
     {

@@ -49,10 +49,11 @@ internal static class EntriesWriter
         requestId.Length == 2 * EntriesMessage.RequestIdBytes && requestId.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Writes one message of a response with entries, including the number of entries that remain.</summary>
-    public static void WriteResponse(string requestId, int remaining, IReadOnlyList<EntryText> entries, JsonBuffer to)
+    /// <remarks>With <paramref name="includesHeads"/>, the hashes of the message's latest entries can be read without parsing the entries.</remarks>
+    public static void WriteResponse(string requestId, int remaining, IReadOnlyList<EntryText> entries, JsonBuffer to, bool includesHeads = false)
     {
         WritePrefix(EntriesMessage.Response, requestId, remaining, to);
-        WritePayloads(entries, WriteStructure(entries, null, to), to);
+        WritePayloads(entries, WriteStructure(entries, null, to, includesHeads), to);
     }
 
     /// <summary>Writes a batch of headers, which are given newest first.</summary>
@@ -83,7 +84,7 @@ internal static class EntriesWriter
         foreach (var entry in entries) AssignNumbers(entry.Prev);
         if (frontier is not null) AssignNumbers(frontier);
         // No entry of the message has a head as its predecessor, so a head's number can change.
-        if (includesHeads) foreach (var head in frontier!.Hashes) MoveOutside(head);
+        if (includesHeads) foreach (var head in frontier ?? HeadsOf(entries)) MoveOutside(head);
 
         Varint.Write(outside.Count, to);
         foreach (var name in outside) to.AddHash(name);
@@ -119,6 +120,9 @@ internal static class EntriesWriter
             foreach (var name in names.Hashes) Varint.Write(before - numbers[name], to);
         }
     }
+
+    private static IEnumerable<ContentHash> HeadsOf(IReadOnlyList<EntryText> entries) =>
+        entries.Select(entry => entry.Name).Except(entries.SelectMany(entry => entry.Prev));
 
     private static void WritePayloads(IReadOnlyList<EntryText> entries, List<ContentHash> outside, JsonBuffer to)
     {

@@ -31,6 +31,12 @@ public class EntriesMessageTests
             Assert.Equal(("0123456789abcdef", 5), (message.RequestId, message.Number));
             Assert.Equal(sent.Select(e => e.Name), entries.Select(e => e.Hash));
 
+            var heads = Position.Of([.. sent.Select(e => e.Name).Except(sent.SelectMany(e => e.Prev))]);
+            byte[] withHeads = Answer("0123456789abcdef", 5, sent, includesHeads: true);
+            Assert.Equal(sent.Select(e => e.Name), Read(withHeads).Entries.Select(e => e.Hash));
+            Assert.Equal(heads, Position.Of([.. Read(withHeads).Message.ReadOwnHeads()]));
+            Assert.Equal(heads, Position.Of([.. message.ReadOwnHeads()]));
+
             var walked = sent.Reverse().Select(e => replica.HeaderAt(replica.TryIndex(e.Name, out int index) ? index : -1)).Select(h => new NamedHeader(h.Hash, h)).ToArray();
             var buffer = new JsonBuffer();
             EntriesWriter.WriteHeaders("0123456789abcdef", 2, walked, buffer);
@@ -104,10 +110,10 @@ public class EntriesMessageTests
         return buffer.Written.ToArray();
     }
 
-    internal static byte[] Answer(string requestId, int left, EntryText[] entries)
+    internal static byte[] Answer(string requestId, int left, EntryText[] entries, bool includesHeads = false)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.WriteResponse(requestId, left, entries, buffer);
+        EntriesWriter.WriteResponse(requestId, left, entries, buffer, includesHeads);
         return buffer.Written.ToArray();
     }
 }

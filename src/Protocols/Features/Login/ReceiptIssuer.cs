@@ -47,8 +47,7 @@ internal sealed class ReceiptIssuer(SecretKey server)
     private static IEnumerable<ContentHash> HeadsIn(EntriesMessage message)
     {
         if (message.Kind == EntriesMessage.Announcement) return message.ReadOwnFrontier() ?? Position.Empty;
-        if (message.Kind == EntriesMessage.Headers || !message.TryRead(out var entries, out _, out _)) return [];
-        return entries.Select(one => one.Entry.Hash).Except(entries.SelectMany(one => one.Entry.Header.PrevEntryHashes));
+        return message.Kind == EntriesMessage.Response ? message.ReadOwnHeads() : [];
     }
 
     private string MacOf(ContentHash id, Position heads) =>
