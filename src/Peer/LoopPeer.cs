@@ -126,7 +126,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public PageNames Names { get; }
 
     /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
-    public LoginClient Login => _login ??= new(_objects, _connections, Device);
+    public LoginClient Login => _login ??= new(_objects, _connections, Device, (name, keepsId) => Erasing?.Invoke(name, keepsId));
+
+    /// <summary>Deletes the host's own copies of a server's collection, such as a page's stored results, before the peer erases its copy.</summary>
+    /// <remarks>The arguments are the collection's name, and whether its id stays usable. A <see cref="JournalException"/> postpones the erasure.</remarks>
+    public Action<string, bool>? Erasing { get; set; }
 
     /// <summary>
     /// Several web pages can share this peer. This maps each page's id to the version after its last write to a text or list.
@@ -312,7 +316,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task DeleteAsync(ContentHash id) => Loop.InvokeAsync(() =>
     {
-        if (_objects.Drop(id) is { } error) throw new HhsException(error);
+        if ((_login?.Copies.OnDropping(id) ?? _objects.Drop(id)) is { } error) throw new HhsException(error);
         _connections.OnObjectChanged(id);   // Notify the sessions, so that they stop syncing the deleted object.
     });
 

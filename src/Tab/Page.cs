@@ -42,6 +42,7 @@ internal static partial class Page
         _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Logged += Note;
+        _peer.Erasing = OnErasing;
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));
     }
 
@@ -88,6 +89,15 @@ internal static partial class Page
     /// <summary>Delivers a frame from a WebSocket or a message port. Null means that the connection has closed.</summary>
     [JSExport]
     internal static void Arrived(int port, byte[]? frame) => PortFrames.Arrived(port, frame);
+
+    private static void OnErasing(string collection, bool keepsId)
+    {
+        if (EraseResults(collection, keepsId) is { Length: > 0 } error) throw new JournalException(JournalFault.Full, error);
+    }
+
+    /// <summary>Removes a collection's stored results from the disk. Returns an error message, or an empty string on success.</summary>
+    [JSImport("eraseResults", "worker")]
+    private static partial string EraseResults(string collection, bool keepsId);
 
     [JSImport("note", "worker")]
     private static partial void Note(string what);

@@ -1,22 +1,38 @@
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
-import { keepOffline, open } from 'hhs-actors';
+import { isCurrent, keepOffline, open } from 'hhs-actors';
 import { useAll, useSync } from 'hhs-actors/react';
 
 const call = (method, url) => fetch(url, { method }).then(answer => answer.ok ? answer : Promise.reject(new Error(`${url}: ${answer.status}`)));
-const people = await call('GET', '/people').then(answer => answer.json(), () => []);   // nobody while offline
+const loadingPeople = call('GET', '/people').then(answer => answer.json(), () => []);   // nobody while offline
 const root = createRoot(document.getElementById('root'));
 
 // The page remembers the team, to find its board offline. The server alone decides who gets that board.
 const logIn = person => call('POST', `/login/${person.name}`).then(() => { localStorage.me = JSON.stringify(person); location.reload(); });
-const showLogin = (problem = '') => root.render(<>
-  <p>Demo users have no password: anybody can log in as any of them.</p>
-  {people.map(p => <button key={p.name} onClick={() => logIn(p).catch(alert)}>{p.name}, {p.isEditor ? 'editor' : 'viewer'} of team {p.team}</button>)}
-  <p role="alert">{problem}</p>
-</>);
+const showLogin = problem => root.render(<Login problem={problem} />);
+
+function usePeople() {
+  const [people, setPeople] = useState([]);
+  useEffect(() => { loadingPeople.then(setPeople); }, []);
+  return people;
+}
+
+function Login({ problem }) {
+  return <>
+    <p>Demo users have no password: anybody can log in as any of them.</p>
+    {usePeople().map(p => <button key={p.name} onClick={() => logIn(p).catch(alert)}>{p.name}, {p.isEditor ? 'editor' : 'viewer'} of team {p.team}</button>)}
+    <p role="alert">{problem}</p>
+  </>;
+}
+
+function FirstSync({ hhs }) {
+  const { progress } = useSync(hhs);
+  return <label>Loading… {progress && <progress max={progress.expected} value={progress.expected ? progress.received : undefined} />}</label>;
+}
 
 function Board({ me, hhs, board }) {
-  const cards = useAll(board) ?? [], { access, status, unsaved, rejected } = useSync(board);
+  const cards = useAll(board) ?? [], sync = useSync(board), people = usePeople();
+  const { access, status, unsaved, rejected } = sync;
   const [problem, setProblem] = useState(''), fail = error => setProblem(error.message);
   const logOut = async () => {
     if (unsaved > 0 && !confirm('Lose your unsaved changes?')) return;
@@ -26,7 +42,7 @@ function Board({ me, hhs, board }) {
   };
   return <>
     <h1>Team {me.team}</h1>
-    <p role="status">{me.name}: {status}, access: {access}, {unsaved} unsaved</p>
+    <p role="status">{me.name}: {isCurrent(sync) ? `${status}, access: ${access}, ${unsaved} unsaved` : 'starting…'}</p>
     {status === 'expired' && <button onClick={() => logIn(me).catch(fail)}>Log in again</button>}
     <button onClick={() => logOut().catch(fail)}>Log out</button> <a href="/report">Report</a>
     <fieldset disabled={access !== 'write'}>
@@ -45,9 +61,15 @@ function Board({ me, hhs, board }) {
 }
 
 async function showBoard(me) {
-  const hhs = await open({ server: '/sync', requireLogin: true });   // a visitor must not get the last user's cards
+  const hhs = await open({
+    server: '/sync',
+    requireLogin: true,    // a visitor must not get the last user's cards
+    storedResults: true,   // the last visit's cards show while the runtime starts
+  });
   hhs.onSignedOut(() => showLogin());   // in each tab
+  root.render(<FirstSync hhs={hhs} />);
   root.render(<Board me={me} hhs={hhs} board={await hhs.map(`boards/${me.team}`)} />);
+  await hhs.ready;   // fails if the runtime cannot start
 }
 
 if (localStorage.me) await showBoard(JSON.parse(localStorage.me)).catch(error => showLogin(error.message));

@@ -17,7 +17,7 @@ rmSync(staged, { recursive: true, force: true });
 
 const isCompressed = file => /\.(br|gz)$/.test(file);   // servers do that, and npm
 // An app serves these; its bundler takes the other modules.
-const runtime = ['worker.js', 'store.js', 'noble.js', 'offline.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
+const runtime = ['worker.js', 'store.js', 'noble.js', 'results-file.js', 'offline.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
 runtime.push(...readdirSync(site).filter(file => /^indexeddb.*\.js$/.test(file)));
 const isModule = file => /\.(js|d\.ts)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);

@@ -47,7 +47,9 @@ export class MapFamily {
    */
   async *watch(query = {}, options = {}) {
     const { signal = options.signal, ...terms } = plain(query);
-    yield* Object.keys(terms).length > 0 ? this.#watchQuery(terms, signal) : this.#watchAll(signal);
+    /** @type {(stop?: AbortSignal) => AsyncIterable<unknown>} */
+    const read = stop => Object.keys(terms).length > 0 ? this.#watchQuery(terms, stop) : this.#watchAll(stop);
+    yield* this.#link.results?.follow({ name: `${this.name}/`, terms: [this.#about, argumentsOf(terms)] }, read, signal) ?? read(signal);
   }
 
   /** @param {Query} [query] */

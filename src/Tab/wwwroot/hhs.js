@@ -7,34 +7,62 @@ import { followStoreSync } from './listen.js';
 import { Login } from './login.js';
 import { ItemList, ReplicatedMap } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
+import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
 import { defaultStore, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
+// Other modules import these. Naming them here saves a page without a bundler one round trip.
+import './add-batch.js';
+import './last-edits.js';
+import './login-probe.js';
+import './presence.js';
+import './stored-data.js';
 
 export { live } from './live.js';
+export { isCurrent } from './stored-results.js';
 export { HhsError, ReplicatedObject };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token, requireLogin } = {}) {
+export async function open({
+  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token, requireLogin, storedResults = false,
+} = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   if (server && store) throw new HhsError('InvalidOperation', "with a 'server', each user has a store: leave 'store' out");
+  if (typeof storedResults !== 'boolean') throw new HhsError('InvalidOperation', "'storedResults' must be true or false");
+  if (storedResults && !server) throw new HhsError('InvalidOperation', "'storedResults' needs a 'server'");
   const login = server ? new Login(server, token, requireLogin) : null, from = folder(runtime ?? login?.runtime);
-  const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore(), refresh(from)]);
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading);
+  const refreshed = refresh(from, storedResults ? ['results-file.js'] : []);
+  const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
+  const usesResults = storedResults && !why, lastVisit = usesResults ? (await readResults(ofUser))?.store : undefined;
+  if (!lastVisit) await refreshed;
+  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading, refreshed);
   if (name || !times) link.stamps = { name, times };
-  const { notKept } = await link.ready;
+  if (usesResults) link.results = new StoredResults(ofUser, link);
+  if (lastVisit) link.beginEarly(lastVisit);
+  else await link.ready;
   // After sleep, too: a connection may look open through which nothing comes any more.
   const dial = () => link.call('peer.dial').catch(() => {});
   addEventListener('online', dial, { signal: link.ending });
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
+  const started = start(link, login, { fetchMax, peers, via });
+  const openStored = keep ? null : () => open({ server, token, runtime, peers });
+  const hhs = new Hhs(link, lastVisit?.identity ?? await started, login, openStored);
+  hhs.ready = started.then(known => { Object.assign(hhs, known); });
+  hhs.ready.catch(failure => failure.code === 'Closed' || reportError(failure));
+  if (lastVisit) guardWaitingWrites(link, started);
+  return hhs;
+}
+
+/** Passes the options of `open` to the runtime, and returns the store's keys and `notKept`. A failure closes the store. */
+async function start(link, login, { fetchMax, peers, via }) {
   try {
-    if (fetchMax !== undefined) await setFetchMax(link, fetchMax);
-    await login?.begin(link);
+    // Not one after the other: after an early start, both must be queued before the app's first call.
+    await Promise.all([fetchMax === undefined || setFetchMax(link, fetchMax), login?.begin(link)]);
+    const { notKept } = await link.ready;
     if (!notKept) await login?.rememberStorage();
-    const openStored = keep ? null : () => open({ server, token, runtime, peers });
-    const hhs = new Hhs(link, await link.call('peer.id'), notKept, login, openStored);
-    for (const address of peers) await hhs.connect(address);
+    const { keyId, publicKey } = await link.call('peer.id');
+    for (const address of peers) await link.wish(`peer ${address}`, 'peer.connect', { address });
     for (const address of via) await link.wish(`door ${address}`, 'peer.standBy', { address });
-    return hhs;
+    return { keyId, publicKey, notKept: notKept || null };
   } catch (refused) {
     await link.close();
     throw refused;
@@ -85,7 +113,7 @@ function folder(runtime) {
 }
 
 // The names of these files have no version, so a browser may take those of yesterday. Without a network they are as good as any.
-const refresh = runtime => Promise.all(['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js'].map(file =>
+const refresh = (runtime, more) => Promise.all(['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js', ...more].map(file =>
   fetch(new URL(file, runtime), { cache: 'no-cache', signal: AbortSignal.timeout(5000) }).then(answer => answer.blob()).catch(() => {})));
 
 async function whyNothingIsKept(keep) {
@@ -100,7 +128,7 @@ class Hhs {
   #openStored;   // with keep: false, opens the store that the browser keeps for this user
   #attachments;
 
-  constructor(link, { keyId, publicKey }, notKept, login, openStored) {
+  constructor(link, { keyId, publicKey, notKept }, login, openStored) {
     [this.#link, this.#login, this.#openStored] = [link, login, openStored];
     this.#attachments = new Attachments(link, login !== null);
     this.keyId = keyId;
@@ -117,7 +145,7 @@ class Hhs {
   async maps(name, options) {
     this.#requireServer('maps');
     const family = new MapFamily(this.#link, normal(name), versionProperty(options?.version), options?.compareAs);
-    await this.#link.call('family.open', { family: family.name });
+    await this.#storedOr(`${family.name}/`, this.#link.call('family.open', { family: family.name }));
     return family;
   }
 
@@ -233,14 +261,20 @@ class Hhs {
   async #ofServer(name, type, kind, more) {
     const wanted = kind === ReplicatedMap ? 'map' : type;
     if (wanted === 'text') await this.#link.editsBeforeClose;
-    const find = async () => {
-      const told = await stepsOf(this.#link).call('login.open', { name });
+    const ask = () => stepsOf(this.#link).call('login.open', { name });
+    const find = async (opening = ask()) => {
+      const told = await opening;
       if (told.kind === wanted) return { ...told, type: wanted === 'list' ? 'record' : type };
       throw new HhsError('InvalidOperation', `'${name}' is a ${told.kind} at the server: open it by hhs.${told.kind}()`);
     };
-    if (ServerKinds.includes(wanted)) return this.#object({ ...await find(), ...more, find, isOfServer: true }, wanted === 'list' ? ItemList : kind);
+    if (ServerKinds.includes(wanted)) {
+      const told = await find(this.#storedOr(name, ask()));
+      return this.#object({ ...told, ...more, find, isOfServer: true }, wanted === 'list' ? ItemList : kind);
+    }
     throw new HhsError('InvalidOperation', `a server has maps, lists, texts, logs and spaces. For a ${type} of this store alone, add { local: true }`);
   }
+
+  #storedOr(name, opening) { return this.#link.results?.open(name, opening) ?? opening; }
 
   #requireServer(call) {
     if (!this.#login) throw new HhsError('InvalidOperation', `hhs.${call} needs a store that was opened with a server`);

@@ -22,6 +22,7 @@ export class Link {
   #idempotent = new Set();
   #ending = new AbortController();
   #left;
+  #isEarly = false;   // the page uses the store, and no runtime has answered yet
   #batch = null;   // the latest calls of `add`, until the running script ends or makes another call
 
   /** The keys of the store. Another store has others. */
@@ -41,6 +42,9 @@ export class Link {
 
   /** The writing of those letters before a text is closed. A later opening waits for it, so that it does not overtake the closing. */
   editsBeforeClose;
+
+  /** @type {import('./stored-results.js').StoredResults | undefined} */
+  results;
 
   /** Aborted when the page has closed its store. */
   get ending() { return this.#ending.signal; }
@@ -145,10 +149,16 @@ export class Link {
     }
   }
 
+  /** Takes the store's keys from an earlier visit. Calls and listeners wait in their order, and `beginAnew` sends them. */
+  beginEarly({ identity, idempotent }) { [this.identity, this.idempotent, this.#isEarly] = [identity, idempotent, true]; }
+
+  /** The answers that writes to objects wait for. */
+  get pendingWrites() { return [...this.#calls.values()].filter(its => its.isOfObject && this.#isWrite(its.message.call)).map(its => its.answered); }
+
   /** Whoever answered has gone, and another does from now on. Whoever listens is told all anew. */
   beginAnew(identity) {
     const isCleared = this.isOtherStore(identity);
-    this.identity = identity;
+    [this.identity, this.#isEarly] = [identity, false];
     if (this.#batch) this.#registerBatch();
     for (const [n, call] of [...this.#calls]) {
       const isRepeatable = !call.isHeard || this.#idempotent.has(call.message.call);
@@ -194,7 +204,8 @@ export class Link {
   async #close() {
     this.#sendBatch();
     const isWrite = ({ message: { call } }) => this.#isWrite(call);
-    await Promise.allSettled([...this.#calls.values()].filter(isWrite).map(its => its.answered));
+    const mustHideResults = this.#isEarly && this.isSignedOut;   // the runtime may take long to start
+    if (!mustHideResults) await Promise.allSettled([...this.#calls.values()].filter(isWrite).map(its => its.answered));
     this.#ending.abort(closed());
     await this.leave();
     this.end();

@@ -1,5 +1,7 @@
 // An object's value as a store with subscribers, which is what frameworks take. Types: hhs.d.ts.
 
+import { isCurrent } from './stored-results.js';
+
 const lives = new WeakMap();
 
 /** Keeps what `object.all()` answers up to date, or what a map finds for a query, while somebody subscribes. */
@@ -42,7 +44,8 @@ class Live {
   async #follow(following) {
     const { signal } = following, { link } = this.#object.place;
     try {
-      for await (const value of this.#object.watch?.(this.#query, { signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
+      const values = this.#object.watch?.(this.#query, { signal }) ?? this.#object.view('all', stop => readings(this.#object, stop), signal);
+      for await (const value of values) this.#show(nextValue(this.#value, value), null);
       if (link.isSignedOut) this.#show(undefined, null);
     } catch (failure) {
       if (link.isSignedOut) return this.#show(undefined, null);
@@ -75,6 +78,13 @@ export function tell(subscribers) {
 // Read through the app's own object: positions in its later writes are then those of the value that is shown.
 async function* readings(object, signal) {
   for await (const [, feed] of object.told({ all: true }, signal, 'any')) if (feed.length === 0) yield await object.all();
+}
+
+// The first current value is a new object even if it equals the stored one, so that frameworks notice it.
+function nextValue(before, now) {
+  if (!isCurrent(now)) return before ?? now;
+  if (before === undefined || isCurrent(before)) return reused(before, now);
+  return reused(before instanceof Map ? new Map(before) : [...before], now);
 }
 
 /** The new value, made of the old one's objects where they are equal: frameworks redraw what is another object. */

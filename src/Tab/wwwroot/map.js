@@ -6,6 +6,7 @@ import { ReplicatedObject } from './objects.js';
 
 export class ReplicatedMap extends ReplicatedObject {
   listensAs = 'map';
+  storedForm = {};
 
   constructor(link, told, path) {
     super(link, told, path);
@@ -29,8 +30,9 @@ export class ReplicatedMap extends ReplicatedObject {
   /** The items of a query, or all, now and after each change. */
   async *watch(query = {}, options) {
     const { signal = options?.signal, ...asked } = plain(query);
+    const args = Object.keys(asked).length > 0 ? this.#argumentsOf(asked) : null;
     try {
-      yield* Object.keys(asked).length > 0 ? this.#watchSome(this.#argumentsOf(asked), signal) : this.#watchAll(signal);
+      yield* this.view([this.versionIn, args], stop => args ? this.#watchSome(args, stop) : this.#watchAll(stop), signal);
     } catch (failure) {
       if (failure.code !== 'Dropped') throw failure;
       yield new Map();
@@ -77,6 +79,15 @@ export class ItemList extends ReplicatedObject {
   listensAs = 'map';
   #told = null;    // the keys
   #shown = null;   // with what was written since
+
+  // The keys are stored too, so that an index means the item that the user saw.
+  storedForm = {
+    toStored: items => ({ keys: this.keys(), items }),
+    fromStored: ({ keys, items }) => {
+      this.#shown ??= this.#told = keys;
+      return items;
+    },
+  };
 
   keys() { return [...this.#told ?? []]; }
   insert(index, ...items) { return this.#splice({ index, count: 0, items, keys: items.map(newKey) }); }

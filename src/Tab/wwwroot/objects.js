@@ -29,9 +29,21 @@ export class ReplicatedObject {
 
   ask(call, args) {
     if (this.#isGone) return Promise.reject(cleared());
-    const send = () => stepsOf(this.#link).call(call, { ...args, ...this.#about });
+    const send = () => {
+      const answer = stepsOf(this.#link).call(call, { ...args, ...this.#about });
+      if (this.#results) answer.then(() => this.#results.onAnswered(this.name), () => {});
+      return answer;
+    };
     return (this.#foundAgain()?.then(send) ?? send()).catch(failure => this.#goesOn(failure) ? this.ask(call, args) : Promise.reject(failure));
   }
+
+  /** The values of `read`, after the stored one. Only types with a `storedForm` store theirs. */
+  view(terms, read, signal, form = this.storedForm) {
+    return form && this.#results ? this.#results.follow({ name: this.name, terms, ...form }, read, signal) : read(signal);
+  }
+
+  // Only the server's collections have stored results. A private object is never one of them.
+  get #results() { return this.isOfServer && this.name ? this.#link.results : undefined; }
 
   /** Reads all of it. A loop over changes that does so needs no round for those that have come before. */
   async askAll(call, { at, ...args } = {}) {
@@ -104,13 +116,17 @@ export class ReplicatedObject {
   rejectedWrite({ key, item, removed, reason }) { return { key, item, removed, reason }; }
 
   async #followSync(told, signal) {
+    for await (const state of this.view('access', stop => this.#syncStates(stop), signal, StoredAccess)) if (!signal.aborted) told(state);
+  }
+
+  async *#syncStates(signal) {
     let runs, rejected, shown;
     for await (const [{ isAnew, refused, ignoredReason, ...state }, feed] of this.told({}, signal, 'sync')) {
       if (feed.length > 0 || !state.status) continue;
       if (runs !== JSON.stringify(state.rejected)) rejected = (await Promise.all(state.rejected.map(run => this.compare(...run)))).flat();
       runs = JSON.stringify(state.rejected);
       shown = reused(shown, [...rejected.map(write => ({ ...write, reason: ignoredReason })), ...refused.map(write => this.rejectedWrite(write))]);
-      if (!signal.aborted) told({ ...state, rejected: shown });
+      yield { ...state, rejected: shown };
     }
   }
 
@@ -185,6 +201,8 @@ export class ReplicatedObject {
 
 const SignedOut = Object.freeze({ access: 'none', status: 'signedOut', trouble: null, unsaved: 0, rejected: [] });
 const Dropped = { ...SignedOut, status: 'offline' };
+// The access lets a page enable its controls before the runtime has started. The rest of a stored state would mislead.
+const StoredAccess = { toStored: ({ access }) => access, fromStored: access => ({ ...Dropped, access }) };
 
 class ReplicatedSet extends ReplicatedObject {
   listensAs = 'set';
@@ -290,6 +308,7 @@ class ReplicatedList extends Positions {
 }
 
 class ReplicatedLog extends ReplicatedObject {
+  storedForm = {};
   append(value) { return this.ask('log.append', { value }); }
   all({ at, skip, take } = {}) { return this.askAll('log.all', { at, skip, take }); }
   nothing() { return { added: [], removed: 0 }; }

@@ -4,7 +4,8 @@
 const store = 'hhs offline';
 const hasVersion = url => /\/_framework\/.+\.\w{10}\.\w+$/.test(url);
 const indexedDbFiles = ['indexeddb.js', 'indexeddb-database.js', 'indexeddb-file.js', 'indexeddb-quota.js', 'indexeddb-store.js'];
-const unversioned = ['worker.js', 'store.js', 'noble.js', ...indexedDbFiles, '_framework/dotnet.js'];   // of the runtime; the last one names all others
+// Of the runtime. The last one names all others.
+const unversioned = ['worker.js', 'store.js', 'noble.js', 'results-file.js', ...indexedDbFiles, '_framework/dotnet.js'];
 const ofRuntime = url => unversioned.find(file => url.endsWith(`/${file}`));
 const isCode = ({ headers }) => /^[^;]*(javascript|css|font|wasm)/i.test(headers.get('content-type'));
 const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));

@@ -2,6 +2,7 @@
 
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import { live } from './live.js';
+import { markOutdated } from './stored-results.js';
 import { undoOfExactly } from './undo.js';
 
 /** What `object.all()` or `map.find(query)` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
@@ -59,6 +60,7 @@ export function useSync(object) {
 
 const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
 const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [] });
+[NotYet, StoreNotYet].forEach(markOutdated);
 const never = () => () => {};
 const Nobody = Object.freeze([]);
 const NoSteps = { undo: async () => false, redo: async () => false, group: work => work(), onChange: never, canUndo: false, canRedo: false };

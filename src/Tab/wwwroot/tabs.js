@@ -34,6 +34,7 @@ export class SharedLink extends Link {
   #runtime;
   #store;
   #onLoading;
+  #refreshed;        // when the browser's cache has the runtime's current files
   #settle;           // what open() waits for
   #stay;             // ends when the store is closed, or the page is left
   #over;             // when all is given back
@@ -49,9 +50,9 @@ export class SharedLink extends Link {
   #hasCommitFailed = false;   // in IndexedDB: the next worker then measures the free space
   #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
-  constructor(runtime, store, onLoading) {
+  constructor(runtime, store, onLoading, refreshed) {
     super();
-    [this.#runtime, this.#store, this.#onLoading] = [runtime, store, onLoading];
+    [this.#runtime, this.#store, this.#onLoading, this.#refreshed] = [runtime, store, onLoading, refreshed];
     this.ready = new Promise((done, failed) => { this.#settle = { done, failed }; });
     this.#enter();
     // A browser may keep a page that was left, to go back to it, and Safari the open file with it.
@@ -73,6 +74,7 @@ export class SharedLink extends Link {
   }
 
   async leave() {
+    if (this.#notKept === undefined) this.#lose();   // a runtime that has not started has nothing to store
     await this.#turn?.close();
     this.#stay.abort();
     await this.#over;
@@ -104,6 +106,7 @@ export class SharedLink extends Link {
     this.#id = crypto.randomUUID();
     // Held as long as this tab stays: so the others see when it is gone.
     this.#over = this.#locks.request(tabLock(this.#id), async () => {
+      await Promise.race([this.#refreshed, new Promise(left => signal.aborted ? left() : signal.addEventListener('abort', left))]);
       channel.onmessage = ({ data }) => this.#hear(data);
       const looking = setInterval(() => this.#look(), LookMs);
       for (let steal = false; !signal.aborted;) steal = await this.#queue(signal, steal);
@@ -149,7 +152,7 @@ export class SharedLink extends Link {
 
   // Has the store until it is closed, or lost.
   async #lead() {
-    if (this.identity && await this.#renewLocks()) return;
+    if (this.identity && this.#notKept !== undefined && await this.#renewLocks()) return;
     const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading);
     const turn = this.#turn = new Turn(peer, this.#locks, [`hhs ${this.#store}`, tabLock(this.#id)], (tab, message) => this.#tell(tab, message));
     peer.take = message => this.#pass(message);
@@ -347,7 +350,7 @@ class Turn {
 
 const pause = ms => new Promise(next => setTimeout(next, ms));
 const tabLock = id => `hhs tab ${id}`;
-const Release = 6;   // raise it with each release whose pages send a new call or argument
+const Release = 7;   // raise it with each release whose pages send a new call or argument
 const Suspended = 'the tab that has the store does not answer';
 const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
 const ConfirmedMs = 250, LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;

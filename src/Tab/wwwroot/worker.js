@@ -6,6 +6,7 @@ import * as opfs from './store.js';
 const ports = new Map(), listeners = new Map();
 const pendingCalls = new Set();
 let storage = opfs;   // or an IndexedDbStore
+let results, resultsPrefix, identity;   // the ResultsFile, if a page has asked for one; only a store in OPFS has a prefix for it
 let idempotent;   // the names of the calls that may be repeated; set when the peer has started
 let page, started, login, serverAddress, onLogin, last = 0;
 let lastCheck = 'unanswered';   // the result of the page's last request to the app's server: a key of LoginTroubles
@@ -20,20 +21,31 @@ onmessage = async ({ data }) => {
   try {
     if (data.load) return postMessage({ loaded: await load().catch(failure => `${failure}`) });   // whoever needs it hears why not
     if (data.start) started = Promise.race([crash(), start(data.start)]);
+    if (data.call === 'results.start') started = started.then(startResults);   // later messages wait, to keep their order
     await started;
     if (data.call === 'login.begin') data.args = takeLogin(JSON.parse(data.args));
     if (data.call === 'login.token') {
       takeLogin({ ...login, ...JSON.parse(data.args) });
       postMessage({ tab, n, answer: '+{}' });
     }
+    else if (data.call?.startsWith('results.')) {
+      if (data.call === 'results.save') results?.save(JSON.parse(data.args));
+      postMessage({ tab, n, answer: '+{}' });
+    }
     else if (data.call) {
       const pending = { tab, n, call: data.call, firstCommit: storage.nextCommit };
       pendingCalls.add(pending);
       if (!idempotent.includes(data.call)) opfs.expectAnswer();
-      const before = opfs.erasure, answer = await page.Call(data.call, data.args);
+      const run = () => page.Call(data.call, data.args);
+      const before = opfs.erasure, answer = await (results ? results.observe(data.call, data.args, run) : run());
       if (opfs.erasure !== before) await opfs.erasure;
       postMessage(await storage.isOurs() ? { tab, n, answer } : { lost: true });
       pendingCalls.delete(pending);
+    }
+    else if (data.listen && JSON.parse(data.listen).as === 'resultTickets') {
+      const send = ticket => postMessage({ tab, n, change: `+${JSON.stringify({ ticket })}` });
+      if (results) listeners.set(++last, { tab, n, stop: results.issueTickets(JSON.parse(data.listen).name, send) });
+      else send(null);
     }
     else if (data.listen) {
       listeners.set(++last, { tab, n, blob: data.blob });
@@ -44,6 +56,7 @@ onmessage = async ({ data }) => {
     else if (data.connect) connect(data.connect);
     else if (data.close) {
       await page.Close();
+      results?.write();
       storage.afterCommit(() => postMessage({ closed: true }));
     }
   } catch (failure) {
@@ -94,7 +107,8 @@ function ignore(isMeant) {
   for (const [number, its] of listeners) {
     if (!isMeant(its)) continue;
     listeners.delete(number);
-    page.Ignore(number);
+    if (its.stop) its.stop();
+    else page.Ignore(number);
   }
 }
 
@@ -138,6 +152,7 @@ async function load() {
   dotnet.withOnConfigLoaded(({ resources }) => { for (const { name } of [...resources.jsModuleNative, ...resources.jsModuleRuntime]) modules.push(import(`./_framework/${name}`)); });
   await Promise.race([dotnet.download().then(() => Promise.all(modules)), broken]);
   if (await opfs.usesIndexedDb().catch(() => false)) await importIndexedDb();
+  if ((await listFiles().catch(() => [])).some(name => name.includes(ResultsInfix))) await import('./results-file.js').catch(() => {});
 }
 
 // The names of these files have no version, so the browser's cache may have those of an earlier release.
@@ -155,6 +170,48 @@ async function openStore(store, how) {
   if (typeof opened === 'string') return opened;
   storage = opened;
   return '';
+}
+
+async function listFiles() {
+  const names = [];
+  for await (const name of (await navigator.storage.getDirectory()).keys()) names.push(name);
+  return names;
+}
+
+// The module is imported late, because an app's own service worker may not cache it. A file that this worker cannot keep current must go.
+async function openResults(isWanted) {
+  const folder = await navigator.storage.getDirectory(), existing = (await listFiles()).filter(name => name.startsWith(resultsPrefix));
+  if (existing.length === 0 && !isWanted) return;
+  try {
+    results = await (await import('./results-file.js')).ResultsFile.open(folder, resultsPrefix, existing);
+  } catch (failure) {
+    console.info(`hhs: results are not stored: ${failure}`);
+    for (const name of existing) await folder.removeEntry(name);
+  }
+}
+
+// Every worker opens an existing file, because each one can receive an erasure.
+async function openStoreWithResults(store, how) {
+  const why = await openStore(store, how);
+  if (why !== '' || storage !== opfs) return why;
+  resultsPrefix = encodeURIComponent(store) + ResultsInfix;
+  await openResults(false);
+  return '';
+}
+
+async function startResults() {
+  if (results || !resultsPrefix) return;
+  await openResults(true).then(() => results?.begin({ identity, idempotent })).catch(reportError);
+}
+
+/** Returns an error, or the empty string. */
+function eraseResults(name, keepsId) {
+  try {
+    results?.erase(name, keepsId);
+    return '';
+  } catch (failure) {
+    return `${failure}`;
+  }
 }
 
 // Fails the pending writes, and has the page start a new worker. The page sends idempotent calls again by itself.
@@ -187,8 +244,8 @@ async function start({ store, notKept, isWatched, ...how }) {
   if (isWatched) dotnet.withResourceLoader((type, name, url, integrity) => type === 'dotnetjs' ? null : watched(url, integrity));
   // What runs often is compiled. That costs more than it gains as early as the runtime begins with it: a first sync took a third more of the processor.
   const made = dotnet.withRuntimeOptions(['--jiterpreter-minimum-trace-hit-count=20000']).create();
-  const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStore(store, how)]), broken]);
-  runtime.setModuleImports('worker', { tell, note: what => console.info(`hhs: ${what}`) });
+  const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? openStoreWithResults(store, how)]), broken]);
+  runtime.setModuleImports('worker', { tell, eraseResults, note: what => console.info(`hhs: ${what}`) });
   runtime.setModuleImports('file', storage.calls);
   const hashAt = (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to);
   runtime.setModuleImports('crypto', { verify, hashAt, ...longInputs });
@@ -196,9 +253,11 @@ async function start({ store, notKept, isWatched, ...how }) {
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
   const hasKeyFile = why === '' && await storage.openKey(store, page.Load());
-  const names = page.Open(hasKeyFile), identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
+  const names = page.Open(hasKeyFile);
+  identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
   if (why === '') await storage.markAsMade(store);
   idempotent = names.split(' ');
+  results?.begin({ identity, idempotent });
   postMessage({ ready: true, notKept: why, idempotent, identity });
   // A browser does not tell a page that the data of its site were deleted.
   if (why === '') setInterval(async () => { if (!await storage.isThere()) postMessage({ lost: true }); }, LookMs);
@@ -299,5 +358,6 @@ const LoginTroubles = {
   unanswered: 'you are offline, or the server does not answer',
 };
 const IndexedDbFiles = ['indexeddb.js', 'indexeddb-database.js', 'indexeddb-file.js', 'indexeddb-quota.js', 'indexeddb-store.js'];
+const ResultsInfix = '.results@';   // as in stored-results.js. No encoded name of a store has an @
 const LookMs = 2000, RefreshMs = 5000, TokenMs = 3000, RedirectedDialMs = 300_000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

@@ -35,6 +35,7 @@ public sealed class TeamSampleTests(ChromiumFixture chromium) : IClassFixture<Ch
             await ClickAsync(ann, "ann, editor");
             await ShowsAsync(ann, "ann: online, access: write");
             await AddAsync(ann, "bread");
+            await AddBeforeRuntimeAsync(ann, app.Runtime);
 
             var vic = await VisitAsync(vics, site);
             await ClickAsync(vic, "vic, viewer");
@@ -65,6 +66,21 @@ public sealed class TeamSampleTests(ChromiumFixture chromium) : IClassFixture<Ch
         await ClickAsync(ann, "Log out");
         await ShowsAsync(otherTab, "no password");
         await ShowsAsync(ann, "could not end your login");
+    }
+
+    private static async Task AddBeforeRuntimeAsync(IPage page, RuntimeGate runtime)
+    {
+        await RuntimeGate.WhenStoredAsync(page, "bread");
+        using (runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await ShowsAsync(page, "bread");
+            await page.WaitForSelectorAsync("fieldset:enabled");
+            await page.TypeAsync("[name=title]", "butter\n");
+            await ShowsAsync(page, "ann: starting");
+        }
+        await ShowsAsync(page, "butter");
+        await ShowsAsync(page, "ann: online, access: write, 0 unsaved");
     }
 
     // As "dotnet run" does, but with the libraries that are installed for all tests.
@@ -109,9 +125,11 @@ public sealed class TeamSampleTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     private sealed class App(string folder) : WebApplicationFactory<Team::Program>
     {
+        public RuntimeGate Runtime { get; } = new();
+
         protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
             .UseContentRoot(folder).UseSetting("Hhs:data-directory", "").UseSetting("Logging:LogLevel:Default", "Error")
             .ConfigureServices(services => services.Configure<HhsLoginOptions>(login => login.WebFolder = Site.Folder)
-                .AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));
+                .AddSingleton<IStartupFilter>(Runtime).AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));
     }
 }

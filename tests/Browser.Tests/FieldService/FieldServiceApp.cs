@@ -20,6 +20,8 @@ internal sealed class FieldServiceApp(string folder, string? postgres) : WebAppl
     /// <summary>The folder with the node's files and the app's own database.</summary>
     public string DataFolder { get; } = Directory.CreateDirectory(Path.Combine(folder, "data")).FullName;
 
+    public RuntimeGate Runtime { get; } = new();
+
     public int Port => ClientOptions.BaseAddress.Port;
 
     public async Task StartAsync()
@@ -39,6 +41,7 @@ internal sealed class FieldServiceApp(string folder, string? postgres) : WebAppl
         if (postgres is not null) builder.UseSetting("Hhs:Journal:Provider", "postgresql").UseSetting("Hhs:Journal:PostgreSql:ConnectionString", postgres);
         builder.ConfigureServices(services => services
             .Configure<HhsLoginOptions>(login => (login.WebFolder, login.CallbackTimeout) = (Site.Folder, Hang.Wait))
+            .AddSingleton<IStartupFilter>(Runtime)
             .AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));
     }
 

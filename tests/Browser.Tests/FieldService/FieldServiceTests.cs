@@ -54,6 +54,7 @@ public sealed class FieldServiceTests(ChromiumFixture chromium) : IClassFixture<
         await ReviewAsync(dora);
         await EraseAsync(app, postgres, tina, dora, adam);
         await AssignNewJobAsync(dora, tina);
+        await WorkBeforeRuntimeAsync(tina, app.Runtime);
         await tina.ClickAsync("Log out");
         await tina.SeesAsync("User name");
     }
@@ -188,6 +189,22 @@ public sealed class FieldServiceTests(ChromiumFixture chromium) : IClassFixture<
         await dora.NoLongerSeesAsync("Job 1005 ");
         await dora.ChooseAsync("Technician of", "Tina Okafor");
         await tina.SeesAsync("Bleed the radiators Mill Hotel");
+    }
+
+    // Tina has the sheet of job 1003 on her screen.
+    private static async Task WorkBeforeRuntimeAsync(Employee tina, RuntimeGate runtime)
+    {
+        await RuntimeGate.WhenStoredAsync(tina.Page, "Bleed the radiators");
+        using (runtime.Hold())
+        {
+            await tina.Page.ReloadAsync();
+            await tina.SeesAsync("Bleed the radiators Mill Hotel");
+            await tina.FillAsync("[name=note]", "On my way.");
+            await tina.ClickAsync("Add note");
+            await tina.SeesAsync("Starting…");
+        }
+        await tina.SeesAsync("On my way.");
+        await tina.SeesAsync("Online · all saved");
     }
 
     private static async Task AssertOneInvoiceAsync(Employee dora, string customer)

@@ -1,9 +1,10 @@
 // Uses of an app's own server that have to compile, and some that must not.
-import { keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
+import { isCurrent, keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useMap, useSync } from '../../../src/Tab/wwwroot/react.js';
 
 interface Card { title: string }
-const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true });
+const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true, storedResults: true });
+await hhs.ready;
 const [board, steps, notes] = await Promise.all([hhs.map<Card>('boards/a'), hhs.list<Card>('steps/a'), hhs.text('notes/a')]);
 declare const opening: typeof board | null;
 await hhs.map<Card>('drafts', { local: true });
@@ -11,6 +12,7 @@ await keepOffline({ server: '/sync' });
 
 export const titles: (string | undefined)[] = useSync(opening).rejected.map(({ item }) => item?.title);
 export const cards: Card[] | undefined = useAll(steps);
+export const isStarting: boolean = !isCurrent(useAll(board));
 export const unsaved: number = useSync(notes).unsaved;
 steps.onSync(({ rejected }) => rejected[0].item?.title)();
 notes.onSync(({ rejected }) => rejected[0].splices[0].inserted.length);

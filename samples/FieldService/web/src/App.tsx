@@ -1,4 +1,5 @@
 import { useSyncExternalStore, type ComponentType } from 'react';
+import { isCurrent } from 'hhs-actors';
 import { useSync } from 'hhs-actors/react';
 import { Board } from './Board';
 import { Customers } from './Customers';
@@ -17,7 +18,8 @@ const screensByRole: Record<Role, Record<string, ComponentType<{ jobKey?: string
 
 export function App({ showLogin }: { showLogin: (problem?: string) => void }) {
   const { me, hhs } = useSession();
-  const { status, trouble, unsaved, rejected } = useSync(hhs);
+  const sync = useSync(hhs);
+  const { status, trouble, unsaved, rejected } = sync;
   const route = useSyncExternalStore(onHashChange, () => location.hash.slice(1));
   const [wanted, jobKey] = route.split('/');
   const names = Object.keys(screensByRole[me.role]);
@@ -40,7 +42,7 @@ export function App({ showLogin }: { showLogin: (problem?: string) => void }) {
       <strong>Field Service</strong>
       <nav>{names.length > 1 && names.map(name => <a key={name} href={`#${name}`} aria-current={name === current}>{name}</a>)}</nav>
       <span role="status" className={`badge ${isOnline && !pending ? 'good' : 'warning'}`} title={trouble ?? undefined}>
-        {isOnline ? 'Online' : 'Offline'} · {pending ?? 'all saved'}
+        {isCurrent(sync) ? `${isOnline ? 'Online' : 'Offline'} · ${pending ?? 'all saved'}` : 'Starting…'}
       </span>
       <span className="user"><UserName id={me.id} /></span>
       {status === 'expired' ? <button onClick={() => showLogin()}>Log in again</button> : <button onClick={logOut}>Log out</button>}

@@ -1,5 +1,5 @@
 import { createRoot } from 'react-dom/client';
-import { keepOffline } from 'hhs-actors';
+import { keepOffline, open } from 'hhs-actors';
 import { App } from './App';
 import { Login } from './Login';
 import { openSession, Session, type Me } from './session';
@@ -8,9 +8,12 @@ const root = createRoot(document.getElementById('root')!);
 const showLogin = (problem?: string) => root.render(<Login problem={problem} />);
 
 async function showApp(me: Me) {
-  const session = await openSession(me);
-  session.hhs.onSignedOut(() => showLogin());
+  // With stored results, the last visit's lists show while the runtime starts.
+  const hhs = await open({ server: '/sync', requireLogin: true, storedResults: true });
+  hhs.onSignedOut(() => showLogin());
+  const session = await openSession(hhs, me);
   root.render(<Session value={session}><App showLogin={showLogin} /></Session>);
+  await hhs.ready;   // It fails if the runtime cannot start.
 }
 
 const me = localStorage.getItem('me');

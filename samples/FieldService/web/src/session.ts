@@ -1,12 +1,11 @@
 import { createContext, use } from 'react';
-import { open } from 'hhs-actors';
+import type { Hhs } from 'hhs-actors';
 import type { Part, Person, Role, SheetEntry } from './model';
 
 /** The page remembers this to start offline. It only chooses the screens: the server decides what a user gets. */
 export type Me = { id: string; role: Role };
 
-export async function openSession(me: Me) {
-  const hhs = await open({ server: '/sync', requireLogin: true });
+export async function openSession(hhs: Hhs, me: Me) {
   const [staff, parts, sheets] = await Promise.all([hhs.map<Person>('staff/all'), hhs.map<Part>('parts/all'), hhs.maps<SheetEntry>('sheets')]);
   return { me, hhs, staff, parts, sheets };
 }

@@ -17,14 +17,17 @@ namespace Hhs.Peer.Login;
 /// Each method changes the log and all settings in one commit, and returns the store's error or null. <see cref="Scrubber"/> then frees the
 /// attachments and cleans the files. Use the class on the event loop.
 /// </remarks>
-internal sealed class CopyEraser(OpenObjects objects, Connections connections, Scrubber scrubber)
+internal sealed class CopyEraser(OpenObjects objects, Connections connections, Scrubber scrubber, Action<string, bool> onErasing)
 {
+    /// <summary>Has the host delete its own copies of a collection. Call it before the erasing commit, so that a crash leaves no copy behind.</summary>
+    public Reject? NotifyHost(ServerCollection collection, bool keepsId = false) => OpenObjects.TryStore(() => onErasing(collection.Name, keepsId));
+
     /// <summary>Erases a collection's contents. Unsaved writes are rejected, and all rejected writes keep only the user's own values.</summary>
     /// <remarks>The object keeps its create entry, so that open views show an empty collection, and the app can show the rejected writes.</remarks>
     public Reject? Wipe(ServerCollection collection, string reason)
     {
         if (collection is not { Id: { } id, IsGone: false }) return null;
-        if (objects.Commit() is { } unstored) return unstored;
+        if ((objects.Commit() ?? NotifyHost(collection)) is { } unstored) return unstored;
         var driver = objects.Find(id) as FullCopyDriver;
         var source = driver is null ? null : ServerCollection.ReadableObjectOf(driver);
         var old = source is null ? null : new OldCopy(collection, source, new(Journal, source));
@@ -56,7 +59,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     public Reject? Remove(ServerCollection collection)
     {
         if (collection.Id is not { } id) return null;
-        if (objects.Commit() is { } unstored) return unstored;
+        if ((objects.Commit() ?? NotifyHost(collection)) is { } unstored) return unstored;
         ContentHash[] dropped = [.. ObjectsOf(id).Union(collection.OpenedObjects)];
         List<(string, byte[]?)> settings =
         [

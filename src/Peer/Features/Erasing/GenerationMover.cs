@@ -117,6 +117,7 @@ internal sealed class GenerationMover(
             (StoreKeys.Name + collection.Name, Encoding.ASCII.GetBytes($"{next.Id}")),
         ];
         if (ReferenceMarkers.Has(objects.Journal, oldId)) settings.Add((StoreKeys.AttachmentsIn + next.Id, []));
+        if (eraser.NotifyHost(collection, keepsId: true) is { } notErased) return notErased;
         var (added, views) = (copy.TakeUnstored(), old is null ? null : OpenViews.CaptureAll(old.Machine));
         if (eraser.Commit(new(next.Id, new HashSet<ContentHash>(), added, settings) { Dropped = dropped }) is { } error) return error;
 

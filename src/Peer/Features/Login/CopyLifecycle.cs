@@ -2,6 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Login;
 
@@ -113,6 +114,9 @@ internal sealed class CopyLifecycle(
         return null;
     }
 
+    /// <summary>Prepares the deletion of an object by the app. The object may be the copy of a collection.</summary>
+    public Reject? OnDropping(ContentHash id) => collections.ById.TryGetValue(id, out var collection) ? eraser.NotifyHost(collection) : null;
+
     private void RestrictToServer(LoginMessage.Opened opened)
     {
         foreach (var id in opened.Objects) objects.AllowLists.Set(id, [link.Server]);
@@ -123,6 +127,7 @@ internal sealed class CopyLifecycle(
     {
         if (mover.Cancel(collection) is { } error) return error;
         var (oldId, id, wasGone) = (collection.Id, opened.Objects[0], collection.IsGone);
+        if (oldId is not null && oldId != id && eraser.NotifyHost(collection) is { } notErased) return notErased;
         if (move is not null && oldId is { } unfinished && unfinished != id && eraser.Discard(unfinished) is { } notDiscarded) return notDiscarded;
         collection.Adopt(id, opened.Kind, move?.Generation ?? collection.Generation);
         if (id != oldId) collections.OnIdChanged(collection, move is null ? null : oldId);

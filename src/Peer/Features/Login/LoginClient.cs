@@ -51,14 +51,14 @@ internal sealed class LoginClient
     private readonly DataLossCheck _lossCheck;
     private PeerAddress? _address;
 
-    public LoginClient(OpenObjects objects, Connections connections, Device device)
+    public LoginClient(OpenObjects objects, Connections connections, Device device, Action<string, bool> onErasing)
     {
         (_objects, _connections) = (objects, connections);
         _collections = new(objects);
         Replayers = new(objects, connections);
         _link = new(objects, connections, Replayers);
         _scrubber = new(objects, device.Attachments, RefreshStates);
-        var eraser = new CopyEraser(objects, connections, _scrubber);
+        var eraser = new CopyEraser(objects, connections, _scrubber, onErasing);
         _mover = new(_collections, _link, objects, connections, eraser, _scrubber);
         Copies = new(_collections, _link, objects, _mover, eraser, _scrubber);
         _states = new(_collections, _link, objects, device, Replayers, Copies, eraser);

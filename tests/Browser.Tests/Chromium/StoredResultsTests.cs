@@ -1,0 +1,248 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Tests;
+using Hhs.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Chromium;
+
+/// <summary>Pages that show the results of their last visit before the runtime has started.</summary>
+[Trait("Category", "Long")]
+public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IAsyncDisposable
+{
+    private readonly CheckedSite _site = new(chromium) { Kept = ["a"] };
+    private readonly RuntimeGate _runtime = new();
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_later_visit_shows_the_last_results_without_the_runtime_and_keeps_the_writes_of_that_time_in_order()
+    {
+        const string views = """
+            await Promise.all([use('map', 'boards', { version: '_rev' }), use('list', 'steps'), use('log', 'logs')]);
+            window.family = await h.maps('tours');
+            const first = { orderBy: 'title', take: 1 };
+            window.views = [hhs.live(boards), hhs.live(boards, first), hhs.live(steps), hhs.live(logs), family.live(), family.live(first)];
+            window.stops = views.map(view => view.subscribe(() => {}));
+            const titlesOf = value => JSON.stringify(value ?? '', (_, part) => part instanceof Map ? [...part] : part).match(/(?<="title":")\w+/g);
+            const shown = () => views.map(({ value }) => titlesOf(value) + (hhs.isCurrent(value) ? '' : '?')).join('|');
+            window.shows = text => until(() => shown() === text).catch(() => same(shown(), text));
+            """;
+        var page = await LogInAsync("ann");
+        await RunAsync(page, $$"""
+            await start();
+            {{views}}
+            const diary = await h.map('diary', { private: true });
+            await diary.put('1', { title: 'Confidential' });
+            await new Promise(shown => hhs.live(diary).subscribe(items => items && shown()));
+            await Promise.all([boards.put('b', { title: 'b' }), boards.put('a', { title: 'a' }), steps.insert(0, { title: 'x' }, { title: 'y' })]);
+            await Promise.all([logs.append({ title: 'l' }), (await h.map('tours/a')).put('t', { title: 't' })]);
+            await shows('b,a|a|x,y|l|t|t');
+            await stateOf(boards);
+
+            // The stored results are now older than the store.
+            stops.forEach(stop => stop());
+            await Promise.all([steps.insert(0, { title: 'w' }), boards.update('a', { note: 'newer' })]);
+            await h.close();
+            same(/Confidential|diary/.test(await readResults()), false);
+            """);
+
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, $$"""
+                await start();
+                {{views}}
+                await shows('b,a?|a?|x,y?|l?|t?|t?');
+                const state = await stateOf(boards);
+                same([state.access, hhs.isCurrent(state), asksBeforeLeaving()], ['write', false, false]);
+                window.writes = Promise.all([
+                  boards.put('c', { title: 'c' }), boards.update('c', { title: 'd' }), steps.delete(0),
+                  boards.save('a', { ...views[0].value.get('a'), title: 'A' }),
+                ]);
+                same(asksBeforeLeaving(), true);
+                """);
+        }
+        await RunAsync(page, """
+            await Promise.all([writes, h.ready]);
+            await shows('b,A,d|A|w,y|l|t|t');
+            same([(await boards.get('a')).note, asksBeforeLeaving()], ['newer', false]);
+            """);
+
+        _runtime.IsMissing = true;
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, """
+                await start();
+                await use('map', 'boards', { version: '_rev' });
+                const view = boards.watch();
+                same(hhs.isCurrent((await view.next()).value), false);
+                window.failures = Promise.all([boards.remove('a'), view.next(), h.ready].map(failureOf));
+                """);
+        }
+        await RunAsync(page, "same((await failures).map(failure => failure.split(':')[0]), ['Failed', 'Failed', 'Failed']);");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Erased_data_is_in_no_stored_result_after_a_kill_and_in_no_file_of_the_profile()
+    {
+        await LogInAsync("ann");
+        var (app, tours) = (_site.App, _site.App.Get<IServiceProvider>().GetRequiredKeyedService<IReplicatedMaps<CheckedSite.Job>>("tours"));
+        app.Get<IOptions<HhsLoginOptions>>().Value.WipeOnLostAccess = true;
+        app.Rights[("ann", "b")] = app.Rights[("ann", "c")] = app.Rights[("ann", "d")] = Access.Write;
+        foreach (var (key, title) in new[] { ("b", "Deleted"), ("c", "Wiped"), ("d", "Kept") }) await app.Boards[key].PutAsync("1", new($"{title}Secret"));
+        await tours["a"].PutAsync("1", new("ForgottenSecret"));
+        const string firstValues = """
+            await start();
+            const firstOf = async opening => { for await (const value of (await opening).watch()) return value; };
+            window.reading = Promise.all([h.maps('tours'), ...['tours/a', 'boards/b', 'boards/c'].map(name => h.map(name))].map(firstOf));
+            window.kept = await firstOf(h.map('boards/d'));
+            """;
+        using var profile = new Profile();
+
+        await using var killed = await chromium.StartAsync(profile.Path);
+        var page = await VisitAsync(killed);
+        await RunAsync(page, $"{firstValues} await reading; await saved(h); await h.close();");
+        Assert.Equal(["DeletedSecret", "WipedSecret", "ForgottenSecret", "KeptSecret"], profile.Find());
+
+        // This page does not use the option, and has none of the views open.
+        await RunAsync(page, "await start({ storedResults: false }); await saved(h);");
+        await tours["a"].RemoveAsync("1");
+        await Task.WhenAll(tours.ForgetHistoryAsync("a"), app.Boards.DeleteAsync("b"));
+        app.Rights[("ann", "c")] = Access.None;
+        await app.Users.RefreshAsync("ann");
+        await RunAsync(page, """await until(async () => String((await readResults()).match(/[A-Z][a-z]+Secret/g)) === 'KeptSecret');""");
+        killed.Process.Kill(entireProcessTree: true);
+        await killed.Process.WaitForExitAsync();
+
+        await using var restarted = await chromium.StartAsync(profile.Path);
+        using (_runtime.Hold())
+        {
+            page = await VisitAsync(restarted);
+            await RunAsync(page, """
+                await start();
+                window.first = (await h.maps('tours')).watch().next();
+                same(hhs.isCurrent((await (await h.map('boards/d')).watch().next()).value), false);
+                """);
+        }
+        await RunAsync(page, "const { value } = await first; same([hhs.isCurrent(value), value.get('tours/a').size], [true, 0]);");
+        await Eventually.Holds(() => profile.Find() is ["KeptSecret"], "the store is scrubbed");
+
+        await RunAsync(page, "await h.signOut();");
+        await restarted.CloseAsync();
+        Assert.Empty(profile.Find());
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task Stored_results_are_hidden_from_another_user_and_from_a_visitor_without_a_login()
+    {
+        var page = await LogInAsync("ann");
+        await _site.App.Boards["a"].PutAsync("1", new("of Ann"));
+        await RunAsync(page, "await start(); await use('map', 'boards'); await boards.watch().next(); await h.close();");
+
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, """
+                await start();
+                await use('map', 'boards');
+                window.view = hhs.live(boards);
+                await new Promise(shown => view.subscribe(items => items && shown()));
+                window.write = failureOf(boards.remove('1'));
+                await fetch('/login/bob');
+                dispatchEvent(new Event('focus'));
+                await until(() => view.value === undefined);
+                same((await write).split(':')[0], 'Closed');
+                window.first = start().then(() => use('map', 'boards')).then(() => boards.watch().next());
+                """);
+        }
+        await RunAsync(page, "same(hhs.isCurrent((await first).value), true); await h.close();");
+
+        _site.App.ExpireCookies();
+        await RunAsync(page, "same((await failureOf(start({ requireLogin: true }))).split(':')[0], 'SignedOut');");
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task Results_are_stored_within_their_bounds_and_an_open_view_is_stored_again_after_a_takeover_and_a_forgetting()
+    {
+        var first = await LogInAsync("ann");
+        await RunAsync(first, "await start();");
+        var second = await _site.OpenTabAsync(first.BrowserContext);
+        await RunAsync(second, """
+            await start();
+            await use('map', 'boards');
+            await boards.put('1', { title: 'small' });
+            const results = async () => JSON.parse(await readResults() || '{}').entries?.filter(entry => !entry.isHandle) ?? [];
+            window.stored = (...expected) => until(async () => String((await results()).map(({ json }) => json.match(/small|again/))) === String(expected));
+            for (let take = 1; take <= 110; take++) for await (const items of boards.watch({ take })) break;
+            await stored(...Array(100).fill('small'));
+            hhs.live(boards).subscribe(() => {});
+            """);
+        await first.CloseAsync();
+        await RunAsync(second, "await saved(boards);");
+        await _site.App.Boards["a"].PutAsync("1", new("again"));
+        await _site.App.Boards.ForgetHistoryAsync("a");
+        await RunAsync(second, """
+            await stored('again');
+            const large = count => Promise.all(Array.from({ length: count }, () => boards.add({ title: 'x'.repeat(50_000) })));
+            await large(11);
+            await stored();
+            for (let take = 8; take < 14; take++) for await (const items of boards.watch({ skip: 3, take })) break;
+            await until(async () => (await readResults()).length > 1_500_000);
+            await h.close();
+            same((await readResults()).length < 2.1 * 2 ** 20, true);
+            """);
+    }
+
+    private static Task RunAsync(IPage page, string script) => CheckedSite.RunAsync(page, $$"""
+        {{RuntimeGate.ReadResults}}
+        const start = async options => { window.h = await hhs.open({ server: '/sync', storedResults: true, ...options }); };
+        const asksBeforeLeaving = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+        {{script}}
+        """);
+
+    private async Task<IPage> LogInAsync(string user)
+    {
+        var page = await _site.LogInAsync(user);
+        _site.App.Intercept = _runtime.PassAsync;
+        return page;
+    }
+
+    private async Task<IPage> VisitAsync(IBrowser browser)
+    {
+        var page = await ChromiumFixture.NewPageAsync(browser.DefaultContext);
+        await page.GoToAsync(_site.App.Address);
+        await RunAsync(page, "await fetch('/login/ann');");
+        return page;
+    }
+
+    /// <summary>The folder in which a browser keeps all its storage.</summary>
+    private sealed class Profile : IDisposable
+    {
+        public string Path { get; } = Directory.CreateTempSubdirectory("hhs-results").FullName;
+
+        /// <summary>Returns the secrets that any file contains.</summary>
+        public string[] Find()
+        {
+            var files = Directory.GetFiles(Path, "*", SearchOption.AllDirectories).Select(Read).ToList();
+            string[] secrets = ["DeletedSecret", "WipedSecret", "ForgottenSecret", "KeptSecret"];
+            return [.. secrets.Where(secret => files.Exists(bytes => new StoreTraces(secret).InBytes("", bytes).Length > 0))];
+        }
+
+        public void Dispose() => Directory.Delete(Path, recursive: true);
+
+        private static byte[] Read(string file)
+        {
+            try
+            {
+                return File.ReadAllBytes(file);
+            }
+            catch (IOException)
+            {
+                return [];   // The browser has deleted the file meanwhile, or it is a socket or a lock.
+            }
+        }
+    }
+}
