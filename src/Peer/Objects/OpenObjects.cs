@@ -8,6 +8,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
+using Hhs.Peer.Store;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Sync;
 
@@ -456,6 +457,7 @@ internal sealed class OpenObjects(
     {
         if (!_open.Remove(id, out var open)) return;
         open.End(reason);
+        (journal as FileJournal)?.Unload(id);
         foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
     }
 

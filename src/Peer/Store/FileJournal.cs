@@ -6,47 +6,52 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>A journal in one append-only file. It suits a browser's file system, which has no database and only a few slow operations.</summary>
+/// <summary>A journal in one file. It suits a browser's file system, which has no database and only a few slow operations.</summary>
 /// <remarks>
 /// <para>
-/// The contents are also held in memory, which serves all reads. Pieces of attachments are the exception: <see cref="PieceStore"/> has a second file.
-/// Each commit is one record, so a crash stores either the whole commit or none of it.
+/// A commit appends one record to the file's log, so a crash stores either the whole commit or none of it. From time to time a checkpoint packs
+/// the log's entries into compressed blocks. Opening reads only the last catalog and the log, and blocks are read when their object is used.
+/// Pieces of attachments are in a second file: see <see cref="PieceStore"/>. Source: docs/internals/page-store.md.
 /// </para>
-/// <para>
-/// Opening skips damaged records and the entries that depend on them, and peers supply those entries again.
-/// Deleted data stays in the file until it makes up half of the file, which is then compacted.
-/// </para>
+/// <para>Damaged records and blocks are skipped with the entries that depend on them, and peers supply those entries again.</para>
 /// <para>
 /// The class is thread-safe. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </para>
 /// </remarks>
-internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine, IReplacingJournal
+internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine, IReplacingJournal, IReportsLostEntries
 {
     private readonly Lock _lock = new();
-    private readonly IStoreFile _file;
-    private readonly MemoryJournal _memory = new();
+    private readonly BlockFile _file;
+    private readonly ObjectLogs _logs;
+    private readonly MemoryJournal _settings = new();
     private readonly MissingEntries _missing;
     private readonly PieceStore _pieces;
-    private RecordFraming _format = null!;
-    private Tombstones _tombstones = new();
-    private long _end, _garbageBytes;
-    private bool _hasSecondHeader;
+    private readonly Checkpointer _checkpoints;
 
     /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
     /// <param name="pieces">The file for pieces of attachments; null to store pieces like all other entries.</param>
     /// <param name="reservedBytes">The free space that pieces must leave for other objects.</param>
+    /// <param name="packing">When to pack entries into blocks; null for the defaults.</param>
     /// <exception cref="JournalException">The file cannot be read.</exception>
-    public FileJournal(IStoreFile file, IStoreFile? pieces = null, long reservedBytes = 0)
+    public FileJournal(IStoreFile file, IStoreFile? pieces = null, long reservedBytes = 0, PackingOptions? packing = null)
     {
-        _file = file;
-        _missing = new(_memory);
-        _pieces = new(this, _memory, _missing, pieces is null ? null : new(pieces, file, reservedBytes));
-        TranslateIoErrors(() => Load(file));
+        packing ??= PackingOptions.Default;
+        _file = new(file, packing);
+        _logs = new(new(_file), OnBlocksDamaged);
+        _missing = new(_logs);
+        _pieces = new(this, _logs, _missing, pieces is null ? null : new(pieces, file, reservedBytes));
+        _checkpoints = new(_file, _logs, () => _logs.Pack(id => !_pieces.Chains.ContainsKey(id), packing), StateOutsideBlocks);
+        TranslateIoErrors(Load);
         _pieces.RestoreSlotBackups();
         TranslateIoErrors(_pieces.ReserveSlots);
-        Opening = new(Version, null, Quarantine);
+        _checkpoints.RunIfDue();
+        foreach (var log in _logs.All) log.Unload();
+        Opening = new(_file.HasCatalog ? BlocksVersion : LogVersion, null, Quarantine);
     }
+
+    /// <inheritdoc/>
+    public event Action<ContentHash>? EntriesLost;
 
     /// <inheritdoc cref="PieceStore.Truncated"/>
     public event Action<ContentHash>? AttachmentTruncated
@@ -56,7 +61,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     }
 
     /// <summary>The record format of this file.</summary>
-    public RecordFraming Format => _format;
+    public RecordFraming Format => _file.Format;
 
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
@@ -66,7 +71,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     {
         get
         {
-            lock (_lock) return _pieces.Chains.Count == 0 ? _memory.Objects : [.. _memory.Objects.Select(WithPieces)];
+            lock (_lock) return [.. _logs.All.Where(log => log.Count > 0).Select(SummaryOf)];
         }
     }
 
@@ -89,7 +94,6 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         using var locked = _lock.EnterScope();
-        long before = _end;
         var runs = new List<PieceRun>();
         try
         {
@@ -99,32 +103,33 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
                     runs.Add(_pieces.WritePieces(group.Key, group.SelectMany(batch => batch.Entries)));
                 batches = [.. batches.Where(batch => !runs.Exists(run => run.Id == batch.ObjectId))];
             }
-            Write(new StoredChange.Entries(batches) { Runs = runs });
-            _memory.Append(batches);
+            var entries = _logs.Prepare(batches);
+            if (_checkpoints.IsRepairPending) _checkpoints.Run();
+            if (runs.Count > 0 || !TryCommitAsBlocks(entries))
+            {
+                Write(new StoredChange.Entries(batches) { Runs = runs });
+                _logs.Add(entries);
+            }
         }
         catch (JournalException)
         {
-            if (_end > before) TranslateIoErrors(() => _file.Truncate(before));
-            _end = before;
             if (runs.Count > 0) _pieces.Abandon(runs);
             throw;
         }
+        foreach (var batch in batches) ClearMissing(batch);
         foreach (var run in runs) _pieces.Apply(run);
         foreach (var run in runs) _pieces.BackUpSlots(_pieces.Chains[run.Id]);
-        foreach (var batch in batches) ClearMissing(batch);
+        _checkpoints.RunIfDue();
     }
 
     /// <inheritdoc/>
     public void Replace(LogReplacement replacement)
     {
         using var locked = _lock.EnterScope();
-        _memory.Validate(replacement);
-        if (!_hasSecondHeader) TranslateIoErrors(() => _file.Write(0, _format.SecondFileHeader));
-        _hasSecondHeader = true;
-        var change = new StoredChange.Replaced(replacement);
-        Write(change);
-        Apply(change);
-        CompactIfNeeded();
+        _logs.Validate(replacement);
+        if (_checkpoints.IsRepairPending && replacement.Added.Count > 0) _checkpoints.Run();
+        TranslateIoErrors(_file.RequireReplacements);
+        Commit(new StoredChange.Replaced(replacement));
     }
 
     /// <inheritdoc/>
@@ -132,22 +137,27 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         _pieces.EraseUnusedBytes();
-        Compact(LiveRecords());
+        _checkpoints.Run();
+        _file.EraseGaps();
     });
 
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
         using var locked = _lock.EnterScope();
-        if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
+        if (_logs.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
         _pieces.DeleteSlotBackup(objectId);
         Write(new StoredChange.Dropped(objectId));
-        _garbageBytes += _memory.BytesOf(objectId);
-        _memory.Drop(objectId);
-        _tombstones.AddObject(objectId);
-        _missing.RemoveObject(objectId);
         _pieces.Drop(objectId);
-        CompactIfNeeded();
+        Apply(new StoredChange.Dropped(objectId));
+        _checkpoints.ResetBackOff();
+        _checkpoints.RunIfDue();
+    }
+
+    /// <summary>Frees the memory of an object's blocks. Call it when the object is closed.</summary>
+    public void Unload(ContentHash objectId)
+    {
+        lock (_lock) _logs.Find(objectId)?.Unload();
     }
 
     /// <inheritdoc/>
@@ -155,10 +165,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         // Skip the write if the value is unchanged. Otherwise a call that changes nothing would fail on a full disk.
-        if (HasValue(name, value)) return;
-        Write(new StoredChange.Setting(name, value));
-        Apply(new StoredChange.Setting(name, value));
-        CompactIfNeeded();
+        if (!HasValue(name, value)) Commit(new StoredChange.Setting(name, value));
     }
 
     /// <inheritdoc/>
@@ -177,8 +184,8 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     public void EraseOldValues() => TranslateIoErrors(() =>
     {
         using var locked = _lock.EnterScope();
-        if (_file.Length > _end) _file.Truncate(_end);
-        SettingEraser.EraseOldValues(_file, _format, StoreKeys.Person);
+        if (_file.HasCatalog) Scrub();
+        else _file.EraseOldValues(StoreKeys.Person);
     });
 
     /// <inheritdoc/>
@@ -192,66 +199,79 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     /// <inheritdoc/>
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
     {
-        lock (_lock) return _pieces.VerifyPieces(_memory.VerifyAll(progress));
+        using var locked = _lock.EnterScope();
+        var known = _missing.Records.ToHashSet();
+        long payloadBytes = _logs.All.Sum(each => _logs.Use(each.Id, log => log.MeasurePayloads()));
+        long entries = _logs.All.Sum(log => (long)log.Count);
+        progress?.Report(entries);
+        var all = _pieces.VerifyPieces(new(entries, payloadBytes, []));
+        return all with { NewlyQuarantined = [.. _missing.Records.Except(known), .. all.NewlyQuarantined] };
     }
 
     /// <inheritdoc/>
     public bool TryGetSummary(ContentHash objectId, [MaybeNullWhen(false)] out ObjectSummary summary)
     {
-        lock (_lock) summary = _memory.TryGetSummary(objectId, out var stored) ? WithPieces(stored) : null;
+        lock (_lock) summary = _logs.Find(objectId) is { Count: > 0 } log ? SummaryOf(log) : null;
         return summary is not null;
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
     {
-        lock (_lock) return _memory.ObjectsFrom(number);
+        lock (_lock) return [.. _logs.All.Where(log => log.Number >= number && log.Count > 0).Select(log => new NumberedObject(log.Number, log.Id))];
     }
 
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry)
     {
-        lock (_lock) return _memory.Contains(objectId, entry) || _pieces.Chains.GetValueOrDefault(objectId)?.IndexOf(entry) >= 0;
+        lock (_lock) return _logs.Contains(objectId, entry) || _pieces.Chains.GetValueOrDefault(objectId)?.IndexOf(entry) >= 0;
     }
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
     {
         using var locked = _lock.EnterScope();
-        if (!_pieces.Chains.TryGetValue(objectId, out var chain)) return _memory.ReadIndex(objectId);
-        return [.. _memory.ReadIndex(objectId), .. chain.Headers.Select(header => new IndexedEntry(header, default))];
+        var entries = _logs.Use(objectId, log => log.ReadIndex()) ?? [];
+        if (_pieces.Chains.TryGetValue(objectId, out var chain)) entries.AddRange(chain.Headers.Select(header => new IndexedEntry(header, default)));
+        return entries;
     }
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         using var locked = _lock.EnterScope();
-        if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
+        if (_logs.TryReadPayload(objectId, entry, number: -1, out payload)) return true;
         return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, chain.IndexOf(entry), out payload);
     }
 
     /// <inheritdoc/>
-    public StoredLog ReadLog(ContentHash objectId) => new(StoredLogData.Empty, ReadIndex(objectId));
+    public StoredLog ReadLog(ContentHash objectId)
+    {
+        using var locked = _lock.EnterScope();
+        _logs.Find(objectId)?.IsOpen = true;
+        if (_logs.Find(objectId) is not { Blocks.Count: > 0 }) return new(StoredLogData.Empty, ReadIndex(objectId));
+        return _logs.Use(objectId, log => log.ReadLog())! with { FindPayloadHash = entry => FindPayloadHash(objectId, entry) };
+    }
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
         using var locked = _lock.EnterScope();
-        if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
+        if (_logs.TryReadPayload(objectId, entry, number, out payload)) return true;
         return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, (int)number - 1, out payload);
     }
 
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId)
     {
-        lock (_lock) return _memory.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * PieceCodec.EncryptedBytes);
+        lock (_lock) return _logs.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * PieceCodec.EncryptedBytes);
     }
 
     /// <inheritdoc/>
-    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _memory.TryGetSetting(name, out value);
+    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _settings.TryGetSetting(name, out value);
 
     /// <inheritdoc/>
-    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _settings.Settings(prefix);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -264,14 +284,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     /// <summary>
     /// Appends one record to the file, without updating the contents in memory. Only this class and its <see cref="PieceStore"/> may call it.
     /// </summary>
-    public void Write(StoredChange change) => TranslateIoErrors(() =>
-    {
-        byte[] record = change.ToRecord(_format);
-        // Cut off any bytes that an earlier failed write has left. They could otherwise remain behind this record, and be read at the next start.
-        if (_file.Length > _end) _file.Truncate(_end);
-        _file.Write(_end, record);
-        _end += record.Length;
-    });
+    public void Write(StoredChange change) => TranslateIoErrors(() => _file.Append(change.ToRecord(Format)));
 
     /// <summary>Runs a file operation, and reports an I/O error as a full store.</summary>
     public static void TranslateIoErrors(Action io)
@@ -287,35 +300,55 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     }
 
     private bool HasValue(string name, ReadOnlyMemory<byte>? value) =>
-        _memory.TryGetSetting(name, out var stored) ? value is { } bytes && stored.Span.SequenceEqual(bytes.Span) : value is null;
+        _settings.TryGetSetting(name, out var stored) ? value is { } bytes && stored.Span.SequenceEqual(bytes.Span) : value is null;
 
-    private ObjectSummary WithPieces(ObjectSummary stored) =>
-        _pieces.Chains.TryGetValue(stored.ObjectId, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : stored;
+    private ObjectSummary SummaryOf(ObjectLog log) =>
+        _pieces.Chains.TryGetValue(log.Id, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : log.Summary;
 
-    private void Load(IStoreFile file)
+    private ContentHash? FindPayloadHash(ContentHash objectId, ContentHash entry)
     {
-        if (file.Length > Array.MaxLength) throw new JournalException(JournalFault.ForeignSchema, "the file is larger than any store of this program");
-        byte[] all = new byte[file.Length];
-        file.Read(0, all);
-        if (all.Length < RecordFraming.FileHeaderBytes)   // The file is new, or a crash interrupted its creation.
-        {
-            _format = RecordFraming.New();
-            file.Truncate(0);
-            file.Write(0, _format.FileHeader);
-            _end = RecordFraming.FileHeaderBytes;
-            return;
-        }
-        _format = RecordFraming.FromFile(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is not a store of this program");
-        _hasSecondHeader = all.AsSpan().StartsWith(_format.SecondFileHeader);
-        int offset = RecordFraming.FileHeaderBytes;
-        for (int from = offset; _format.TryReadNext(all, ref offset, out var body, out bool isDamaged); from = offset)
-        {
-            int start = offset - body.Length - RecordFraming.HeaderBytes;
-            if (isDamaged) foreach (var damaged in _format.BodiesIn(all.AsMemory(from..start))) _missing.AddDamaged(damaged);
-            Apply(StoredChange.Read(body));
-        }
-        _end = offset;
-        if (_end < all.Length) file.Truncate(_end);   // Discard a commit that a crash has cut off.
+        lock (_lock) return _logs.Use(objectId, log => log.Find(entry) is >= 0 and var number ? log.PayloadHashAt(number) : (ContentHash?)null);
+    }
+
+    private void Load()
+    {
+        var changes = _file.Open() is { } catalog ? Catalog.Decode(catalog, _logs) : [];
+        _file.Reserve(_logs.All.SelectMany(log => log.Blocks));
+        changes.ForEach(Apply);
+        if (_file.IsCatalogDamaged) _checkpoints.Request();
+        _file.Replay(body => Apply(StoredChange.Read(body)), _missing.AddDamaged);
+    }
+
+    private void Commit(StoredChange change)
+    {
+        Write(change);
+        Apply(change);
+        _checkpoints.RunIfDue();
+    }
+
+    // If the entries would make a checkpoint due, that checkpoint is their commit. So a first sync writes its entries once, and compressed.
+    private bool TryCommitAsBlocks(List<NewEntries> entries)
+    {
+        if (!_checkpoints.IsDue(entries.Sum(each => each.Entries.Sum(entry => entry.Bytes)))) return false;
+        var undo = _logs.Snapshot(entries);
+        _logs.Add(entries);
+        if (_checkpoints.TryRun()) return true;
+        undo();
+        return false;
+    }
+
+    private IEnumerable<StoredChange> StateOutsideBlocks() =>
+    [
+        .. _settings.Settings("").Select(setting => new StoredChange.Setting(setting.Key, setting.Value)),
+        .. _pieces.Chains.Values.Select(chain => PieceStore.RecordOf(chain.AsRun)),
+        .. _missing.Changes,
+    ];
+
+    private void OnBlocksDamaged(ContentHash objectId, List<ContentHash> lost)
+    {
+        _checkpoints.IsRepairPending = true;
+        foreach (var entry in lost) _missing.Add(objectId, entry);
+        EntriesLost?.Invoke(objectId);
     }
 
     private void Apply(StoredChange? change)
@@ -327,23 +360,26 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
                 _pieces.Replay(runs);
                 break;
             case StoredChange.Setting(var name, var value):
-                _garbageBytes += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
-                _memory.PutSetting(name, value);
-                if (value is null) _tombstones.AddSetting(name);
+                // A deleted value takes space in both copies of the catalog.
+                if (value is null && _settings.TryGetSetting(name, out var before)) _checkpoints.AddGarbage(2L * before.Length);
+                _settings.PutSetting(name, value);
                 _missing.RemoveSetting(name);
                 break;
             case StoredChange.Replaced(var replacement):
                 Apply(replacement);
                 break;
             case StoredChange.Dropped(var id):
-                _garbageBytes += _memory.BytesOf(id);   // Count the deleted object's bytes as reclaimable, as Drop did before the restart.
-                _memory.Drop(id);
-                _tombstones.AddObject(id);
+                _checkpoints.AddGarbage(_logs.BytesOf(id));
+                _file.Free(_logs.Find(id)?.Blocks ?? []);
+                _logs.Drop(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
                 break;
             case StoredChange.Missing(var ids):
                 foreach (var (objectId, entry) in ids) _missing.Add(objectId, entry);
+                break;
+            case StoredChange.MissingOneOf loss:
+                _missing.Add(loss);
                 break;
         }
     }
@@ -351,14 +387,10 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     // The parts are applied one by one, because damage elsewhere in the file may have taken the predecessors of the new entries.
     private void Apply(LogReplacement replacement)
     {
-        long before = _memory.BytesOf(replacement.ObjectId);
-        ((IReplacingJournal)_memory).Replace(replacement with { Added = [], Settings = [], Dropped = [] });
-        _garbageBytes += before - _memory.BytesOf(replacement.ObjectId);
-        foreach (var entry in replacement.Removed)
-        {
-            _missing.Remove(entry);
-            _tombstones.AddEntry(replacement.ObjectId, entry);
-        }
+        // A removal reads all blocks of the object, which the next start should not have to repeat.
+        if (replacement.Removed.Count > 0 && _logs.Find(replacement.ObjectId) is { Blocks.Count: > 0 }) _checkpoints.Request();
+        _checkpoints.AddGarbage(_logs.Remove(replacement.ObjectId, replacement.Removed));
+        foreach (var entry in replacement.Removed) _missing.Remove(entry);
         Apply(new ObjectBatch(replacement.ObjectId, replacement.Added));
         foreach (var id in replacement.Dropped) Apply(new StoredChange.Dropped(id));
         foreach (var (name, value) in replacement.Settings) Apply(new StoredChange.Setting(name, value?.AsMemory()));
@@ -373,13 +405,13 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         }
         try
         {
-            _memory.Append([batch]);
+            _logs.Append(batch);
         }
-        catch (JournalException)
+        catch (JournalException failure) when (failure.Fault == JournalFault.MissingPredecessor)
         {
             foreach (var entry in batch.Entries)
             {
-                if (entry.Header.PrevEntryHashes.All(prev => _memory.Contains(batch.ObjectId, prev))) _memory.Append([new(batch.ObjectId, [entry])]);
+                if (entry.Header.PrevEntryHashes.All(prev => _logs.Contains(batch.ObjectId, prev))) _logs.Append(new(batch.ObjectId, [entry]));
                 else _missing.Add(batch.ObjectId, entry.Header);
             }
         }
@@ -389,7 +421,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     private void ClearMissing(ObjectBatch batch)
     {
         if (_missing.IsEmpty) return;
-        foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
+        foreach (var entry in batch.Entries) if (_logs.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
     }
 
     // Returns whether damage has destroyed the create entry (the first entry) of the batch's object.
@@ -397,66 +429,9 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     // Looking for missing predecessors is not enough, because TypeScript data types allow later entries without predecessors.
     private bool IsCreateEntryLost(ObjectBatch batch)
     {
-        if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;
+        if (_missing.IsEmpty || _logs.BytesOf(batch.ObjectId) > 0) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 
-    // Compacts the file if at least half of it is deleted data.
-    private void CompactIfNeeded()
-    {
-        if (_garbageBytes < CompactBytesMin || _garbageBytes < _end / 2) return;
-        byte[] all = LiveRecords();
-        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;   // The file would not shrink.
-        try
-        {
-            Compact(all);
-        }
-        catch (IOException)
-        {
-            // A failed compaction is ignored: the file just stays large, and the change that triggered the compaction is already stored.
-        }
-    }
-
-    private byte[] LiveRecords()
-    {
-        var live = new List<byte[]>();
-        foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
-        foreach (var stored in _memory.Objects) live.Add(RecordOfObject(stored.ObjectId).ToRecord(_format));
-        if (!_missing.IsEmpty) live.Add(_missing.KnownIds.ToRecord(_format));
-        return [.. live.SelectMany(record => record)];
-    }
-
-    // A copy of the current contents is first appended to the file, then written at the start, and then the file is truncated.
-    // After a crash in between, the file still has a complete set of old or new records, so it loads with the same contents.
-    private void Compact(byte[] all)
-    {
-        // Reset the counter before writing. If the compaction fails for lack of disk space, it is then retried only after more data has been deleted.
-        _garbageBytes = 0;
-        byte[] safetyCopy = [.. _tombstones.Deletions(_memory).SelectMany(deletion => deletion.ToRecord(_format)), .. all];
-        long length = RecordFraming.FileHeaderBytes + all.Length;
-        // If the new contents are longer than the file, they overwrite the start of the first copy. So a second copy follows it.
-        for (int copies = length > _end ? 2 : 1; copies > 0; copies--)
-        {
-            _file.Write(_end, safetyCopy);
-            _end += safetyCopy.Length;
-        }
-        _file.Write(RecordFraming.FileHeaderBytes, all);
-        _file.Truncate(length);
-        (_end, _tombstones) = (length, new());
-    }
-
-    private StoredChange.Entries RecordOfObject(ContentHash id) =>
-        _pieces.Chains.TryGetValue(id, out var chain) ? PieceStore.RecordOf(chain.AsRun) : new([new(id, [.. EntriesOf(id)])]);
-
-    private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
-    {
-        foreach (var entry in _memory.ReadIndex(id))
-        {
-            _memory.TryReadPayload(id, entry.Header.Hash, out var payload);
-            yield return new(entry.Header, payload, entry.Tags);
-        }
-    }
-
-    private const int Version = 1;
-    private const long CompactBytesMin = 1 << 20;
+    private const int LogVersion = 1, BlocksVersion = 2;
 }

@@ -9,10 +9,10 @@ namespace Hhs.Peer.Store;
 /// <para>The id of a lost entry is read from its damaged record, or from a later entry that names it as a predecessor.
 /// A loss with an unknown id is called a gap, and counts as one entry. Damaged records are never used as data.</para>
 /// <para>Each start rebuilds the list from the file.
-/// This works because the damaged bytes stay in the file, and any replacement entries follow them. The journal's lock guards all calls.</para>
+/// Damaged records stay in the log until a checkpoint, whose catalog then lists the losses. The journal's lock guards all calls.</para>
 /// </remarks>
 /// <param name="stored">The usable entries.</param>
-internal sealed class MissingEntries(MemoryJournal stored)
+internal sealed class MissingEntries(ObjectLogs stored)
 {
     // Maps each missing entry to its object. The object's id is not part of the key, because that id may itself have been read from damaged bytes.
     private readonly Dictionary<ContentHash, ContentHash> _objectByEntry = [];
@@ -25,11 +25,12 @@ internal sealed class MissingEntries(MemoryJournal stored)
         _gaps.Select(gap => new QuarantinedRecord(gap.ObjectId, null, "a part of the store is damaged"))
             .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "the entry is damaged, or depends on a damaged entry")));
 
-    /// <summary>
-    /// A record that lists the missing entries whose ids are known.
-    /// Compaction writes it, because compaction removes the damaged records that showed these losses.
-    /// </summary>
-    public StoredChange.Missing KnownIds => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);
+    /// <summary>The losses that an entry from a peer can end, as records for a catalog.</summary>
+    public IEnumerable<StoredChange> Changes =>
+    [
+        new StoredChange.Missing([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]),
+        .. _gaps.Where(gap => gap.PossibleIds.Length > 0).Select(gap => new StoredChange.MissingOneOf(gap.ObjectId, gap.PossibleIds)),
+    ];
 
     public int CountOf(ContentHash objectId) => _objectByEntry.Values.Count(id => id == objectId) + _gaps.Count(gap => gap.ObjectId == objectId);
 
@@ -67,6 +68,14 @@ internal sealed class MissingEntries(MemoryJournal stored)
     public void Add(ContentHash objectId, ContentHash entry)
     {
         if (!stored.Contains(objectId, entry)) _objectByEntry[entry] = objectId;
+    }
+
+    /// <summary>Records a loss that a catalog lists, if the store lacks all of its possible entries.</summary>
+    public void Add(StoredChange.MissingOneOf loss)
+    {
+        // The id of an attachment stands for its pieces, which can be missing although the create entry is stored.
+        bool IsStored(ContentHash entry) => entry != loss.ObjectId && stored.Contains(loss.ObjectId, entry);
+        if (!loss.PossibleIds.Any(IsStored)) _gaps.Add(new(loss.ObjectId, [.. loss.PossibleIds]));
     }
 
     /// <summary>
@@ -113,7 +122,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
     {
         if (stored.BytesOf(batch.ObjectId) > 0 || batch.Entries is not [{ Header.PrevEntryHashes: [var prev, ..] }, ..]) return batch.ObjectId;
         if (_objectByEntry.TryGetValue(prev, out var known)) return known;
-        return stored.Objects.Select(summary => summary.ObjectId).FirstOrDefault(id => stored.Contains(id, prev), batch.ObjectId);
+        return stored.All.Select(log => log.Id).FirstOrDefault(id => stored.Contains(id, prev), batch.ObjectId);
     }
 
     private void RemoveGapsWith(ContentHash entry) => _gaps.RemoveAll(gap => gap.PossibleIds.Contains(entry));

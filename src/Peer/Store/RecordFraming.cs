@@ -40,6 +40,20 @@ internal sealed class RecordFraming
         return new(usesSecond ? second.ToArray() : first.ToArray());
     }
 
+    /// <summary>Returns the possible framings of a file with blocks: none for another header, and two if a copy of the marker is damaged.</summary>
+    public static RecordFraming[] FromBlockFile(ReadOnlySpan<byte> file)
+    {
+        byte[] first = file.Slice(MarkerBytes, MarkerBytes).ToArray(), second = Masked(file.Slice(2 * MarkerBytes, MarkerBytes));
+        if (first.AsSpan().SequenceEqual(second)) return [new(first)];
+        return file.StartsWith(BlockMagic) ? [new(first), new(second)] : [];
+    }
+
+    /// <summary>The framing of the file's catalogs. It has another marker, so that a reader of the log never sees them.</summary>
+    public RecordFraming ForCatalogs => new(Masked(_marker));
+
+    /// <summary>The header of a file with blocks. Earlier releases refuse it, because both the name and the second marker are unknown to them.</summary>
+    public byte[] BlockFileHeader => [.. BlockMagic, .. _marker, .. Masked(_marker)];
+
     /// <summary>The file's header: the name of the format, and two copies of the random marker that starts every record.</summary>
     public byte[] FileHeader => [.. Magic, .. _marker, .. _marker];
 
@@ -71,6 +85,16 @@ internal sealed class RecordFraming
             return true;
         }
         return false;
+    }
+
+    /// <summary>Returns the offset and the body of the last valid record in some bytes, or null if they have none.</summary>
+    public (int Offset, ReadOnlyMemory<byte> Body)? FindLast(ReadOnlyMemory<byte> bytes)
+    {
+        for (int end = bytes.Length; bytes.Span[..end].LastIndexOf(_marker) is >= 0 and var offset; end = offset + MarkerBytes - 1)
+        {
+            if (TryReadAt(bytes[offset..], out var body)) return (offset, body);
+        }
+        return null;
     }
 
     /// <summary>
@@ -112,6 +136,10 @@ internal sealed class RecordFraming
     private static ReadOnlySpan<byte> Magic => "HHSTORE1"u8;
 
     private static ReadOnlySpan<byte> SecondMagic => "HHSTORE2"u8;
+
+    private static ReadOnlySpan<byte> BlockMagic => "HHBLOCK1"u8;
+
+    private static byte[] Masked(ReadOnlySpan<byte> bytes) => Array.ConvertAll(bytes.ToArray(), each => (byte)(each ^ 0x55));
 
     private static byte[] Inverted(ReadOnlySpan<byte> bytes) => Array.ConvertAll(bytes.ToArray(), each => (byte)~each);
 }

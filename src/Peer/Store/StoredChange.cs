@@ -31,14 +31,25 @@ internal abstract record StoredChange
     /// <summary>The deletion of an object.</summary>
     public sealed record Dropped(ContentHash ObjectId) : StoredChange;
 
-    /// <summary>The entries that were lost through damage. A compacted file needs this record, because it no longer contains the damaged records.</summary>
+    /// <summary>The entries that were lost through damage. A catalog needs this record, because it replaces the damaged records.</summary>
     public sealed record Missing(IReadOnlyList<(ContentHash ObjectId, ContentHash Entry)> Ids) : StoredChange;
+
+    /// <summary>A lost entry whose id is one of several. Only a catalog has this record.</summary>
+    public sealed record MissingOneOf(ContentHash ObjectId, IReadOnlyList<ContentHash> PossibleIds) : StoredChange;
 
     /// <summary>Serializes the change as a complete record, including its header.</summary>
     public byte[] ToRecord(RecordFraming format)
     {
         var buffer = new JsonBuffer();
         buffer.Add(new byte[RecordFraming.HeaderBytes]);
+        WriteBody(buffer);
+        byte[] record = buffer.Written.ToArray();
+        format.WriteHeader(record);
+        return record;
+    }
+
+    public void WriteBody(JsonBuffer buffer)
+    {
         switch (this)
         {
             case Entries(var batches) { Runs: var runs }:
@@ -74,10 +85,13 @@ internal abstract record StoredChange
                     buffer.AddHash(entry);
                 }
                 break;
+            case MissingOneOf(var objectId, var possibleIds):
+                buffer.Add(MissingOneOfKind);
+                buffer.AddHash(objectId);
+                Varint.Write(possibleIds.Count, buffer);
+                foreach (var entry in possibleIds) buffer.AddHash(entry);
+                break;
         }
-        byte[] record = buffer.Written.ToArray();
-        format.WriteHeader(record);
-        return record;
     }
 
     /// <summary>Parses the body of a record. Returns null if this release does not know the kind of record.</summary>
@@ -107,6 +121,10 @@ internal abstract record StoredChange
                 var missing = new (ContentHash, ContentHash)[reader.Count()];
                 for (int i = 0; i < missing.Length; i++) missing[i] = (reader.Hash(), reader.Hash());
                 return new Missing(missing);
+            case MissingOneOfKind:
+                var (objectId, possibleIds) = (reader.Hash(), new ContentHash[reader.Count()]);
+                for (int i = 0; i < possibleIds.Length; i++) possibleIds[i] = reader.Hash();
+                return new MissingOneOf(objectId, possibleIds);
             default: return null;
         }
     }
@@ -155,7 +173,7 @@ internal abstract record StoredChange
         buffer.AddHash(run.Last);
     }
 
-    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5, ReplacedKind = 6;
+    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5, ReplacedKind = 6, MissingOneOfKind = 7;
 
     private struct Reader(ReadOnlyMemory<byte> body)
     {

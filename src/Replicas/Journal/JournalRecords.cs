@@ -30,6 +30,9 @@ public sealed record IndexedEntry(Header Header, ReadOnlyMemory<byte> Tags);
 internal sealed record StoredLog(StoredLogData Start, IEnumerable<IndexedEntry> Rest)
 {
     public static readonly StoredLog Empty = new(StoredLogData.Empty, []);
+
+    /// <summary>Looks up the payload hash of an entry in the blocks. Null if the store does not keep these hashes.</summary>
+    public Func<ContentHash, ContentHash?>? FindPayloadHash { get; init; }
 }
 
 /// <summary>A summary of an object in the store.</summary>

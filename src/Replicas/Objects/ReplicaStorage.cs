@@ -26,7 +26,9 @@ internal static class ReplicaStorage
     {
         var stored = journal.ReadLog(id);
         Replica? replica = null;
-        var log = new DagLog(stored.Start, (entry, prev) => PieceHashOf(replica, entry) ?? Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
+        var findPayloadHash = stored.FindPayloadHash;
+        var log = new DagLog(stored.Start, (entry, prev) =>
+            findPayloadHash?.Invoke(entry) ?? PieceHashOf(replica, entry) ?? Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
         var keys = new TagCode.KeyPool();
         foreach (var entry in stored.Rest) log.Append(entry.Header, DecodeTags(id, entry.Header, entry.Tags, keys));
         payloads.Log = log;

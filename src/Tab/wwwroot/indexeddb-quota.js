@@ -2,7 +2,7 @@
 // Peers would then send the same data again, and cause one restart after another.
 // So the restarted worker measures the free space, and refuses writes beyond it at once, as a full disk does with OPFS.
 
-const PlentyBytes = 16 << 20;
+const PlentyBytesMin = 16 << 20;
 const ProbeBytesMin = 64 << 10;
 const ReserveBytes = 2 << 20;
 const MeasureEveryMs = 2000;
@@ -10,13 +10,20 @@ const MeasureEveryMs = 2000;
 /** The number of bytes by which the files may grow. There is no limit until `measure` finds one. */
 export class Quota {
   #database;
+  #plentyBytes;
   #freeBytes = Infinity;
   #isWritable = true;
   #hasReserve = false;
   #nextMeasurementAt = 0;
 
-  /** @param {import('./indexeddb-database.js').StoreDatabase} database */
-  constructor(database) { this.#database = database; }
+  /**
+   * @param {import('./indexeddb-database.js').StoreDatabase} database
+   * @param {number} storedBytes The length of the file of records. A migration can write that much in one commit.
+   */
+  constructor(database, storedBytes) {
+    this.#database = database;
+    this.#plentyBytes = Math.max(PlentyBytesMin, storedBytes);
+  }
 
   /**
    * Accounts for a write, or throws if it does not fit.
@@ -43,13 +50,13 @@ export class Quota {
     this.#nextMeasurementAt = Infinity;
     const bytes = await this.#largestWrite().catch(() => 0);
     this.#isWritable = bytes > 0;
-    this.#freeBytes = bytes === PlentyBytes ? Infinity : bytes / 2;   // the other half is for the database's overhead
+    this.#freeBytes = bytes === this.#plentyBytes ? Infinity : bytes / 2;   // the other half is for the database's overhead
     this.#nextMeasurementAt = performance.now() + MeasureEveryMs;
   }
 
   async #largestWrite() {
     await this.#database.releaseReserve();
-    for (let bytes = PlentyBytes; bytes >= ProbeBytesMin; bytes /= 4) {
+    for (let bytes = this.#plentyBytes; bytes >= ProbeBytesMin; bytes >>= 2) {
       if (!await this.#database.tryReserve(bytes)) continue;
       await this.#database.releaseReserve();
       return bytes;

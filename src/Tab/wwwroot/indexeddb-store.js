@@ -2,7 +2,7 @@
 import { ChunkedFile } from './indexeddb-file.js';
 import { Quota } from './indexeddb-quota.js';
 
-const Pieces = 1, Key = 2, FileCount = 3;   // file 0 has the records
+const Records = 0, Pieces = 1, Key = 2, FileCount = 3;
 const KeyBytes = 32;
 const FileMiBMax = 256;
 
@@ -46,7 +46,7 @@ export class IndexedDbStore {
   constructor(database, files, onFailure) {
     this.#database = database;
     this.#files = files;
-    this.#quota = new Quota(database);
+    this.#quota = new Quota(database, files[Records].size);
     this.#onFailure = onFailure;
   }
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
 using Hhs.Browser.Tests.Chromium;
+using Hhs.Peer.Store;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Released;
@@ -26,6 +27,13 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
                 await page.EvaluateFunctionAsync(WriteFile, release.Key + Path.GetExtension(file.Name), Convert.ToBase64String(BytesOf(file)));
             await AssertShowsAsync(page, release.Key, release.Single(file => file.Name == Expected));
         }
+
+        foreach (var file in releases[^1].Where(file => file.Name != Expected))
+        {
+            byte[] bytes = file.Name == "hhs.hhs" ? WithLongLog(BytesOf(file)) : BytesOf(file);
+            await page.EvaluateFunctionAsync(WriteFile, file.Name, Convert.ToBase64String(bytes));
+        }
+        await AssertMigratesAsync(page, releases[^1].Single(file => file.Name == Expected), ReadFile);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -36,6 +44,28 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
         await page.EvaluateFunctionAsync(WriteDatabase, Encoding.UTF8.GetString(BytesOf(zip.GetEntry("c818b2a0/database.json")!)));
 
         await AssertShowsAsync(page, "hhs", zip.GetEntry($"c818b2a0/{Expected}")!);
+
+        byte[] records = Convert.FromBase64String(await page.EvaluateFunctionAsync<string>(AccessRecords));
+        await page.EvaluateFunctionAsync(AccessRecords, Convert.ToBase64String(WithLongLog(records)));
+        await AssertMigratesAsync(page, zip.GetEntry($"c818b2a0/{Expected}")!, AccessRecords);
+    }
+
+    // The first opening migrates the store, and the second one reads the blocks.
+    private static async Task AssertMigratesAsync(IPage page, ZipArchiveEntry expectedFile, string readRecords)
+    {
+        await AssertShowsAsync(page, "hhs", expectedFile);
+        await AssertShowsAsync(page, "hhs", expectedFile);
+        byte[] records = Convert.FromBase64String(await page.EvaluateFunctionAsync<string>(readRecords));
+        Assert.Equal("HHBLOCK1", Encoding.ASCII.GetString(records, 0, 8));
+        Assert.InRange(records.Length, 1, BallastBytes / 4);
+    }
+
+    // A small store keeps its format, so this adds a deleted setting.
+    private static byte[] WithLongLog(byte[] records)
+    {
+        var format = RecordFraming.FromFile(records)!;
+        byte[] added = new StoredChange.Setting("ballast", new byte[BallastBytes]).ToRecord(format);
+        return [.. records, .. added, .. new StoredChange.Setting("ballast", null).ToRecord(format)];
     }
 
     private static async Task AssertShowsAsync(IPage page, string store, ZipArchiveEntry expectedFile)
@@ -54,6 +84,30 @@ public sealed class ReleasedPageTests(ChromiumFixture chromium) : IClassFixture<
     }
 
     private const string Expected = "expected.json";
+    private const int BallastBytes = 1_200_000;
+
+    // After a slow start, the store goes on in a copy with a longer name.
+    private const string ReadFile = """
+        async () => {
+          const files = await Array.fromAsync((await navigator.storage.getDirectory()).values());
+          const file = await files.filter(({ name }) => name.startsWith('hhs.hhs')).sort((a, b) => a.name < b.name ? 1 : -1)[0].getFile();
+          return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), byte => String.fromCharCode(byte)).join(''));
+        }
+        """;
+
+    // Returns the file of records in IndexedDB, after overwriting it if there is an argument.
+    private const string AccessRecords = """
+        async base64 => {
+          const { StoreDatabase } = await import('/indexeddb-database.js'), { IndexedDbStore } = await import('/indexeddb-store.js');
+          const database = await StoreDatabase.open('hhs store hhs'), store = await IndexedDbStore.load(database, false, () => {});
+          if (base64) store.calls.write(0, Uint8Array.from(atob(base64), unit => unit.charCodeAt()), 0);
+          await store.isOurs();
+          const bytes = new Uint8Array(store.calls.size(0));
+          store.calls.read(0, bytes, 0);
+          database.close();
+          return btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
+        }
+        """;
 
     private const string WriteFile = """
         async (name, base64) => {

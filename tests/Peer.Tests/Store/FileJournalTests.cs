@@ -199,7 +199,7 @@ public sealed class FileJournalTests : JournalContract
     {
         Journal.PutSetting("name", "value"u8.ToArray());
         Journal.Append(ObjectId(1), [.. Chain(3)]);
-        for (int i = 2; i < 12; i++) Journal.Append(ObjectId(i), Entry(new string('a', 300_000)));
+        for (int i = 2; i < 12; i++) Journal.Append(ObjectId(i), Entry(new Random(i).GetHexString(600_000)));
         long full = new FileInfo(_path).Length;
         for (int i = 2; i < 12; i++) Journal.Drop(ObjectId(i));
         Assert.InRange(new FileInfo(_path).Length, 1, full / 4);

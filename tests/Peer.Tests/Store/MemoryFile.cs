@@ -15,7 +15,14 @@ internal sealed class MemoryFile : IStoreFile
 
     public long Length => Bytes.Length;
 
-    public void Read(long at, Span<byte> to) => Bytes.AsSpan((int)at, to.Length).CopyTo(to);
+    /// <summary>The number of bytes that were read so far.</summary>
+    public long BytesRead { get; private set; }
+
+    public void Read(long at, Span<byte> to)
+    {
+        Bytes.AsSpan((int)at, to.Length).CopyTo(to);
+        BytesRead += to.Length;
+    }
 
     public void Write(long at, ReadOnlySpan<byte> bytes)
     {

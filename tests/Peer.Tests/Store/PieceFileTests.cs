@@ -103,7 +103,7 @@ public sealed class PieceFileTests
             before = after;
         }
         Assert.InRange(crashes, 25, 100);
-        Assert.InRange(_records.Length, 1, 2000);
+        Assert.InRange(_records.Length, 1, 10_000);
     }
 
     [Fact]

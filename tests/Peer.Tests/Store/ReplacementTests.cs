@@ -38,24 +38,17 @@ public sealed class ReplacementTests
     }
 
     [Fact]
-    public void Removed_data_stays_removed_if_a_torn_compaction_destroys_only_the_record_of_the_removal()
+    public void Removed_data_stays_removed_if_damage_destroys_the_record_of_the_removal_after_a_checkpoint()
     {
         using var journal = Fill(new FileJournal(_file));
         int start = _file.Bytes.Length;
         journal.Replace(Replacement);
         int length = _file.Bytes.Length - start;
-        journal.PutSetting("ballast", new byte[2 << 20]);
-        byte[] beginning = _file.Bytes[..start], beforeOverwrite = [];
-        _file.Crashes = () =>
-        {
-            if (_file.Bytes.AsSpan().StartsWith(beginning)) beforeOverwrite = [.. _file.Bytes];
-            return false;
-        };
+        journal.PutSetting("ballast", new byte[300 << 10]);
         journal.PutSetting("ballast", null);
-        Assert.True(_file.Length < beforeOverwrite.Length);
 
-        Array.Clear(beforeOverwrite, start, length);
-        AssertContents(Open(beforeOverwrite), "new", Root, Replayed);
+        Array.Clear(_file.Bytes, start, length);
+        AssertContents(Open(_file.Bytes), "new", Root, Replayed);
     }
 
     [Fact]

@@ -121,7 +121,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         world.World.Trace($"{peer.Name} loses its disk");
         _copies.Loses(peer);
         peer.Die();
-        peer.Disk.PutBack(peer.Disk.Copy()[..(int)peer.KeyBytes]);
+        peer.Disk.PutBack(peer.FirstDisk);
         if (peer.PieceDisk != peer.Disk) peer.PieceDisk.PutBack([]);
         Within(2, () =>
         {

@@ -66,7 +66,10 @@ internal sealed class HonestPeer : IListener
     public bool WasFull { get; set; }
 
     /// <summary>Size of what its disk begins with, its key.</summary>
-    public long KeyBytes { get; private set; }
+    public long KeyBytes => FirstDisk.Length;
+
+    /// <summary>Its disk after the first start, which has only its key.</summary>
+    public byte[] FirstDisk { get; private set; } = [];
 
     /// <summary>Entries that were acknowledged to whoever wrote them here.</summary>
     public HashSet<(ContentHash Object, ContentHash Entry)> Acknowledged { get; } = [];
@@ -102,7 +105,7 @@ internal sealed class HonestPeer : IListener
         Tab = new(OpenJournal(), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
         Tab.Logged += OnNoted;
         _copies = new(Tab.Replicas);
-        if (_life == 1) KeyBytes = Disk.Length;
+        if (_life == 1) FirstDisk = Disk.Copy();
         MostOpen = 0;
         Subscribers.Clear();
         IsUp = true;
@@ -274,7 +277,7 @@ internal sealed class HonestPeer : IListener
         var files = Array.ConvertAll(Disks, disk => disk.Open());
         // The keeper of attachments catches all exceptions. A process that dies in one file writes no more to the other.
         foreach (var disk in _world.HasAlbum ? Disks : []) disk.Crashed = Crash;
-        return files is [var file, var pieces] ? new(file, pieces) : new(files[0]);
+        return new(files[0], files.ElementAtOrDefault(1), packing: _seed % 17 < 12 ? VirtualDisk.SmallBlocks : null);
 
         void Crash()
         {

@@ -15,7 +15,7 @@ internal sealed class OldStore : IDisposable
     public OldStore(IStoreFile records, IStoreFile? pieces)
     {
         var view = new ReadOnlyStoreFile(records);
-        _journal = new(view, new ReadOnlyStoreFile(pieces));
+        _journal = new(view, new ReadOnlyStoreFile(pieces), packing: PackingOptions.Never);
         IsTorn = view.Length < records.Length;
         // A header of zeros looks valid, but no record matches it. The whole store would then be discarded as one torn write.
         if (view.Length == RecordFraming.FileHeaderBytes && records.Length > FirstWriteBytesMax)

@@ -19,10 +19,10 @@ namespace Hhs.Peer.Store;
 /// <para>The class is not thread-safe. Once the journal is open, this class is called under the journal's lock.</para>
 /// </remarks>
 /// <param name="journal">The journal, which writes the records and settings.</param>
-/// <param name="memory">The contents of the journal, which include the create entry of each attachment.</param>
+/// <param name="logs">The entries of the journal, which include the create entry of each attachment.</param>
 /// <param name="missing">The entries that the journal has lost through damage.</param>
 /// <param name="slots">The file of pieces; null if pieces are stored like all other entries.</param>
-internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, MissingEntries missing, PieceSlots? slots) : IDisposable
+internal sealed class PieceStore(FileJournal journal, ObjectLogs logs, MissingEntries missing, PieceSlots? slots) : IDisposable
 {
     private readonly Dictionary<ContentHash, PieceChain> _chains = [];
     private readonly List<QuarantinedRecord> _quarantine = [];
@@ -45,7 +45,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     /// <summary>Returns whether a batch creates or continues an attachment whose pieces belong in the file of pieces.</summary>
     public bool IsAttachment(ObjectBatch batch) =>
         slots is not null && (_chains.ContainsKey(batch.ObjectId)
-            || (batch.Entries is [var first, ..] && PieceChain.IsCreate(batch.ObjectId, first) && !memory.Contains(batch.ObjectId, batch.ObjectId)));
+            || (batch.Entries is [var first, ..] && PieceChain.IsCreate(batch.ObjectId, first) && !logs.Contains(batch.ObjectId, batch.ObjectId)));
 
     /// <summary>
     /// Writes the new pieces of an attachment into free slots of the file of pieces.
@@ -81,9 +81,10 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     {
         if (run.Create is { } create)
         {
-            if (!_chains.ContainsKey(run.Id)) memory.Drop(run.Id);   // Discard any pieces that an earlier release stored as ordinary entries.
-            memory.Append([new(run.Id, [create])]);
-            memory.TryReadPayload(run.Id, run.Id, out var payload);
+            // Discard any pieces that an earlier release stored as ordinary entries.
+            if (!_chains.ContainsKey(run.Id) && logs.BytesOf(run.Id) > 0) logs.Drop(run.Id);
+            logs.Append(new(run.Id, [create]));
+            logs.TryReadPayload(run.Id, run.Id, 0, out var payload);
             // Store copies of the payload and tags, so that the PieceChain keeps no reference to the caller's buffer or to the array with
             // the whole loaded file.
             _chains[run.Id] = new(create with { Payload = payload, Tags = create.Tags.ToArray() });
@@ -197,7 +198,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     public void RestoreSlotBackups()
     {
         if (slots is null) return;
-        foreach (var (_, copy) in memory.Settings(SlotBackupPrefix))
+        foreach (var (_, copy) in journal.Settings(SlotBackupPrefix))
         {
             if (StoredChange.Read(copy) is not StoredChange.Entries { Runs: [var run] } || _chains.ContainsKey(run.Id)) continue;
             // Write the restored attachment to the journal again, because later changes to the attachment can be replayed only on top of this record.
@@ -211,7 +212,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
 
     public void Dispose() => slots?.Dispose();
 
-    private bool HasSlotBackup(ContentHash id) => memory.TryGetSetting(SlotBackupPrefix + id, out _);
+    private bool HasSlotBackup(ContentHash id) => journal.TryGetSetting(SlotBackupPrefix + id, out _);
 
     private QuarantinedRecord Truncate(PieceChain chain, int count)
     {

@@ -9,7 +9,7 @@ using Hhs.Tests.Contracts;
 
 namespace Hhs.Peer.Tests.App.Migration;
 
-/// <summary>Writes and reads folders in the format of earlier releases, which is still the format of pages.</summary>
+/// <summary>Writes and reads folders in the format of earlier releases.</summary>
 public abstract class OldFolders : Apps
 {
     private protected static readonly ContentHash Notes = SampleLog.ObjectId(1);
@@ -39,7 +39,7 @@ public abstract class OldFolders : Apps
         var (records, pieces) = (new StoreFile(files.Marker), new StoreFile(files.OldPieces));
         try
         {
-            return new(records, pieces);
+            return new(records, pieces, packing: PackingOptions.Never);
         }
         catch
         {
