@@ -10,7 +10,7 @@ internal sealed class VirtualDisk(Random random)
 
     private Random Random => random;
 
-    /// <summary>Makes the few entries of a simulation reach many checkpoints. Blocks are not compressed, so that <see cref="Contains"/> sees into them.</summary>
+    /// <summary>Makes a simulation reach many checkpoints. Blocks are not compressed, so that <see cref="Contains"/> sees into them.</summary>
     public static PackingOptions SmallBlocks { get; } = new() { LogBytes = 8 << 10, BlockBytes = 4 << 10, CompressionLevel = 0 };
 
     /// <summary>Most bytes that there is room for.</summary>
