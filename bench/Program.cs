@@ -154,7 +154,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             a => FuzzScenario.Run(output, a.Rest)),
         new("soak COMMANDS=100000 SESSIONS=10000 OBJECTS=100000", "Fails if a node's costs grow with its uptime.",
             a => SoakScenario.RunAsync(output, a.Int("COMMANDS"), a.Int("SESSIONS"), a.Int("OBJECTS"))),
-        new("startup-profile FILE", "Regenerates src/Actors/Startup.mibc.",
+        new("startup-profile FILE", "Regenerates src/Replicas/Startup.mibc.",
             a => StartupProfile.WriteAsync(a["FILE"])),
     ],
 };

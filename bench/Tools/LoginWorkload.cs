@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Bench;
 
-/// <summary>The first work of an app's server, for <see cref="StartupProfile"/>: devices log in, sync, write, and return after a restart.</summary>
+/// <summary>The first work of a server and its devices, for <see cref="StartupProfile"/>: they log in, sync, query, write, and return after a restart.</summary>
 internal static class LoginWorkload
 {
     public static async Task RunAsync(string folder)
@@ -63,9 +63,12 @@ internal static class LoginWorkload
         foreach (string key in (string[])["small", "large", $"user{number}"])
         {
             var map = device.Map($"{Family}/{key}", CompanyJson.Default.Item);
+            await map.CountAsync();
+            await map.OrderBy(item => item.Title).Take(20).ToListAsync();
             for (int write = 0; write < WritesPerMap; write++)
             {
-                await map.AddAsync(Item.Of(write));
+                string added = await map.AddAsync(Item.Of(write));
+                await map.UpdateAsync(added, item => item with { Quantity = item.Quantity + 1 });
                 if (!await device.SyncAsync(SyncTimeout)) throw new TimeoutException("a device did not sync");
             }
         }

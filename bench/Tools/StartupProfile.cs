@@ -13,7 +13,7 @@ namespace Hhs.Bench;
 /// <remarks>
 /// A generic method over types of several libraries is compiled ahead only where a call names it; most are called through an interface. The profile names them:
 /// an assembly that loads their tokens, as dotnet-pgo writes it. One that is out of date does no harm: what it lacks is compiled at the start, as without it.
-/// To make <c>src/Actors/Startup.mibc</c> anew, publish this program with <c>-p:StartupProfile=none</c>, and run <c>startup-profile</c> with the file's name.
+/// To make <c>src/Replicas/Startup.mibc</c> anew, publish this program with <c>-p:StartupProfile=none</c>, and run <c>startup-profile</c> with the file's name.
 /// </remarks>
 internal sealed class StartupProfile : EventListener
 {
@@ -81,7 +81,7 @@ internal sealed class StartupProfile : EventListener
         var (groups, group) = (Global("AssemblyDictionary"), Global("Methods"));
         var named = methods.Select(Shared).OfType<MethodBase>().Where(method => !IsOurs(method));
         foreach (var method in named.OrderBy(method => $"{method.DeclaringType} {method}", StringComparer.Ordinal)) Load(group.GetILGenerator(), method);
-        groups.GetILGenerator().Emit(OpCodes.Ldstr, "Hhs.Actors");
+        groups.GetILGenerator().Emit(OpCodes.Ldstr, "Hhs.Model");   // The assembly that the methods are compiled into.
         Load(groups.GetILGenerator(), group);
         foreach (var method in (MethodBuilder[])[groups, group]) method.GetILGenerator().Emit(OpCodes.Ret);
         module.CreateGlobalFunctions();
