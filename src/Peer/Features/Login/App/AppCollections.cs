@@ -87,6 +87,24 @@ internal sealed class AppCollections(HhsPeer app)
         if (Pending.Contains(name)) throw TakesNoInvitation(name);
     }
 
+    // Loads a stored collection while the server is first asked who is logged in. The caller must still wait for that answer.
+    private async Task PreloadAsync(string name, CancellationToken cancel)
+    {
+        RequireServer();
+        var running = await app.Lifetime.OpenAsync(cancel);
+        if (!running.Peer.Login.IsDialling && running.Guard!.Refusal is null) await BindAsync(running.Peer, name).ConfigureAwait(false);
+    }
+
+    // Loads a collection. Returns null if it is closed, or not downloaded yet.
+    private static Task<NameBinding?> BindAsync(LoopPeer peer, string name) =>
+        peer.Loop.GetAsync(() => BindOnLoopAsync(peer, peer.Login.Find(NameNormalizer.Composed(name)))).Unwrap();
+
+    private static async Task<NameBinding?> BindOnLoopAsync(LoopPeer peer, ServerCollection? collection)
+    {
+        if (collection is null || !peer.Login.States.IsDownloaded(collection)) return null;
+        return new(await peer.FollowAsync(collection.Id!.Value).ConfigureAwait(false)) { IsClosed = () => collection.IsRemoved };
+    }
+
     private void RemovePending(string name) => _pending.TryRemove(NameNormalizer.Composed(name), out _);
 
     private static HhsException TakesNoInvitation(string? name) =>
@@ -96,12 +114,12 @@ internal sealed class AppCollections(HhsPeer app)
     {
         public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
         {
+            await collections.PreloadAsync(name, cancel).ConfigureAwait(false);
             var peer = await collections.OpenStoreAsync(cancel);
             while (true)
             {
                 await collections.OpenAsync(name, kind, cancel).ConfigureAwait(false);
-                var bound = await peer.Loop.GetAsync(() => BindAsync(peer, peer.Login.Find(NameNormalizer.Composed(name)))).ConfigureAwait(false);
-                if (await bound.ConfigureAwait(false) is { } binding) return binding;
+                if (await BindAsync(peer, name).ConfigureAwait(false) is { } binding) return binding;
             }
         }
 
@@ -109,12 +127,5 @@ internal sealed class AppCollections(HhsPeer app)
             throw TakesNoInvitation(name);
 
         public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => throw TakesNoInvitation(name);
-
-        // Runs on the event loop. Returns null if the collection was closed meanwhile.
-        private static async Task<NameBinding?> BindAsync(LoopPeer peer, ServerCollection? collection)
-        {
-            if (collection is null || !peer.Login.States.IsDownloaded(collection)) return null;
-            return new(await peer.FollowAsync(collection.Id!.Value).ConfigureAwait(false)) { IsClosed = () => collection.IsRemoved };
-        }
     }
 }
