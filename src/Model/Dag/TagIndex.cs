@@ -41,16 +41,19 @@ internal sealed class TagIndex
     }
 
     /// <summary>
-    /// Reserves capacity for the tags of <paramref name="all"/> entries.
-    /// The number of tags is extrapolated from the <paramref name="soFar"/> entries that were already added.
+    /// Reserves capacity for a log with the given number of entries.
+    /// The number of its tags is extrapolated from those that were already added, which are a <paramref name="share"/> of all.
     /// </summary>
-    public void Reserve(int soFar, int all)
+    public void Reserve(double share, int entries)
     {
-        int tags = (int)Math.Min((long)_tags.Count * all / soFar * 65 / 64, Array.MaxLength / 2);
+        int tags = Extrapolate(_tags.Count);
         _tags.Reserve(tags);
+        _texts.Reserve(Extrapolate(_texts.Count));
         _chainOfTag.Reserve(tags);
         _positionOfTag.Reserve(tags);
-        _tagsOfEntry.Reserve(all);
+        _tagsOfEntry.Reserve(entries);
+
+        int Extrapolate(int count) => (int)Math.Min(count / share * 65 / 64, Array.MaxLength / 2);
     }
 
     /// <summary>Indexes the next entry's tags, given in the encoding of <see cref="TagCode"/>. Returns false if the bytes are corrupt.</summary>
@@ -96,6 +99,14 @@ internal sealed class TagIndex
         if (!_keys.TryFind(key, out int number)) yield break;
         for (int i = 0; i < _tagsOfKey[number].Count; i++)
             if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (TagAt(tag).Value, _chainOfTag[tag], _positionOfTag[tag]);
+    }
+
+    /// <summary>Returns the values of those tags with the given key that occur on several log entries.</summary>
+    public IEnumerable<string> RepeatedTagsUnder(string key)
+    {
+        if (!_keys.TryFind(key, out int number)) yield break;
+        for (int i = 0; i < _tagsOfKey[number].Count; i++)
+            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] < 0) yield return TagAt(tag).Value;
     }
 
     /// <summary>

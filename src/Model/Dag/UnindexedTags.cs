@@ -90,14 +90,17 @@ internal sealed class UnindexedTags
     public void AddTo(TagIndex to, Func<int, (int Chain, int Position)> locate)
     {
         int entry = 0;
+        long added = 0;
         foreach (var tags in _blocks)
         {
             for (var block = tags.Span; block.Length > 0; entry++)
             {
-                if (entry == SampleEntries) to.Reserve(entry, _blockStarts[^1]);
                 var (chain, position) = locate(entry);
                 if (!to.TryAdd(ReadNextEntry(ref block), _keys, chain, position)) throw Damaged();
             }
+            bool completesSample = added < SampleBytes && added + tags.Length >= SampleBytes;
+            added += tags.Length;
+            if (completesSample) to.Reserve((double)added / _bytes, _blockStarts[^1]);
         }
         foreach (var tags in _appended)
         {
@@ -171,7 +174,7 @@ internal sealed class UnindexedTags
         return tags;
     }
 
-    private const int SampleEntries = 1 << 14;
+    private const int SampleBytes = 256 << 10;   // The size of the index is estimated after this many bytes of tags.
     private const int CachedKeysMax = 64;
 
     // The tag index is built once the searches without it have cost this many full scans.

@@ -277,6 +277,10 @@ public sealed class ObjectScope
     /// <summary>Returns the result of <see cref="PayloadOf"/> as JSON text.</summary>
     internal ReadOnlyMemory<byte> TextOf(int entry) => Parent is null ? _payloads.TextOf(Log.HashOf(entry)) : JsonText.Write(PayloadOf(entry));
 
+    /// <summary>Returns the result of <see cref="TextOf"/> for a caller that reads many payloads, and each only once.</summary>
+    internal ReadOnlyMemory<byte> ScanTextOf(int entry) =>
+        Parent is null && _payloads is IScannablePayloadSource source ? source.ScanTextOf(Log.HashOf(entry), entry) : TextOf(entry);
+
     /// <summary>Adds a nonce to an operation, so that it differs from an equal operation by another writer.</summary>
     /// <remarks>
     /// Without a nonce, equal operations with equal predecessors have the same hash and become one entry.

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Objects;
 /// Provides the payloads of one object's entries. A payload is read from the writes that are not stored yet, from a bounded LRU cache, or from the journal.
 /// </summary>
 /// <remarks>Thread-safe, because the object and its gossip channel use it concurrently.</remarks>
-internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int cachedBytesMax) : IPayloadSource
+internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int cachedBytesMax) : IScannablePayloadSource
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, ReadOnlyMemory<byte>> _pending = [];
@@ -112,11 +112,13 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         ? (Literal.Map)literal : throw new UnreachableException($"entry {entry.Short} of object {objectId.Short}: {why}");
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> TextOf(ContentHash entry)
-    {
-        if (TryRead(entry, out var json)) return json;
-        throw new UnreachableException($"entry {entry.Short} of object {objectId.Short} is in the index and not in the journal");
-    }
+    public ReadOnlyMemory<byte> TextOf(ContentHash entry) => TryRead(entry, out var json) ? json : throw NotInJournal(entry);
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> ScanTextOf(ContentHash entry, int number) => TryReadUncached(entry, number, out var json) ? json : throw NotInJournal(entry);
+
+    private UnreachableException NotInJournal(ContentHash entry) =>
+        new($"entry {entry.Short} of object {objectId.Short} is in the index and not in the journal");
 
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Compression;
 using Hhs.Model.Packing;
 
@@ -23,13 +24,17 @@ internal static class LargePayloadCodec
     }
 
     /// <summary>Returns the input for <see cref="TextUnpacker"/> from a block of either format. It is empty if the bytes are malformed.</summary>
-    internal static byte[] Expand(byte[] stored)
+    /// <param name="stored">The block's payloads as they are stored.</param>
+    /// <param name="rented">The array from the shared pool that holds the result, if there is one. The caller may return it afterwards.</param>
+    internal static ReadOnlyMemory<byte> Expand(byte[] stored, out byte[]? rented)
     {
+        rented = null;
         if (stored is not [0, ..]) return stored;
         int at = 1;
-        if (!Varint.TryRead(stored, ref at, out long length) || length > ExpandedBytesMax) return [];
-        byte[] plain = new byte[length];
-        return BrotliDecoder.TryDecompress(stored.AsSpan(at), plain, out int written) && written == length ? plain : [];
+        if (!Varint.TryRead(stored, ref at, out long length) || length > ExpandedBytesMax) return default;
+        rented = ArrayPool<byte>.Shared.Rent((int)length);
+        var plain = rented.AsMemory(0, (int)length);
+        return BrotliDecoder.TryDecompress(stored.AsSpan(at), plain.Span, out int written) && written == length ? plain : default;
     }
 
     private const int AverageBytesMin = 4 << 10;

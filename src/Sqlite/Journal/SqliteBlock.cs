@@ -1,3 +1,4 @@
+using System.Buffers;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -154,20 +155,28 @@ internal sealed class SqliteBlock
     /// <summary>Decompresses all payloads. Returns null if the block is damaged.</summary>
     internal UnpackedBlock? Unpack()
     {
-        if (!IsIntact || !TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads), _payloadBytes, out var texts, out _)) return null;
-        texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
-        // A block with a single payload, such as a piece of an attachment, is returned without copying it into a combined buffer.
-        if (Count == 1) return texts.TryReadNext(out var only, out _) ? new(Place, _hashes, only, [only.Length]) : null;
-        var all = new byte[_payloadBytes];
-        int[] ends = new int[Count];
-        for (int i = 0, at = 0; i < Count; i++)
+        if (!IsIntact) return null;
+        byte[]? rented = null;
+        try
         {
-            if (!texts.TryReadNext(out var text, out _) || text.Length > all.Length - at) return null;
-            text.Span.CopyTo(all.AsSpan(at));
-            ends[i] = at += text.Length;
+            return TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads, out rented), _payloadBytes, out var texts, out _) ? Unpack(texts) : null;
+        }
+        finally
+        {
+            if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
+        }
+    }
+
+    private UnpackedBlock? Unpack(TextUnpacker texts)
+    {
+        texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
+        var payloads = new ReadOnlyMemory<byte>[Count];
+        for (int i = 0; i < Count; i++)
+        {
+            if (!texts.TryReadNext(out payloads[i], out _)) return null;
             texts.RegisterHash(HashAt(i));
         }
-        return new(Place, _hashes, all, ends);
+        return new(Place, _hashes, payloads, _payloadBytes);
     }
 
     /// <summary>
@@ -179,7 +188,7 @@ internal sealed class SqliteBlock
         (Range Prev, Range Tags)[]? split = null;
         string? damage = log is null || !SqliteBlockCodec.TrySplit(log, out split) ? "the predecessors in its block do not match their checksum" : null;
         Reject why = default;
-        if (!TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads), _payloadBytes, out var texts, out _))
+        if (!TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads, out _), _payloadBytes, out var texts, out _))
             damage ??= "the payloads of its block cannot be read";
         else texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         // Count comes from the list of hashes, which may be damaged and too long. The extra entries would overlap the next block.
@@ -252,24 +261,25 @@ internal sealed class SqliteBlock
 /// <param name="Payload">The entry's payload.</param>
 internal readonly record struct BlockRecordData(ContentHash Entry, ReadOnlyMemory<byte> Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload);
 
-/// <summary>The decompressed payloads of a block, concatenated.</summary>
-internal sealed class UnpackedBlock(long place, byte[] hashes, ReadOnlyMemory<byte> texts, int[] ends)
+/// <summary>The decompressed payloads of a block. Each has an array of its own, so a caller that keeps one does not keep the others.</summary>
+internal sealed class UnpackedBlock(long place, byte[] hashes, ReadOnlyMemory<byte>[] payloads, int payloadBytes)
 {
-    internal int Bytes => hashes.Length + texts.Length + (ends.Length * sizeof(int));
+    /// <summary>The storage key of the first entry.</summary>
+    internal long Place => place;
 
-    internal bool Contains(long wanted) => wanted >= place && wanted < place + ends.Length;
+    internal int Bytes => hashes.Length + payloadBytes + (payloads.Length * ArrayOverheadBytes);
 
-    /// <summary>
-    /// Returns the payload of the entry with the storage key <paramref name="wanted"/>, or false if a different entry has that key.
-    /// The returned memory is not shared with other payloads.
-    /// </summary>
+    internal bool Contains(long wanted) => wanted >= place && wanted < place + payloads.Length;
+
+    /// <summary>Returns the payload of the entry with the storage key <paramref name="wanted"/>, or false if a different entry has that key.</summary>
     internal bool TryRead(long wanted, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         int index = (int)(wanted - place);
         payload = default;
         if (ContentHash.FromDigest(hashes.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes)) != entry) return false;
-        int from = index == 0 ? 0 : ends[index - 1];
-        payload = ends.Length == 1 ? texts : texts[from..ends[index]].ToArray();
+        payload = payloads[index];
         return true;
     }
+
+    private const int ArrayOverheadBytes = 40;
 }

@@ -121,7 +121,7 @@ internal sealed class SqlitePayloadReader(
         if (!unpacked.TryRead(place, entry, out payload)) return false;
         // Do not cache the pieces of an attachment, because they would evict all other blocks.
         if (block.Count == 1 && AttachmentPayloads.IsAttachmentJson(payload)) return true;
-        cache.Add(unpacked, generation);
+        cache.Add(unpacked, generation, dropsScanned: session.IsDeviceStore);
         return true;
     }
 

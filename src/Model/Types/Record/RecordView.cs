@@ -67,9 +67,11 @@ public sealed class RecordView
 
     internal ItemCounterReader Numbers => field ??= new(_record, _at, _isEffective);
 
-    /// <summary>The fields that were written only once, each with the entry that wrote it, in the order of their arrival. Empty for a partial copy.</summary>
-    internal IEnumerable<(string Field, int Entry)> WrittenOnce =>
-        IsPartialCopy ? [] : _record.Scope.Log.SingleEntryTags(_record.FieldTag("").Key, _at, _isEffective);
+    /// <summary>The fields that were written only once, each with the entry that wrote it, in the order of their arrival. Only for a full copy.</summary>
+    internal IEnumerable<(string Field, int Entry)> WrittenOnce => _record.Scope.Log.SingleEntryTags(_record.FieldTag("").Key, _at, _isEffective);
+
+    /// <summary>The fields that several entries of the log write or remove, even if this view lacks those entries.</summary>
+    internal IEnumerable<string> WrittenRepeatedly => _record.Scope.Log.Index.RepeatedTagsUnder(_record.FieldTag("").Key);
 
     internal IReadOnlyList<int> LatestWrites(string field)
     {

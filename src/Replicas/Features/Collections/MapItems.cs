@@ -31,6 +31,7 @@ internal sealed class MapItems
     private readonly HashSet<string> _spelledTwice = new(StringComparer.Ordinal);
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
+    private int _unreadCount;   // The number of null texts.
 
     private MapItems(ReplicatedRecord record)
     {
@@ -64,17 +65,25 @@ internal sealed class MapItems
         }
     }
 
+    /// <summary>Returns the number of existing items.</summary>
+    public int CountItems()
+    {
+        ReadAll();
+        int count = 0;
+        foreach (byte[]? text in _texts.Values) if (text!.Length > 0) count++;
+        return count;
+    }
+
     /// <summary>Returns the item with a key, or null if there is none.</summary>
     public StoredItem? Get(string key)
     {
-        ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, key);
-        if (Unsafe.IsNullRef(ref text))
+        if (!_texts.TryGetValue(key, out byte[]? text))
         {
             // A partial copy holds only some of the items. If the key is outside that selection, throw instead of reporting that the item does not exist.
             _record.Scope.PartialData?.Require(_record.FieldTag(StoredItem.Field(key, "")));
             return null;
         }
-        text ??= Read(key);
+        text ??= Cache(key, Read(key));
         return text.Length == 0 ? null : new(key, text);
     }
 
@@ -107,27 +116,69 @@ internal sealed class MapItems
         [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
     /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
-    public byte[] TextOf(string key) => _texts[key] ??= Read(key);
+    public byte[] TextOf(string key) => _texts[key] ?? Cache(key, Read(key));
 
-    /// <summary>
-    /// Reads all unread items into the cache. One log entry can contain many items, so they are read in the order of their arrival, which
-    /// scans each entry's payload only once.
-    /// </summary>
+    /// <summary>Reads all unread items into the cache. That is much faster than reading them one by one.</summary>
     public void ReadAll()
+    {
+        if (_unreadCount == 0) return;
+        // If most items are unread, enumerate all record fields that were written only once.
+        // That is cheaper than looking up the writes of each item separately.
+        bool readsMost = _unreadCount > _texts.Count / 2 && !_view.IsPartialCopy;
+        var reader = new ItemTextReader(_record, _view);
+        foreach (string key in readsMost ? UnreadKeysWrittenAgain() : UnreadKeys()) reader.Add(key, ChangedPropertiesOf(key));
+        if (readsMost) ReadWrittenOnce(reader);
+        reader.Read((key, text) => Cache(key, text));
+        if (_unreadCount > 0) UnreadKeys().ForEach(key => TextOf(key));
+    }
+
+    private List<string> UnreadKeys()
+    {
+        List<string> keys = [];
+        foreach (var (key, text) in _texts) if (text is null) keys.Add(key);
+        return keys;
+    }
+
+    private IEnumerable<string> UnreadKeysWrittenAgain()
+    {
+        var replaced = _view.WrittenRepeatedly.Where(field => field.EndsWith('/')).Select(field => field[..^1]);
+        return _changedProperties.Keys.Union(replaced).Where(key => _texts.TryGetValue(key, out byte[]? text) && text is null);
+    }
+
+    // The reader takes its own payloads in between, so that the whole log is read in one pass.
+    private void ReadWrittenOnce(ItemTextReader reader)
     {
         int payloadEntry = -1;
         var payload = default(PayloadFields);
-        // If most items are unread, enumerate all record fields that were written only once.
-        // That is cheaper than looking up the writes of each item separately.
-        foreach (var (field, entry) in _texts.Values.Count(text => text is null) > _texts.Count / 2 ? _view.WrittenOnce : [])
+        foreach (var (field, entry) in _view.WrittenOnce)
         {
             if (field is not [.. var key, '/'] || _changedProperties.ContainsKey(key)) continue;
             ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, key);
-            if (!Unsafe.IsNullRef(ref text)) text ??= FindInPayload(entry, field, ref payloadEntry, ref payload);
+            if (Unsafe.IsNullRef(ref text) || text is not null) continue;
+            if (entry != payloadEntry)
+            {
+                reader.ReadPayloadsBefore(entry);
+                payload = new(_record.Scope.ScanTextOf(entry).Span);
+                payloadEntry = entry;
+            }
+            if (!payload.TryFindValue(field, out var value)) continue;
+            text = value.ToArray();
+            _unreadCount--;
         }
-        payloadEntry = -1;
-        foreach (var (key, text) in _texts)
-            if (text is null) CollectionsMarshal.GetValueRefOrNullRef(_texts, key) = ReadUnchanged(key, ref payloadEntry, ref payload) ?? Read(key);
+    }
+
+    // Stores the text of an item that was unread.
+    private byte[] Cache(string key, byte[] text)
+    {
+        _unreadCount--;
+        return _texts[key] = text;
+    }
+
+    private void MarkUnread(string key)
+    {
+        ref byte[]? text = ref CollectionsMarshal.GetValueRefOrAddDefault(_texts, key, out bool exists);
+        if (!exists || text is not null) _unreadCount++;
+        text = null;
     }
 
     private void MoveTo(DagVersion at)
@@ -141,7 +192,7 @@ internal sealed class MapItems
             var (key, property) = StoredItem.Of(field);
             if (key is null || _record.IsAmountField(field)) continue;
             Indexes.Outdate(key);
-            _texts[key] = null;   // The item is read again when it is next requested.
+            MarkUnread(key);
             if (property.Length == 0) continue;
             if (!_changedProperties.TryGetValue(key, out var properties)) _changedProperties.Add(key, properties = new List<string>());
             if (!isFirst && properties.Contains(property)) continue;
@@ -155,22 +206,16 @@ internal sealed class MapItems
 
     // Returns the JSON text of an item that has not changed since it was added, taken directly from the payload that added it.
     // Returns null for any other item.
-    private byte[]? ReadUnchanged(string key, ref int payloadEntry, ref PayloadFields payload) =>
-        !_changedProperties.ContainsKey(key) && StoredItem.Field(key, "") is var field && _view.LatestWrites(field) is [var entry]
-            ? FindInPayload(entry, field, ref payloadEntry, ref payload) : null;
-
-    private byte[]? FindInPayload(int entry, string field, ref int payloadEntry, ref PayloadFields payload)
+    private byte[]? ReadUnchanged(string key)
     {
-        if (entry != payloadEntry) payload = new(_record.Scope.TextOf(entry).Span);
-        payloadEntry = entry;
-        return payload.TryFind(field, out var map) ? map.ToArray() : null;
+        string field = StoredItem.Field(key, "");
+        if (_changedProperties.ContainsKey(key) || _view.LatestWrites(field) is not [var entry]) return null;
+        return new PayloadFields(_record.Scope.TextOf(entry).Span).TryFind(field, out var map) ? map.ToArray() : null;
     }
 
     private byte[] Read(string key, Func<string, IReadOnlyList<ConflictCandidate>>? candidatesOf = null)
     {
-        int payloadEntry = -1;
-        var payload = default(PayloadFields);
-        if (ReadUnchanged(key, ref payloadEntry, ref payload) is { } unchanged) return unchanged;
+        if (ReadUnchanged(key) is { } unchanged) return unchanged;
         if (new ItemFields(candidatesOf ?? _view.SummedCandidates, key, ChangedPropertiesOf(key)).Read() is not { } item) return [];
         if (item.Itself is not Literal.Boolean { Value: true }) return item.ToText();   // A plain value hides properties that were left behind.
         // An item can have one property in two spellings, such as "name" and "Name".

@@ -128,7 +128,7 @@ internal static class MapMessages
     /// <summary>Returns the number of items as an <see cref="int"/>.</summary>
     public sealed record Count : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).All.Count();
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).CountItems();
     }
 
     /// <summary>Returns a list of the existing items with the given keys, or of all items if <c>Keys</c> is null.</summary>

@@ -15,16 +15,23 @@ internal ref struct PayloadFields
 
     public PayloadFields(ReadOnlySpan<byte> payload)
     {
-        _rest = new(payload);
-        _rest = TryFind("fields", out var fields) ? new(fields) : default;
+        var members = new JsonMembers(payload);
+        // The fields are most of the payload, so they are entered without searching for their end first.
+        while (!members.Rest.StartsWith(FieldsStart)) if (!members.TryNext(out _, out _)) return;
+        _rest = new(members.Rest[FieldsStart.Length..]);
     }
 
     /// <summary>Finds the JSON text of a field's value. Returns false if the field is not found, or if its value is not a map.</summary>
-    public bool TryFind(string field, out ReadOnlySpan<byte> map)
+    public bool TryFind(string field, out ReadOnlySpan<byte> map) => TryFindValue(field, out map) && map[0] == '{';
+
+    /// <summary>Finds the JSON text of a field's value of any kind. Returns false if the field is not found.</summary>
+    public bool TryFindValue(string field, out ReadOnlySpan<byte> value)
     {
-        while (_rest.TryNext(out var name, out map)) if (IsName(name, field)) return map[0] == '{';
+        while (_rest.TryNext(out var name, out value)) if (IsName(name, field)) return true;
         return false;
     }
+
+    private static ReadOnlySpan<byte> FieldsStart => "\"fields\":"u8;
 
     private static bool IsName(ReadOnlySpan<byte> text, string field)
     {

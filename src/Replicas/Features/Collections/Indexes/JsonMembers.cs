@@ -5,9 +5,13 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Enumerates the members of a JSON object that <see cref="JsonText"/> wrote, without parsing them. Any other value has no members.</summary>
+/// <remarks>The text may continue after the object.</remarks>
 internal ref struct JsonMembers(ReadOnlySpan<byte> json)
 {
-    private ReadOnlySpan<byte> _rest = json[0] == '{' ? json[1..] : [];   // The text from the next member's name onwards.
+    private ReadOnlySpan<byte> _rest = json[0] == '{' ? json[1..] : [];
+
+    /// <summary>The text from the next member's name onwards.</summary>
+    public readonly ReadOnlySpan<byte> Rest => _rest;
 
     /// <summary>Reads the JSON text of the next member's name, with its quotes, and of its value. Returns false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -18,7 +22,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         name = _rest[..EndOf(_rest)];
         _rest = _rest[(name.Length + 1)..];
         value = _rest[..EndOf(_rest)];
-        _rest = _rest[Math.Min(value.Length + 1, _rest.Length)..];
+        _rest = _rest[value.Length] == ',' ? _rest[(value.Length + 1)..] : [];
         return true;
     }
 
@@ -32,27 +36,21 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int EndOf(ReadOnlySpan<byte> json)
     {
-        int depth = 0, at = 0;
-        do
+        int at = 1;
+        switch (json[0])
         {
-            switch (json[at++])
-            {
-                case (byte)'{' or (byte)'[': depth++; break;
-                case (byte)'}' or (byte)']': depth--; break;
-                case (byte)'"':
-                    // Find the end of the string. Scan the first 32 bytes one by one, because a vectorized search is faster only for long
-                    // strings, especially in a browser.
-                    for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
-                        if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
-                    at++;
-                    break;
-                default:
-                    while (depth == 0 && at < json.Length && json[at] is not ((byte)',' or (byte)'}' or (byte)']')) at++;
-                    break;
-            }
+            case (byte)'{': return EndOfNested(json, (byte)'{', (byte)'}');
+            case (byte)'[': return EndOfNested(json, (byte)'[', (byte)']');
+            case (byte)'"':
+                // Find the end of the string. Scan the first 32 bytes one by one, because a vectorized search is faster only for long
+                // strings, especially in a browser.
+                for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
+                    if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
+                return at + 1;
+            default:
+                while (at < json.Length && json[at] is not ((byte)',' or (byte)'}' or (byte)']')) at++;
+                return at;
         }
-        while (depth > 0);
-        return at;
     }
 
     /// <summary>Finds the value of the last member that has a name, ignoring case. Returns the number of such members.</summary>
@@ -71,11 +69,28 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         return count;
     }
 
+    // Jumps from bracket to bracket. A bracket is inside a string if an odd number of unescaped quotes comes before it.
+    private static int EndOfNested(ReadOnlySpan<byte> json, byte open, byte close)
+    {
+        int at = 1, quotes = 0;
+        for (int depth = 1; depth > 0;)
+        {
+            int mark = at + json[at..].IndexOfAny(open, close, (byte)'\\');
+            quotes += json[at..mark].Count((byte)'"');
+            at = mark + 1;
+            if (json[mark] == '\\') at++;
+            else if (quotes % 2 == 0) depth += json[mark] == open ? 1 : -1;
+        }
+        return at;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool IsName(ReadOnlySpan<byte> json, string name)
     {
         var unquoted = json[1..^1];
         if (unquoted.Length < name.Length) return false;
+        // Most names differ in their first letter.
+        if (name.Length > 0 && char.IsAsciiLetter(name[0]) && unquoted[0] != '\\' && (unquoted[0] | 0x20) != (name[0] | 0x20)) return false;
         bool isPlain = Ascii.IsValid(unquoted) && !unquoted.Contains((byte)'\\');
         return isPlain ? Ascii.EqualsIgnoreCase(unquoted, name) : TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
     }
