@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Bench;
 
-/// <summary>The first work of a server and its devices, for <see cref="StartupProfile"/>: they log in, sync, query, write, and return after a restart.</summary>
+/// <summary>The first work of a server, for <see cref="StartupProfile"/>: devices log in, sync, query, write, and return after a restart.</summary>
 internal static class LoginWorkload
 {
     public static async Task RunAsync(string folder)
