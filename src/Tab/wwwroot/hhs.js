@@ -23,13 +23,14 @@ export { HhsError, ReplicatedObject };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
 export async function open({
-  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token, requireLogin, storedResults = false,
+  store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax,
+  server, token, requireLogin, verifyAllSignatures, storedResults = false,
 } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   if (server && store) throw new HhsError('InvalidOperation', "with a 'server', each user has a store: leave 'store' out");
   if (typeof storedResults !== 'boolean') throw new HhsError('InvalidOperation', "'storedResults' must be true or false");
   if (storedResults && !server) throw new HhsError('InvalidOperation', "'storedResults' needs a 'server'");
-  const login = server ? new Login(server, token, requireLogin) : null, from = folder(runtime ?? login?.runtime);
+  const login = server ? new Login(server, token, requireLogin, verifyAllSignatures) : null, from = folder(runtime ?? login?.runtime);
   const refreshed = refresh(from, storedResults ? ['results-file.js'] : []);
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
   const usesResults = storedResults && !why, lastVisit = usesResults ? (await readResults(ofUser))?.store : undefined;

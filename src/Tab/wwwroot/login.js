@@ -7,6 +7,7 @@ export class Login {
   #url;
   #token;
   #isRequired;
+  #verifiesAll;
   #key;        // in localStorage: the user whose store opens offline
   #link;
   #probe;
@@ -15,7 +16,9 @@ export class Login {
   #askedAt = 0;   // by the wall clock, which goes on while the device sleeps
   #onSignedOut = new Set();
 
-  constructor(server, token, isRequired = false) {
+  constructor(server, token, isRequired = false, verifiesAll = false) {
+    if (typeof verifiesAll !== 'boolean') throw new HhsError('InvalidOperation', "'verifyAllSignatures' must be true or false");
+    this.#verifiesAll = verifiesAll;
     if (typeof isRequired !== 'boolean') throw new HhsError('InvalidOperation', "'requireLogin' must be true or false");
     this.#isRequired = isRequired;
     if (token !== undefined && typeof token !== 'function') throw new HhsError('InvalidOperation', "'token' is to be a function that returns the token");
@@ -153,7 +156,10 @@ export class Login {
 
   #isConnected(peers) { return peers.some(({ address, isConnected }) => isConnected && address.endsWith(`@${this.#address}`)); }
 
-  #tell() { return this.#link.wish('login', 'login.begin', { ...this.#asked, address: this.#address, hasToken: !!this.#token }); }
+  #tell() {
+    const options = { address: this.#address, hasToken: !!this.#token, verifyAllSignatures: this.#verifiesAll };
+    return this.#link.wish('login', 'login.begin', { ...this.#asked, ...options });
+  }
 
   async #ask() {
     this.#askedAt = Date.now();
