@@ -176,11 +176,15 @@ public abstract class Literal : IEquatable<Literal>
             if (pairs.Length == 0) return Empty;
             for (int i = 1; i < pairs.Length; i++)
             {
-                if (string.CompareOrdinal(pairs[i - 1].Key, pairs[i].Key) < 0) continue;
+                if (CompareKeys(pairs[i - 1].Key, pairs[i].Key) < 0) continue;
                 return new(pairs.Length <= InsertionSortMax ? InsertionSortKeepingLast(pairs) : SortKeepingLast(pairs));
             }
             return new(pairs);
         }
+
+        /// <summary>Compares keys ordinally. Most differ in their first character, which saves a call that is slow in a browser.</summary>
+        internal static int CompareKeys(string left, string right) =>
+            left is [var first, ..] && right is [var other, ..] && first != other ? first - other : string.CompareOrdinal(left, right);
 
         private static KeyValuePair<string, Literal>[] SortKeepingLast(KeyValuePair<string, Literal>[] pairs)
         {
@@ -243,7 +247,7 @@ public abstract class Literal : IEquatable<Literal>
             while (low <= high)
             {
                 int middle = (low + high) >> 1;
-                int order = string.CompareOrdinal(entries[middle].Key, key);
+                int order = CompareKeys(entries[middle].Key, key);
                 if (order == 0) return middle;
                 if (order < 0) low = middle + 1; else high = middle - 1;
             }

@@ -132,7 +132,7 @@ namespace Hhs.Model.Json;
             SkipSpace();
             if (!TryConsume((byte)':')) { Fail("a colon was expected"); return null; }
             if (ReadValue(depth) is not { } value) return null;
-            if (_source == Source.Payload && count > 0 && string.CompareOrdinal(pairs[count - 1].Key, key) >= 0) _isCanonical = false;
+            if (_source == Source.Payload && count > 0 && Literal.Map.CompareKeys(pairs[count - 1].Key, key) >= 0) _isCanonical = false;
             if (count == pairs.Length) System.Array.Resize(ref pairs, count * 2);
             pairs[count++] = new(key, value);
             SkipSpace();

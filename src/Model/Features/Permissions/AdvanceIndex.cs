@@ -28,6 +28,7 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
     public bool TryCatchUp()
     {
         if (!caps.Simple.IsSimple) return false;
+        while (_nextEntry > 0 && _nextEntry < Log.Count && !IsAdvance(_nextEntry)) _nextEntry++;
         if (_nextEntry == Log.Count) return true;
         var entries = _nextEntry == 0
             ? Log.EntriesBetween(DagVersion.Empty, Log.FrontierVersion, authority.AdvanceFilter)
@@ -71,11 +72,22 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
         return holder.Granting.Exists(applies) && !holder.Revoking.Exists(applies);
     }
 
+    // Only a root object has this index, so its tags have no prefix.
+    private bool IsAdvance(int entry)
+    {
+        var tags = Log.TagsOf(entry);
+        for (int i = 0; i < tags.Count; i++)
+        {
+            if (tags[i].Key == ObjectAuthority.RefVersionKey) return true;
+        }
+        return false;
+    }
+
     // Returns false if the entry is a ref-advance whose version has not arrived.
     private bool TryAdd(int entry)
     {
-        if (!authority.Scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any()) return true;
         ContentHash[] named = [.. authority.Scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Select(tag => tag.ValueAsHash!.Value)];
+        if (named.Length == 0) return true;
         if (!caps.Scope.Log.TryVersion(Position.Of(named), out var applied)) return false;
 
         bool isOnCreate = Log.PrevOf(entry) is [0];

@@ -78,9 +78,16 @@ public static class RecordPayloads
     /// <summary>Returns the names of the fields that a <c>set</c> operation writes or a <c>remove</c> operation removes.</summary>
     internal static string[] FieldsOf(Literal.Map operation) => operation["fields"] switch
     {
-        Literal.Map map => [.. map.Entries.ToArray().Select(e => e.Key)],
+        Literal.Map map => KeysOf(map),
         var array => PayloadFormat.Texts(array),
     };
+
+    private static string[] KeysOf(Literal.Map map)
+    {
+        var keys = new string[map.Count];
+        for (int i = 0; i < keys.Length; i++) keys[i] = map.Entries[i].Key;
+        return keys;
+    }
 
     private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 

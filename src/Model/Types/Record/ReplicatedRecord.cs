@@ -179,7 +179,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
             case "keep":
                 return [new Tag(FieldKey, operation.Text("field")!)];
             default:
-                return RecordPayloads.FieldsOf(operation).Select(field => new Tag(FieldKey, field));
+                return Array.ConvertAll(RecordPayloads.FieldsOf(operation), field => new Tag(FieldKey, field));
         }
     }
 
