@@ -5,6 +5,7 @@ namespace Hhs.Protocols.Sync;
 /// <summary>On a logged-in device, sends an object's new entries to the app's server, and confirms the server's entries.</summary>
 /// <remarks>
 /// The device pushes its own entries at once, and never sends the server's entries back.
+/// In a run of writes that do not wait for the server, it joins the pushes, because each costs both sides a message, a receipt and a commit.
 /// The server needs a confirmation only to report the device's progress, and between the stages of a long history. So one covers many changes.
 /// Source: docs/internals/sync.md#with-a-login.
 /// </remarks>
@@ -12,12 +13,14 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
 {
     private readonly List<SyncPeer> _servers = [];   // There can be two while a new connection replaces the old one.
     private Position _heads = Position.Empty;   // The local heads before the entries that are being added.
-    private TimeSpan _nextConfirmationAt = TimeSpan.MinValue;
+    private int _count;   // The length of the log at those heads.
+    private int _runLength;   // The number of consecutive commits of own entries that have not waited for the server.
+    private TimeSpan _nextConfirmationAt = TimeSpan.MinValue, _nextPushAt = TimeSpan.MinValue;
 
     public void Add(SyncPeer server)
     {
         _servers.Add(server);
-        _heads = context.Replica.Frontier;
+        (_heads, _count) = (context.Replica.Frontier, context.Replica.Count);
     }
 
     public void Remove(SyncPeer server) => _servers.Remove(server);
@@ -26,7 +29,9 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
     /// <param name="source">The peer that has delivered all of them, or null if there is no such peer.</param>
     public void OnEntriesAdded(SyncPeer? source)
     {
+        if (_servers.Count == 0) return;
         var heads = context.Replica.Frontier;
+        if (source is null) _runLength = FollowsUnconfirmedEntry() ? _runLength + 1 : 0;
         foreach (var server in _servers)
         {
             // The server's announced heads do not show what it has while they are still on their way, so the sent heads follow its entries.
@@ -35,7 +40,7 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
             if (hasAll || server == source) Confirm(server);
             else Push(server);
         }
-        _heads = heads;
+        (_heads, _count) = (heads, context.Replica.Count);
     }
 
     /// <summary>Sends the entries that have waited for the connection to drain.</summary>
@@ -43,6 +48,9 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
     {
         if (server.IsPushDue) Push(server);
     }
+
+    /// <summary>Sends the entries that have waited for the pause between two pushes.</summary>
+    public void SendDuePushes() => _servers.ForEach(OnDrained);
 
     public void SendConfirmations()
     {
@@ -55,9 +63,20 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
 
     private void Push(SyncPeer server)
     {
-        server.IsPushDue = server.InFlight > 0;
-        if (!server.IsPushDue) gossip.PushIfChanged(server);
+        bool isPaused = _runLength >= RunLengthMin && context.Now < _nextPushAt;
+        if (isPaused) context.ScheduleTimer(new(SyncTimerKind.Announce), _nextPushAt);
+        server.IsPushDue = isPaused || server.InFlight > 0;
+        if (server.IsPushDue) return;
+        _nextPushAt = context.Now + PushInterval;
+        gossip.PushIfChanged(server);
     }
+
+    // The replay after a refusal also leaves entries unconfirmed, but does not follow them. It waits for the server, so it must not be delayed.
+    private bool FollowsUnconfirmedEntry() =>
+        _count < context.Replica.Count
+        && context.Replica.PrevAt(_count).Contains(_count - 1)
+        && _servers[^1].Announced is { } confirmed
+        && !_heads.All(confirmed.Contains);
 
     private void Confirm(SyncPeer server)
     {
@@ -76,4 +95,8 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
 
     /// <summary>The shortest time between two confirmations of small changes.</summary>
     public static readonly TimeSpan ConfirmationInterval = TimeSpan.FromSeconds(2);
+
+    // The few writes of one action go out at once, because the user may close the app next.
+    private const int RunLengthMin = 4;
+    private static readonly TimeSpan PushInterval = TimeSpan.FromMilliseconds(50);
 }

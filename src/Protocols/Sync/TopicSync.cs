@@ -374,6 +374,7 @@ namespace Hhs.Protocols.Sync;
             case SyncTimerKind.Announce:
                 _gossip.AnnounceToAll();
                 _fanOut.RunDueRound();
+                _uplink.SendDuePushes();
                 break;
             case SyncTimerKind.Fetch:
                 RetryDeclined();

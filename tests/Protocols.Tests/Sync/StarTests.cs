@@ -34,6 +34,26 @@ public class StarTests
         Assert.Equal(4 + 2, star.Server.Sync.Peers);
     }
 
+    [Theory]
+    [InlineData(true, 20)]
+    [InlineData(false, 5)]
+    public void A_run_of_writes_shares_pushes_only_if_it_does_not_wait_for_the_server(bool waits, int pushes)
+    {
+        var star = new Star();
+        var device = star.Join(1)[0];
+        if (!waits) device.Down.Stop();
+
+        for (int i = 0; i < 20; i++)
+        {
+            device.Host.Write($"write {i}");
+            star.Deliver();
+        }
+        star.Pass(TimeSpan.FromMilliseconds(50));
+
+        AssertAllHaveTheServersHeads(star);
+        Assert.Equal((pushes, 20), (device.Up.Messages.Count, device.Up.EntryCount));
+    }
+
     [Fact]
     public void A_lone_write_is_confirmed_at_once_and_is_not_sent_back()
     {
