@@ -45,6 +45,25 @@ public sealed partial class AppLoginTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_app_asks_once_who_is_logged_in_however_many_names_it_opens()
+    {
+        await using var server = await new TeamServer { Callback = () => Access.Read }.StartAsync();
+        int tokens = 0;
+        await using var app = new HhsPeer { Folder = _folder, Server = server.Address, Token = _ => Task.FromResult<string?>(NextToken()) };
+
+        await Task.WhenAll("abc".Select(team => app.Map($"boards/{team}", CardJson.Default.Card).CountAsync()));
+        await app.Map("boards/d", CardJson.Default.Card).CountAsync();
+
+        Assert.Equal(2, tokens);   // One request and one WebSocket.
+
+        string NextToken()
+        {
+            Interlocked.Increment(ref tokens);
+            return _token;
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_app_gets_an_explanatory_error_for_a_wrong_token_another_teams_collection_a_wrong_type_or_a_changed_user()
     {
         await using var server = await new TeamServer().StartAsync();

@@ -58,7 +58,7 @@ internal sealed class AppCollections(HhsPeer app)
         RequireServer();
         var running = await app.Lifetime.OpenAsync(cancel);
         bool isStored = new LocalNames(running.Peer.Journal).TryFind(name, out _);
-        if (!isStored) await running.Server!.CheckLoginAsync(running.Peer, cancel).ConfigureAwait(false);
+        if (!isStored) await running.Server!.RetryIfFailedAsync(running.Peer, cancel).ConfigureAwait(false);
         var (id, kind) = await running.Peer.Login.OpenAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
         expectedKind ??= _pending.GetValueOrDefault(NameNormalizer.Composed(name), kind);
         if (expectedKind != kind) throw HhsException.Invalid($"'{name}' is a {kind} at the server, and not a {expectedKind}");

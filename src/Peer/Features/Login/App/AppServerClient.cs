@@ -23,7 +23,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     private int _requests, _newestAnswered;
     private LoginGuard _guard = null!;
     private volatile LoginClient? _login;
-    private Task _firstLoginCheck = Task.CompletedTask;
+    private Task<bool> _firstLoginCheck = Task.FromResult(false);
     // The wait for the server's first login answer.
     // All callers share this task and its timeout, so that an unresponsive network delays the app's start only once.
     private Task? _firstLoginWait;
@@ -45,7 +45,7 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     public async Task WaitForLoginAsync(LoopPeer peer, TimeSpan timeout, CancellationToken cancel)
     {
         bool checksAgain = _firstLoginCheck.IsCompleted && _guard.Refusal is not null;
-        var answer = checksAgain
+        Task answer = checksAgain
             ? CheckLoginAsync(peer, CancellationToken.None)
             : _firstLoginWait ??= _firstLoginCheck.WaitAsync(timeout, CancellationToken.None);
         await answer.WaitAsync(timeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,7 +63,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     }
 
     /// <summary>Asks the server for the logged-in user and the server's key, and makes the peer stay connected to the server.</summary>
-    public async Task CheckLoginAsync(LoopPeer peer, CancellationToken cancel)
+    /// <returns>False if the server could not be reached.</returns>
+    public async Task<bool> CheckLoginAsync(LoopPeer peer, CancellationToken cancel)
     {
         int requestNumber = Interlocked.Increment(ref _requests);
         var response = await RequestLoginAsync(cancel).ConfigureAwait(false);
@@ -74,6 +75,15 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
             if (response.IsRefused) OnLoginRefused(peer);
             else if (response.Welcome is null) peer.Login.ReportFailure(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {response.Why}");
         }).ConfigureAwait(false);
+        return response.IsRefused || response.Welcome is not null;
+    }
+
+    /// <summary>Asks the server again if the last attempt to log in or to connect has failed. Call it before a call that needs the server.</summary>
+    public async Task RetryIfFailedAsync(LoopPeer peer, CancellationToken cancel)
+    {
+        // A request that has just found no server is not repeated, because that would double the caller's wait.
+        if (!_firstLoginCheck.IsCompleted && !await _firstLoginCheck.WaitAsync(cancel).ConfigureAwait(false)) return;
+        if (_login is not { IsDialling: true, Error: null }) await CheckLoginAsync(peer, cancel).ConfigureAwait(false);
     }
 
     public async Task<IFrameTransport> ConnectAsync(LoopPeer peer, bool mayRetry = true)
