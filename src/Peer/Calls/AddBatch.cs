@@ -12,6 +12,7 @@ namespace Hhs.Peer.Calls;
 /// The lines are parsed separately, so that a malformed item fails alone.
 /// </para>
 /// <para>Output: an array with each item's key, or <c>{ error }</c>. If the commit fails, the whole batch fails.</para>
+/// <para>With a login, an entry is signed once. The server's check judges each of its items, and a replay keeps those that were not refused.</para>
 /// <para>Threading: all writes start in one work item of the event loop, so that no later call overtakes them.</para>
 /// </remarks>
 internal sealed class AddBatch
@@ -45,9 +46,6 @@ internal sealed class AddBatch
 
     private void StartWrites(ReadOnlySpan<string> lines)
     {
-        // A server accepts, rejects and counts whole entries. So each item needs an entry of its own in a store with a login.
-        bool hasLogin = _call.Peer.Replicas.WriterOf is not null;
-        int groupCapacity = hasLogin ? 1 : RecordPayloads.FieldsMax;
         // A map lists the items of one entry by key, so sorted keys keep the order of the calls.
         string[] keys = StoredItem.NewSortedKeys(lines.Length);
         var parser = new PageItems(_call);
@@ -63,7 +61,7 @@ internal sealed class AddBatch
             if (_group.Count == 0) (_groupStart, _groupLength) = (i, 0);
             _group.Add(item);
             _groupLength += lines[i].Length;
-            if (_group.Count == groupCapacity || _groupLength >= GroupLengthMax) FlushGroup();
+            if (_group.Count == RecordPayloads.FieldsMax || _groupLength >= GroupLengthMax) FlushGroup();
         }
         FlushGroup();
     }

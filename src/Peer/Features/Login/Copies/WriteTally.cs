@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Peer.Login;
 
@@ -11,6 +12,7 @@ namespace Hhs.Peer.Login;
 /// <remarks>It caches log indices, so a replay needs a new instance.</remarks>
 internal sealed class WriteTally(ServerCollection collection)
 {
+    private readonly Dictionary<int, int> _itemCounts = [];   // By the index of an unsaved entry.
     private object? _cacheKey;
     private int[] _rejected = [];   // The rejected entries that are still in the log, and that are not dismissed.
     private IReadOnlyList<(Position Before, Position Version)> _ranges = [];
@@ -41,7 +43,8 @@ internal sealed class WriteTally(ServerCollection collection)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
 
         var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
-        var state = new CopyState(access, unsaved.Count());
+        var state = new CopyState(access, unsaved.Sum(entry => CountWrites(target, entry)));
+        if (state.IsAllSaved) _itemCounts.Clear();
         if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
         // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
         if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;
@@ -73,6 +76,16 @@ internal sealed class WriteTally(ServerCollection collection)
     public int EndOfRejected(ReplicatedObject target) => _rejected.Where(entry => collection.RoleOf(target, entry) != KeyRole.Foreign)
         .Concat(collection.Rules.FindRolledBack(target, collection.Keys.Ids).Select(each => each.Entry))
         .DefaultIfEmpty(-1).Max() + 1;
+
+    // A page's consecutive adds share entries, but each is a write to the user. So an entry counts once for each item that it changes.
+    private int CountWrites(ReplicatedObject target, int entry)
+    {
+        if (collection.Kind != "map" || target is not ReplicatedRecord) return 1;
+        if (_itemCounts.TryGetValue(entry, out int known)) return known;
+        // Each change of an item writes its main field, whose name ends with the slash.
+        int items = target.Scope.TagsOf(entry, ReplicatedRecord.FieldKey).Count(tag => tag.Value.EndsWith('/'));
+        return _itemCounts[entry] = Math.Max(items, 1);
+    }
 
     // States compare their lists by reference, so the instance must change only with the writes.
     private IReadOnlyList<RejectedWrite> Describe(ReplicatedObject target)
