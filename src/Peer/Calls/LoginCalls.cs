@@ -40,7 +40,9 @@ internal static class LoginCalls
             var rejected = state.Rejected.SelectMany(each => each.Value.Select(write => ToJson(write).With("name", each.Key)));
             yield return Literal.Map.Of(
                 ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
-                ("unsaved", state.Unsaved), ("loading", state.Loading), ("rejected", CallResults.List(rejected)));
+                ("unsaved", state.Unsaved), ("loading", state.Loading), ("rejected", CallResults.List(rejected)),
+                ("progress", state.Progress is { } total ? ToJson(total) : CallResults.Null),
+                ("downloads", CallResults.List(state.Downloads.Select(download => ToJson(download.Value).With("name", download.Key)))));
         }
     }
 
@@ -86,6 +88,9 @@ internal static class LoginCalls
 
     private static Literal.Map ToJson(RejectedWrite write) =>
         Literal.Map.Of(("key", write.Key), ("item", CallResults.OrNull(write.Item)), ("removed", write.Item is null), ("reason", write.Reason));
+
+    private static Literal.Map ToJson(DownloadProgress progress) =>
+        Literal.Map.Of(("received", progress.Received), ("expected", progress.Expected is { } expected ? expected : CallResults.Null));
 
     // Starts connecting to the app's server. The web page has already asked the server who is logged in, and passes the answer in the
     // arguments. No login token is passed, because the web worker's JavaScript sends the token itself.

@@ -41,12 +41,14 @@ export async function followStoreSync(link, report, signal) {
   try {
     for await (const { message, isLatest } of listen(link, { as: 'storeSync' }, signal)) {
       if (!isLatest || signal.aborted) continue;
-      const { status, trouble, unsaved, loading } = message;
+      const { status, trouble, unsaved, loading, progress } = message;
+      const downloads = Object.fromEntries(message.downloads.map((/** @type {{ name: string }} */ { name, ...its }) => [name, its]));
       rejected = reused(rejected, message.rejected);
-      report({ status, trouble, unsaved, loading, rejected });
+      report({ status, trouble, unsaved, loading, rejected, progress, downloads });
     }
   } catch (failure) {
     if (!link.ending.aborted && !link.isSignedOut) reportError(failure);
   }
-  if (link.isSignedOut && !signal.aborted) report({ status: 'signedOut', trouble: null, unsaved: 0, loading: 0, rejected: [] });
+  if (!link.isSignedOut || signal.aborted) return;
+  report({ status: 'signedOut', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
 }

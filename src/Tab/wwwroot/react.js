@@ -59,7 +59,7 @@ export function useSync(object) {
 }
 
 const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
-const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [] });
+const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
 [NotYet, StoreNotYet].forEach(markOutdated);
 const never = () => () => {};
 const Nobody = Object.freeze([]);

@@ -40,7 +40,8 @@ public sealed class FamilyPageTests(ChromiumFixture chromium) : IClassFixture<Ch
             same([(await failureOf(h.maps('boards'))).split(':')[0], (await family.all()).size], ['Declined', 2]);
             same(await new Promise(done => family.live(search).subscribe(found => found && done(found))), all);
             same((await family.watch(search).next()).value, all);
-            same(await new Promise(done => h.onSync(state => state.status === 'online' && done(state))), { status: 'online', trouble: null, unsaved: 0, loading: 0, rejected: [] });
+            same(await new Promise(done => h.onSync(state => state.status === 'online' && done(state))),
+              { status: 'online', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
 
             const [React, { createRoot }, hooks] = await Promise.all(['react', 'react-dom/client', '/sync/react.js'].map(name => import(name)));
             const Views = () => {

@@ -88,7 +88,7 @@ internal static partial class Parsers
         new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),
         new ReceiptIssuer(Alice).Issue("boards/a", Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Moved("boards/a", 7, Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])), new LoginMessage.Gone("boards/a", "why"),
-        new LoginMessage.Saved("boards/a", [Alice.KeyId.Hash], [Bob.KeyId.Hash]),
+        new LoginMessage.Saved("boards/a", [Alice.KeyId.Hash], [Bob.KeyId.Hash]), new LoginMessage.Size("boards/a", 900),
         new LoginMessage.Hello(2) { WantsSchemas = true }, new LoginMessage.Schema("boards/", """[{"price":{"kind":"number"}}]"""),
         new LoginMessage.LastWrite("boards/a", 8), new LoginMessage.Close("boards/a"), new LoginMessage.Keep("boards", ["boards/a", "boards/ü"], More: false),
         new LoginMessage.Batch([new LoginMessage.Close("boards/a"), new LoginMessage.Open("boards/b")]),

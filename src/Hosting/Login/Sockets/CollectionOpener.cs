@@ -154,6 +154,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
             opening.Collection = await CreateAsync(request.Name).ConfigureAwait(false);
         var access = opening.Collection.Id is null ? Access.None : opening.Allowed;
         opening.Response = await rights.ApplyAsync(Session.Device, request, access, opening.Collection).ConfigureAwait(false);
+        if (opening.Response is LoginMessage.Opened { Objects: [var id, ..] }) opening.EntryCount = rights.CountEntries(id);
     }
 
     private async Task RespondAsync(List<Opening> openings)
@@ -163,7 +164,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         {
             if (opening.Response is LoginMessage.Opened opened)
             {
-                var open = new OpenCollection(opening.Request, opened, opening.Allowed, opening.Collection.Generation);
+                var open = new OpenCollection(opening.Request, opened, opening.Allowed, opening.Collection.Generation) { EntryCount = opening.EntryCount };
                 prepared.Add(await _responder.PrepareAsync(open, opening.Type).ConfigureAwait(false));
             }
             else if (opening.Response is { } refusal) await RefuseAsync(opening.Request.Name, refusal).ConfigureAwait(false);
@@ -209,6 +210,8 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 
         /// <summary>The response. It stays null if the socket has closed, or the login was revoked meanwhile.</summary>
         public LoginMessage? Response { get; set; }
+
+        public long EntryCount { get; set; }
 
         public Exception? Failure { get; set; }
     }

@@ -9,7 +9,11 @@ namespace Hhs.Hosting;
 /// <param name="Response">The server's last response.</param>
 /// <param name="Allowed">The result of the access callback. The response gives less access if the collection is deleted.</param>
 /// <param name="Generation">The name's state at the time of the response.</param>
-internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Opened Response, Access Allowed, NameGeneration Generation);
+internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Opened Response, Access Allowed, NameGeneration Generation)
+{
+    /// <summary>The length of the collection's log at the time of the response; 0 without access.</summary>
+    public long EntryCount { get; init; }
+}
 
 /// <summary>The collections that are open on one socket. It keeps the allow list of the socket's sync session equal to their objects.</summary>
 /// <remarks>Any thread may call this class. The allow list starts empty, and stays empty after <see cref="CloseAll"/>.</remarks>

@@ -49,7 +49,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     public async Task OpenAsync(List<OpenCollection> collections)
     {
         socket.Collections.Set(collections);
-        await socket.SendAsync(collections.ConvertAll(ResponseTo)).ConfigureAwait(false);
+        await socket.SendAsync([.. collections.Select(ResponseTo), .. SizesOf(collections)]).ConfigureAwait(false);
         foreach (var open in collections)
         {
             if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(open.Request.Name).ConfigureAwait(false);
@@ -61,6 +61,11 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         open is { Response.Access: Access.None, Request.Copy.HasGrant: true } && host.RegistrationOf(open.Request.Name) is not null
             ? open.Response with { IsGrantUnknown = true }
             : open.Response;
+
+    // Sizes go only to devices that read batches, so that they add no WebSocket message.
+    private IEnumerable<LoginMessage> SizesOf(List<OpenCollection> collections) => collections
+        .Where(open => open.EntryCount >= LoginMessage.Size.EntryCountMin && socket.Version >= LoginMessage.Batch.MinVersion)
+        .Select(open => new LoginMessage.Size(open.Request.Name, open.EntryCount));
 
     private Task SendSchemaAsync(ServedName type)
     {

@@ -64,6 +64,10 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         _summaries = server.GetSummaries([.. collections.SelectMany(collection => new[] { collection.Id, collection.Permissions }).OfType<ContentHash>()]);
     }
 
+    /// <summary>Returns the length of an object's log, without loading the object.</summary>
+    public long CountEntries(ContentHash id) =>
+        _summaries?.GetValueOrDefault(id)?.EntryCount ?? (host.Journal.TryGetSummary(id, out var summary) ? summary.EntryCount : 0);
+
     /// <summary>Stores the batch's records. Returns the names that a deletion or a move has overtaken: apply their requests again.</summary>
     public async Task<List<string>> CommitAsync()
     {

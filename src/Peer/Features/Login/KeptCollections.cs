@@ -35,6 +35,9 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
     /// <summary>The number of listed collections that have not arrived yet.</summary>
     public int LoadingCount => Listed.Count(IsLoading);
 
+    /// <summary>The number of listed collections that wait for their turn, or for the server's answer.</summary>
+    public int UnansweredCount => _toOpen.Count + _opening.Count(name => collections.Find(name) is { Id: null });
+
     /// <summary>The reason why a list or a listed collection does not arrive, or null.</summary>
     public string? Trouble => _awaited.Values.Concat(Listed.Select(TroubleOf)).FirstOrDefault(trouble => trouble is not null);
 

@@ -48,6 +48,7 @@ internal sealed class LoginClient
     private readonly Scrubber _scrubber;
     private readonly GenerationMover _mover;
     private readonly SyncStateTracker _states;
+    private readonly DownloadTracker _downloads;
     private readonly DataLossCheck _lossCheck;
     private PeerAddress? _address;
 
@@ -66,7 +67,8 @@ internal sealed class LoginClient
         Closer = new(_collections, _link, objects, _states, Copies, IsKept);
         Kept = new(_collections, _link, objects, _states, Closer);
         Clean = new(_collections, _link, _states, objects);
-        StoreStates = new(_collections, _states, Kept);
+        _downloads = new(_collections, _link, objects, _states, Kept);
+        StoreStates = new(_collections, _states, Kept, _downloads);
         Order = new(_link, new(_collections, _states, objects), Loop);
         Schemas = new(objects.Journal);
         Subscribe();
@@ -252,6 +254,7 @@ internal sealed class LoginClient
         _mover.Failed += RefreshStates;
         Copies.Removed += _states.OnRemoved;
         _states.Changed += Kept.OnChanged;
+        _states.Changed += _downloads.OnChanged;
         _states.FoundSaved += Clean.MarkSoon;
         _objects.OnSyncActivity = _states.ScheduleRefresh;
         _objects.OnSyncActivity += _mover.OnSyncActivity;
@@ -331,6 +334,9 @@ internal sealed class LoginClient
                 if (_link.IsRevoked) RefreshStates();
                 OnOpened(collection, opened);
                 _states.OnAnswered(collection);
+                return;
+            case LoginMessage.Size size when Find(size.Name) is { } collection:
+                _downloads.OnSize(collection, size.EntryCount);
                 return;
             case LoginMessage.Retired retired when Find(retired.Name) is { } collection:
                 collection.OnKeyRetired(retired);
@@ -426,6 +432,7 @@ internal sealed class LoginClient
         _link.OnCollectionOpened();
         DisconnectOn(Copies.OnOpened(collection, opened));
         collection.Save();
+        _downloads.OnOpened(collection);
     }
 
     // The server's next messages build on the one that could not be stored. It repeats them all on the next connection.

@@ -3,7 +3,7 @@ using Hhs.Actors.Collections;
 namespace Hhs.Peer.Login;
 
 /// <summary>Combines the sync states of all collections into one <see cref="StoreSyncState"/>.</summary>
-internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker states, KeptCollections kept)
+internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker states, KeptCollections kept, DownloadTracker downloads)
 {
     // The lists from which _rejected was built. Describing rejected writes reads the log, so it is repeated only after they have changed.
     private List<(ServerCollection Collection, object Ranges, object Refused)> _sources = [];
@@ -23,7 +23,8 @@ internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker 
         var collections = Downloaded();
         var (status, trouble) = states.ConnectionStatus ?? StatusOf(collections);
         int unsaved = collections.Sum(collection => collection.Published.Latest?.ReportedUnsaved ?? 0);
-        return new(status, trouble, unsaved, kept.LoadingCount, RejectedIn(collections));
+        var (total, byName) = downloads.Read();
+        return new(status, trouble, unsaved, kept.LoadingCount, RejectedIn(collections)) { Progress = total, Downloads = byName };
     }
 
     private List<ServerCollection> Downloaded()

@@ -90,6 +90,13 @@ internal abstract record LoginMessage
         public const int GrantMinVersion = 4;
     }
 
+    /// <summary>The number of entries in a collection's log, by which a device shows the progress of its download. It follows <see cref="Opened"/>.</summary>
+    public sealed record Size(string Name, long EntryCount) : LoginMessage
+    {
+        /// <summary>The server sends no size for a shorter log, which arrives in a moment.</summary>
+        public const int EntryCountMin = 64;
+    }
+
     /// <summary>
     /// The server reports that the key which signs the device's writes to a collection has permanently lost its permission.
     /// The device must switch to a new key and request the collection again.

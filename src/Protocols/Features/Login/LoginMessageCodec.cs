@@ -108,6 +108,7 @@ internal static class LoginMessageCodec
             ["granted", var name, var kind, var id, var permissions, var identity, var grant, var advance, ..]
                 when ReadHashes([id, permissions]) is { } objects && AreSignatures(identity, grant, advance) =>
                 new Opened(name, Access.Write, kind, objects) { Grant = new(identity, grant, advance) },
+            ["size", var name, var text, ..] when ReadNumber(text) is { } entryCount => new Size(name, entryCount),
             ["retired", var name, var key, .. var rest] when KeyId.TryParse(key, out var writer) =>
                 new Retired(name, writer) { MayReplay = rest is ["1", ..] },
             ["held", var name, var hash, ..] when ContentHash.TryParse(hash, out var entry) => new Held(name, entry),
@@ -119,9 +120,9 @@ internal static class LoginMessageCodec
             ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
                 new Receipt(name, mac, Position.Of(hashes)),
             ["moved", var name, var number, var origin, .. var ids]
-                when ReadGeneration(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
-                new Moved(name, generation, id, Position.Of(heads)) { From = ReadGeneration(origin) },
-            ["last-write", var name, var text, ..] when ReadTime(text) is { } time => new LastWrite(name, time),
+                when ReadNumber(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
+                new Moved(name, generation, id, Position.Of(heads)) { From = ReadNumber(origin) },
+            ["last-write", var name, var text, ..] when ReadNumber(text) is { } time => new LastWrite(name, time),
             ["saved", var name, .. var lists] => ReadSaved(name, lists),
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
@@ -137,14 +138,12 @@ internal static class LoginMessageCodec
     private static int? ReadVersion(string[] parts) =>
         parts is [var text, ..] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : null;
 
-    private static long? ReadGeneration(string text) => ReadTime(text);
-
-    private static long? ReadTime(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long time) ? time : null;
+    private static long? ReadNumber(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
 
     private static HeldCopy? ReadCopy(string[] parts)
     {
         if (parts is not [var number, ("0" or "1") and var hasGrant, var replaced, .. { Length: <= HeldCopy.FormerWritersMax } keys]) return null;
-        if (ReadGeneration(number) is not { } generation || ReadHashes(keys) is not { } hashes) return null;
+        if (ReadNumber(number) is not { } generation || ReadHashes(keys) is not { } hashes) return null;
         if (!int.TryParse(replaced, NumberStyles.None, CultureInfo.InvariantCulture, out int replacedCount)) return null;
         return new(generation, hasGrant == "1", Array.ConvertAll(hashes, hash => new KeyId(hash))) { ReplacedCount = replacedCount };
     }
@@ -200,6 +199,7 @@ internal static class LoginMessageCodec
         Opened(var name, _, var kind, [var id, var permissions]) { Grant: var (identity, grant, advance) } =>
             ["granted", name, kind, $"{id}", $"{permissions}", identity, grant, advance],
         Opened(var name, var access, var kind, var ids) => ["opened", name, $"{(int)access}", kind, .. ids.Select(id => $"{id}")],
+        Size(var name, var entryCount) => ["size", name, $"{entryCount}"],
         Retired(var name, var writer) { MayReplay: true } => ["retired", name, $"{writer}", "1"],
         Retired(var name, var writer) => ["retired", name, $"{writer}"],
         Held(var name, var entry) => ["held", name, $"{entry}"],

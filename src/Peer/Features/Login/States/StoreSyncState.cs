@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Hhs.Actors.Collections;
 
 namespace Hhs.Peer;
@@ -9,4 +10,14 @@ namespace Hhs.Peer;
 /// <param name="Loading">The number of kept collections that have not arrived yet.</param>
 /// <param name="Rejected">The rejected writes that are not dismissed, by the name of their collection.</param>
 public sealed record StoreSyncState(
-    SyncStatus Status, string? Trouble, int Unsaved, int Loading, IReadOnlyDictionary<string, IReadOnlyList<RejectedWrite>> Rejected);
+    SyncStatus Status, string? Trouble, int Unsaved, int Loading, IReadOnlyDictionary<string, IReadOnlyList<RejectedWrite>> Rejected)
+{
+    /// <summary>The progress of all first downloads together. It is null while none is running, and while the server is not connected.</summary>
+    /// <remarks>It changes at most four times a second. A download that is faster than that is not reported.</remarks>
+    public DownloadProgress? Progress { get; init; }
+
+    /// <summary>The progress of each running first download, by the name of its collection.</summary>
+    public IReadOnlyDictionary<string, DownloadProgress> Downloads { get; init => field = value ?? NoDownloads; } = NoDownloads;
+
+    internal static IReadOnlyDictionary<string, DownloadProgress> NoDownloads => ReadOnlyDictionary<string, DownloadProgress>.Empty;
+}
