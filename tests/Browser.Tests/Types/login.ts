@@ -3,7 +3,7 @@ import { isCurrent, keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useMap, useSync } from '../../../src/Tab/wwwroot/react.js';
 
 interface Card { title: string }
-const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true, storedResults: true });
+const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true, verifyAllSignatures: true, storedResults: true });
 await hhs.ready;
 const [board, steps, notes] = await Promise.all([hhs.map<Card>('boards/a'), hhs.list<Card>('steps/a'), hhs.text('notes/a')]);
 declare const opening: typeof board | null;
