@@ -5,7 +5,7 @@ import { Board } from './Board';
 import { Customers } from './Customers';
 import type { Role } from './model';
 import { MyJobs } from './MyJobs';
-import { ErrorBoundary, FailedAction, RejectedWrites } from './Notices';
+import { ErrorBoundary, FailedAction, FirstSync, RejectedWrites } from './Notices';
 import { Audit, Devices, Invoices } from './Reports';
 import { api, useSession } from './session';
 import { UserName } from './widgets';
@@ -48,6 +48,7 @@ export function App({ showLogin }: { showLogin: (problem?: string) => void }) {
       {status === 'expired' ? <button onClick={() => showLogin()}>Log in again</button> : <button onClick={logOut}>Log out</button>}
     </header>
     <main>
+      <FirstSync hhs={hhs} />
       <FailedAction />
       <RejectedWrites />
       <ErrorBoundary key={current}><Screen jobKey={jobKey} /></ErrorBoundary>

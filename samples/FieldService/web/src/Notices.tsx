@@ -1,8 +1,17 @@
 import { Component, useEffect, useState, type ReactNode } from 'react';
+import type { Hhs } from 'hhs-actors';
 import { useSync } from 'hhs-actors/react';
 import { jobKeyOf, type Job, type Work } from './model';
 import { useSession } from './session';
 import { WorkContent } from './Sheet';
+
+/** Shows how much has arrived of the collections that this browser downloads for the first time. */
+export function FirstSync({ hhs }: { hhs: Hhs }) {
+  const { progress } = useSync(hhs);
+  if (!progress) return null;
+  const { received, expected } = progress;
+  return <label className="card row">Downloading <progress className="grow" value={expected ? received / expected : undefined} /></label>;
+}
 
 /** Lists the writes that the server has refused, so that the user can pass the work on. */
 export function RejectedWrites() {

@@ -2,6 +2,7 @@ import { createRoot } from 'react-dom/client';
 import { keepOffline, open } from 'hhs-actors';
 import { App } from './App';
 import { Login } from './Login';
+import { FirstSync } from './Notices';
 import { openSession, Session, type Me } from './session';
 
 const root = createRoot(document.getElementById('root')!);
@@ -11,6 +12,7 @@ async function showApp(me: Me) {
   // With stored results, the last visit's lists show while the runtime starts.
   const hhs = await open({ server: '/sync', requireLogin: true, storedResults: true });
   hhs.onSignedOut(() => showLogin());
+  root.render(<main><p className="empty">Loading…</p><FirstSync hhs={hhs} /></main>);
   const session = await openSession(hhs, me);
   root.render(<Session value={session}><App showLogin={showLogin} /></Session>);
   await hhs.ready;   // It fails if the runtime cannot start.
