@@ -46,6 +46,10 @@ internal static partial class Page
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));
     }
 
+    /// <inheritdoc cref="FileJournal.TryMigrate"/>
+    [JSExport]
+    internal static bool TryMigrate() => _store!.TryMigrate();
+
     /// <summary>Runs a call from the page. Returns '+' followed by the JSON result, or '-' followed by an error code and a message.</summary>
     [JSExport]
     internal static Task<string> Call(string name, string arguments) => ToResponseAsync(() => name == AddBatch.Name

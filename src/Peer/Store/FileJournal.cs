@@ -141,6 +141,12 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         _file.EraseGaps();
     });
 
+    /// <summary>Gives the file the format with blocks, which earlier releases refuse. Returns false if the file has no room for that.</summary>
+    public bool TryMigrate()
+    {
+        lock (_lock) return _file.HasCatalog || _checkpoints.TryRun();
+    }
+
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {

@@ -199,8 +199,9 @@ async function openStoreWithResults(store, how) {
   return '';
 }
 
+// A tab of an earlier release would leave the results behind after an erasure. So they are stored only beside a store that such a tab refuses.
 async function startResults() {
-  if (results || !resultsPrefix) return;
+  if (results || !resultsPrefix || !page.TryMigrate()) return;
   await openResults(true).then(() => results?.begin({ identity, idempotent })).catch(reportError);
 }
 

@@ -46,6 +46,10 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
             await Promise.all([steps.insert(0, { title: 'w' }), boards.update('a', { note: 'newer' })]);
             await h.close();
             same(/Confidential|diary/.test(await readResults()), false);
+
+            // Earlier releases refuse this format. Otherwise one of their tabs could receive an erasure, and leave the results behind.
+            const [, store] = (await Array.fromAsync(await navigator.storage.getDirectory())).find(([name]) => name.endsWith('.hhs'));
+            same(await (await store.getFile()).slice(0, 8).text(), 'HHBLOCK1');
             """);
 
         using (_runtime.Hold())
