@@ -56,9 +56,10 @@ export async function open({
 /** Passes the options of `open` to the runtime, and returns the store's keys and `notKept`. A failure closes the store. */
 async function start(link, login, { fetchMax, peers, via }) {
   try {
+    const limited = fetchMax === undefined || setFetchMax(link, fetchMax);
     // Not one after the other: after an early start, all must be queued before the app's first call.
     // The keys come first, because their answer would otherwise wait for the handshake with the server.
-    const [{ keyId, publicKey }] = await Promise.all([link.call('peer.id'), fetchMax === undefined || setFetchMax(link, fetchMax), login?.begin(link)]);
+    const [{ keyId, publicKey }] = await Promise.all([link.call('peer.id'), limited, login?.begin(link)]);
     const { notKept } = await link.ready;
     if (!notKept) await login?.rememberStorage();
     for (const address of peers) await link.wish(`peer ${address}`, 'peer.connect', { address });

@@ -89,7 +89,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         await RunAsync(page, "same((await failures).map(failure => failure.split(':')[0]), ['Failed', 'Failed', 'Failed']);");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task Erased_data_is_in_no_stored_result_after_a_kill_and_in_no_file_of_the_profile()
     {
         await LogInAsync("ann");
