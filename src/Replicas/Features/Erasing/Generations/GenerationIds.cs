@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Derives the ids of a generation's objects from its name and number. Any thread may call this class.</summary>
-/// <remarks>Recent results are cached, because all devices open the same shared collections, and each derivation takes a signature and several hashes.</remarks>
+/// <remarks>Recent results are cached, because all devices open the same shared collections, and each derivation takes a signature.</remarks>
 internal sealed class GenerationIds(IGenerationHost host)
 {
     private readonly ConcurrentDictionary<(string Name, long Origin, long Number), (ContentHash, ContentHash)> _cache = new();
