@@ -31,7 +31,7 @@ internal sealed class BlockFile(IStoreFile file, PackingOptions options) : IDisp
     public long LogBytesMax => Math.Max(options.LogBytes, _catalogBytes);
 
     /// <summary>Whether the gaps are larger than the next checkpoints will fill.</summary>
-    public bool ShouldShrink => Gaps.Sum(gap => gap.Length) / UnusedLogsMax > LogBytesMax;
+    public bool ShouldShrink => Gaps.Where(FreeSpace.IsWorthFilling).Sum(gap => gap.Length) / UnusedLogsMax > LogBytesMax;
 
     /// <summary>Reads the header, or writes it into an empty file. Returns the catalog, or null if the file has only a log.</summary>
     /// <exception cref="JournalException">The file is not a store, or has lost its catalog.</exception>

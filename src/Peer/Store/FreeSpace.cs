@@ -15,7 +15,9 @@ internal sealed class FreeSpace
 
     /// <param name="gaps">The unused ranges of the file, in order.</param>
     /// <param name="end">The length of the file.</param>
-    public FreeSpace(IEnumerable<Extent> gaps, long end) => _gaps = [.. gaps.Where(gap => gap.Length >= GapBytesMin), new(end, long.MaxValue - end)];
+    public FreeSpace(IEnumerable<Extent> gaps, long end) => _gaps = [.. gaps.Where(IsWorthFilling), new(end, long.MaxValue - end)];
+
+    public static bool IsWorthFilling(Extent gap) => gap.Length >= GapBytesMin;
 
     /// <summary>Returns the ranges from <paramref name="start"/> to <paramref name="end"/> that are not in use, in order.</summary>
     public static IEnumerable<Extent> GapsBetween(IEnumerable<Extent> used, long start, long end)

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
@@ -381,6 +382,8 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
     {
         await page.BringToFrontAsync();   // the timers of a tab in the background are slow
         await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
+        if (script.Contains("search(", StringComparison.Ordinal) && !await page.EvaluateExpressionAsync<bool>("'unpack' in window"))
+            await page.ExposeFunctionAsync("unpack", (string base64) => Encoding.UTF8.GetString(PageStoreFile.Unpack(Convert.FromBase64String(base64))));
         await page.EvaluateFunctionAsync($$"""async () => { {{Helpers}} {{script}} }""");
     }
 
@@ -397,8 +400,12 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         const isMissing = object => object.status().then(() => false, ({ message }) => message.includes('is not here yet'));
         const search = async text => {
           const places = Object.entries(localStorage).concat(Object.entries(sessionStorage)), result = ask => new Promise(done => { ask.onsuccess = done; });
+          const textOf = async file => {
+            const bytes = new Uint8Array(await file.arrayBuffer()), plain = new TextDecoder().decode(bytes);
+            return plain.startsWith('HHBLOCK1') ? unpack(btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''))) : plain;
+          };
           // A file cannot be read if the peer writes to it meanwhile.
-          const read = (name, file) => until(() => file.getFile().then(now => now.text()).then(all => places.push([name, all]), () => false));
+          const read = (name, file) => until(() => file.getFile().then(textOf).then(all => places.push([name, all]), () => false));
           const walk = async folder => {
             for await (const [name, one] of folder) await (one.kind === 'file' ? read(name, one) : walk(one));
           };

@@ -230,7 +230,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         /// <summary>Returns the secrets that any file contains.</summary>
         public string[] Find()
         {
-            var files = Directory.GetFiles(Path, "*", SearchOption.AllDirectories).Select(Read).ToList();
+            var files = Directory.GetFiles(Path, "*", SearchOption.AllDirectories).Select(Read).Select(PageStoreFile.Unpack).ToList();
             string[] secrets = ["DeletedSecret", "WipedSecret", "ForgottenSecret", "KeptSecret"];
             return [.. secrets.Where(secret => files.Exists(bytes => new StoreTraces(secret).InBytes("", bytes).Length > 0))];
         }

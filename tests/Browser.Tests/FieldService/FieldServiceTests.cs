@@ -4,8 +4,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Tests;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Node.Demo.Clusters;
-using Hhs.Peer.Store;
-using Hhs.Peer.Tests.Store;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Browser.Tests.FieldService;
@@ -231,19 +229,11 @@ public sealed class FieldServiceTests(ChromiumFixture chromium) : IClassFixture<
     }
 
     private static async Task<string[]> OnDeviceAsync(Employee employee, params StoreTraces[] wanted) =>
-        [.. (await employee.ReadStoreAsync()).SelectMany(file => wanted.SelectMany(traces => traces.InBytes(file.Key, Unpacked(file.Value))))];
-
-    // Returns a file's bytes, followed by its payloads if it has compressed blocks, which would hide a text from the search.
-    private static byte[] Unpacked(string base64)
-    {
-        byte[] bytes = Convert.FromBase64String(base64);
-        if (!bytes.AsSpan().StartsWith("HHBLOCK1"u8)) return bytes;
-        using var journal = new FileJournal(new MemoryFile { Bytes = [.. bytes] }, packing: PackingOptions.Never);
-        List<byte> all = [.. bytes];
-        foreach (var (id, _, _) in journal.Objects)
-        {
-            foreach (var entry in journal.ReadIndex(id)) if (journal.TryReadPayload(id, entry.Header.Hash, out var payload)) all.AddRange(payload.Span);
-        }
-        return [.. all];
-    }
+    [
+        .. from file in await employee.ReadStoreAsync()
+           let bytes = PageStoreFile.Unpack(Convert.FromBase64String(file.Value))
+           from traces in wanted
+           from place in traces.InBytes(file.Key, bytes)
+           select place,
+    ];
 }

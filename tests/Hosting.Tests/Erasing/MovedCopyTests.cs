@@ -134,6 +134,6 @@ public sealed class MovedCopyTests
             Assert.False(HasSecret(copy.Bytes));
         }
 
-        static bool HasSecret(byte[] bytes) => bytes.AsSpan().IndexOf("secret"u8) >= 0;
+        static bool HasSecret(byte[] bytes) => PageStoreFile.Unpack(bytes).AsSpan().IndexOf("secret"u8) >= 0;
     }
 }

@@ -184,17 +184,18 @@ public sealed class BlockJournalTests : JournalContract
         Assert.Same(cut, file.Bytes);
     }
 
-    [Fact]
-    public void Scrubbing_and_erasing_old_values_remove_deleted_data_from_blocks_records_and_catalogs()
+    [Theory]
+    [InlineData(0), InlineData(2)]
+    public void Scrubbing_and_erasing_old_values_remove_deleted_data_from_blocks_records_and_catalogs(int compressionLevel)
     {
         var file = new MemoryFile();
-        var journal = new FileJournal(file, packing: Tiny with { CompressionLevel = 0 });
+        var journal = new FileJournal(file, packing: Tiny with { CompressionLevel = compressionLevel });
         var kept = Chain(20, "kept");
         var removed = Chain(20, "removed", kept[^1].Entry);
         journal.PutSetting(StoreKeys.Person, "old phrase"u8.ToArray());
         foreach (var entry in kept.Concat(removed)) journal.Append(ObjectId(1), entry);
         journal.Append(ObjectId(2), [.. Chain(20, "dropped")]);
-        string[] Found() => Array.FindAll(["kept", "removed", "dropped", "old phrase"], text => file.Bytes.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
+        string[] Found() => Array.FindAll(["kept", "removed", "dropped", "old phrase"], text => Has(PageStoreFile.Unpack(file.Bytes), text));
         Assert.Equal(4, Found().Length);
 
         journal.Replace(new(ObjectId(1), new HashSet<ContentHash> { removed[0].Entry }, [], []));
@@ -204,6 +205,46 @@ public sealed class BlockJournalTests : JournalContract
         journal.PutSetting(StoreKeys.Person, "new"u8.ToArray());
         journal.EraseOldValues();
         Assert.Equal(["kept"], Found());
+    }
+
+    [Fact]
+    public void A_search_of_the_file_finds_the_payloads_and_tags_of_split_blocks_and_of_blocks_that_no_catalog_lists()
+    {
+        var file = new MemoryFile();
+        var journal = new FileJournal(file, packing: new() { LogBytes = 20_000 });
+        var dropped = Items(60, "dropped").ConvertAll(entry => entry with { Tags = "a tag of a dropped entry"u8.ToArray() });
+        journal.Append([new(ObjectId(1), dropped), new(ObjectId(2), Items(1, "kept"))]);
+        journal.Drop(ObjectId(1));
+        Assert.False(Has(file.Bytes, "dropped"));
+        Assert.True(Has(PageStoreFile.Unpack(file.Bytes), "a tag of a dropped entry"));
+        AssertFinds(dropped);
+
+        // This block is larger than the gap that the dropped one has left.
+        var split = Items(200, "split");
+        journal.Append([new(ObjectId(3), split)]);
+        AssertFinds(split);
+
+        void AssertFinds(List<JournalEntry> entries)
+        {
+            byte[] unpacked = PageStoreFile.Unpack(file.Bytes);
+            Assert.All(entries, entry => Assert.True(unpacked.AsSpan().IndexOf(entry.Payload.Span) >= 0));
+        }
+    }
+
+    [Fact]
+    public void Gaps_that_are_too_small_to_fill_cause_no_further_checkpoints()
+    {
+        var (random, file) = (new Random(1), new MemoryFile());
+        var journal = new FileJournal(file, packing: Tiny);
+        journal.Append([.. Enumerable.Range(0, 200).Select(number => new ObjectBatch(ObjectId(number), [Entry(random.GetHexString(1200))]))]);
+        for (int number = 0; number < 200; number += 2) journal.Drop(ObjectId(number));
+        journal.Scrub();
+
+        var states = new List<byte[]>();
+        file.Crashes = () => Keep(states, file);
+        journal.Append(ObjectId(1000), Entry(new string('x', 20_000)));
+        // A write reports two states, and a truncation one. A checkpoint writes the block and the catalog, and may truncate the file.
+        Assert.InRange(states.Count, 4, 5);
     }
 
     [Fact]
@@ -222,6 +263,8 @@ public sealed class BlockJournalTests : JournalContract
     }
 
     private static FileJournal OpenCopy(byte[] bytes) => new(new MemoryFile { Bytes = [.. bytes] }, packing: PackingOptions.Never);
+
+    private static bool Has(byte[] bytes, string text) => bytes.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0;
 
     private static bool Keep(List<byte[]> crashes, MemoryFile file)
     {

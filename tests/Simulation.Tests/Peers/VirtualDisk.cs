@@ -7,10 +7,11 @@ internal sealed class VirtualDisk(Random random)
 {
     private byte[] _bytes = [];   // with room for more, all of it zero
     private int _length;
+    private (byte[] Stored, byte[] Unpacked) _searched = ([], []);
 
     private Random Random => random;
 
-    /// <summary>Makes a simulation reach many checkpoints. Blocks are not compressed, so that <see cref="Contains"/> sees into them.</summary>
+    /// <summary>Makes a simulation reach many checkpoints. Blocks are not compressed, so that <see cref="Contains"/> finds any remains of them.</summary>
     public static PackingOptions SmallBlocks { get; } = new() { LogBytes = 8 << 10, BlockBytes = 4 << 10, CompressionLevel = 0 };
 
     /// <summary>Most bytes that there is room for.</summary>
@@ -33,7 +34,12 @@ internal sealed class VirtualDisk(Random random)
     /// <summary>A copy of all that is there.</summary>
     public byte[] Copy() => _bytes[.._length];
 
-    public bool Contains(ReadOnlySpan<byte> bytes) => _bytes.AsSpan(0, _length).IndexOf(bytes) >= 0;
+    /// <summary>Searches the file, including deleted data and blocks that are split over several ranges.</summary>
+    public bool Contains(ReadOnlySpan<byte> bytes)
+    {
+        if (!_bytes.AsSpan(0, _length).SequenceEqual(_searched.Stored)) _searched = (Copy(), PageStoreFile.Unpack(Copy()));
+        return _searched.Unpacked.AsSpan().IndexOf(bytes) >= 0;
+    }
 
     /// <summary>Puts a copy back, which may be older than what was there.</summary>
     public void PutBack(byte[] copy) => (_bytes, _length) = ([.. copy], copy.Length);

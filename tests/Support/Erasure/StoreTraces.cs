@@ -39,7 +39,7 @@ internal sealed class StoreTraces(params string[] texts)
         return [.. databases.SelectMany(file => InSqlite(file.Key)), .. files.SelectMany(file => InBytes(Path.GetFileName(file.Key), file.Value))];
     }
 
-    /// <summary>Searches one file of a page's or app's store. Only its saved indexes are compressed.</summary>
+    /// <summary>Searches one file of a store, and its saved indexes. Pass a page's file through <c>PageStoreFile.Unpack</c> first.</summary>
     public string[] InBytes(string name, byte[] bytes)
     {
         var found = Find(name, bytes);

@@ -48,7 +48,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (rejected is not null && !MayCountAndBeRejected(write, rejected))
             world.Fail("once", $"{write} counts, and is reported as rejected: {rejected.Reason}");
         if (write is { IsAcknowledged: true, File: { } file } && !world.Server.HasFile(file)) world.Fail("lost", $"the server lacks the file of {write}");
-        if (write.ObjectId == world.Server.Id && !world.Server.HasStored(write.ObjectId, write.Token))
+        if (write.ObjectId == world.Server.Id && !world.Server.HasOnDisk(write.Token))
             world.Fail("leak", $"the search of the disks does not even find the accepted {write}");
     }
 

@@ -103,10 +103,6 @@ internal abstract class SimulatedProcess
     /// <summary>Searches all bytes of the disk, including deleted records.</summary>
     public bool HasOnDisk(string text) => Disk.Contains(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Returns whether a stored entry has a text. <see cref="HasOnDisk"/> misses it where a block is split over two ranges of the file.</summary>
-    public bool HasStored(ContentHash id, string text) => HasOnDisk(text) || Peer.Journal.ReadIndex(id).Any(entry =>
-        Peer.Journal.TryReadPayload(id, entry.Header.Hash, out var payload) && payload.Span.IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
-
     public bool HasFile(Photo file) => Peer.Journal.Contains(file.Id, file.Entries[^1].Hash);
 
     public void Trace(string text)
