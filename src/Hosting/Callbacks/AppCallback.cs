@@ -26,6 +26,9 @@ internal sealed class AppCallback<TResult>
         _usesServices = _parameters.Any(parameter => parameter.IsService);
     }
 
+    /// <summary>True if the delegate is asynchronous or takes a service. Reading a collection needs at least one of these.</summary>
+    public bool MayReadCollections => _usesServices || _callback.Method.ReturnType != typeof(TResult);
+
     public static bool HasResultType(Delegate callback)
     {
         var result = callback.Method.ReturnType;

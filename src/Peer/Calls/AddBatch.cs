@@ -46,6 +46,7 @@ internal sealed class AddBatch
 
     private void StartWrites(ReadOnlySpan<string> lines)
     {
+        int groupCapacity = MayShareEntries() ? RecordPayloads.FieldsMax : 1;
         // A map lists the items of one entry by key, so sorted keys keep the order of the calls.
         string[] keys = StoredItem.NewSortedKeys(lines.Length);
         var parser = new PageItems(_call);
@@ -61,9 +62,18 @@ internal sealed class AddBatch
             if (_group.Count == 0) (_groupStart, _groupLength) = (i, 0);
             _group.Add(item);
             _groupLength += lines[i].Length;
-            if (_group.Count == RecordPayloads.FieldsMax || _groupLength >= GroupLengthMax) FlushGroup();
+            if (_group.Count == groupCapacity || _groupLength >= GroupLengthMax) FlushGroup();
         }
         FlushGroup();
+    }
+
+    // A check that reads its own map sees only the items of earlier entries. So the server decides for its maps.
+    private bool MayShareEntries()
+    {
+        var peer = _call.Peer;
+        if (peer.Replicas.WriterOf is null) return true;
+        var collection = peer.Login.Collections.GetValueOrDefault(peer.Replicas.Redirects.Resolve(_call.Id("id")));
+        return collection is null || peer.Login.Schemas.AllowsSharedEntries(collection.Name);
     }
 
     private StoredItem? Parse(PageItems parser, int index, string key, string line)

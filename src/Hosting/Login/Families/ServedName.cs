@@ -35,6 +35,9 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
 
     public bool IsChecked => Rule is not null;
 
+    /// <summary>False if the check may read its own collection, which would not show it the earlier items of the same entry.</summary>
+    public bool AllowsSharedEntries => Rule?.Callback is not { MayReadCollections: true };
+
     /// <summary>True for a list whose order the server creates before a device opens it.</summary>
     public bool NeedsOrder => Kind == "list" && IsChecked;
 

@@ -71,7 +71,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     {
         string name = type.IsFamily ? $"{type.Name}/" : type.Name;
         if (!socket.WantsSchemas || type.Schema is null || !_sentSchemas.Add(name)) return Task.CompletedTask;
-        return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value));
+        return socket.SendAsync(new LoginMessage.Schema(name, type.Schema.Value) { AllowsSharedEntries = type.AllowsSharedEntries });
     }
 
     private string? WhyErase(OpenCollection open) =>

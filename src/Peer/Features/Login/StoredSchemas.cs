@@ -19,12 +19,11 @@ internal sealed class StoredSchemas(IJournal journal)
     public Task Changed => _changed.Task;
 
     /// <summary>Returns the schema of a collection, or of a family's name with its slash. Returns null if the server has sent none.</summary>
-    public Literal.Array? Find(string name)
-    {
-        if (ByName.TryGetValue(name, out var schema)) return schema;
-        int slash = name.AsSpan(..^1).LastIndexOf('/');
-        return slash > 0 ? Find(name[..(slash + 1)]) : null;
-    }
+    public Literal.Array? Find(string name) => FindDescribedName(name) is { } described ? ByName[described] : null;
+
+    /// <summary>Returns true if the server has allowed separate adds to a collection to share an entry.</summary>
+    public bool AllowsSharedEntries(string name) =>
+        FindDescribedName(name) is { } described && journal.TryGetSetting(SharedPrefix + described, out var stored) && stored.Span is [1];
 
     /// <summary>Stores a schema. A full store is ignored, because the server repeats the schema on the next connection.</summary>
     public void Add(LoginMessage.Schema message)
@@ -34,11 +33,20 @@ internal sealed class StoredSchemas(IJournal journal)
         if (Parse(json) is not { } schema || (known is null && ByName.Count >= CountMax)) return;
         if (!journal.TryGetSetting(Prefix + message.Name, out var stored) || !stored.Span.SequenceEqual(json))
             OpenObjects.TryStore(() => journal.PutSetting(Prefix + message.Name, json));
+        ByName[message.Name] = schema;
+        if (message.AllowsSharedEntries != AllowsSharedEntries(message.Name))
+            OpenObjects.TryStore(() => journal.PutSetting(SharedPrefix + message.Name, new[] { Convert.ToByte(message.AllowsSharedEntries) }));
         if (schema.Equals(known)) return;
 
-        ByName[message.Name] = schema;
         _changed.SetResult();
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    private string? FindDescribedName(string name)
+    {
+        if (ByName.ContainsKey(name)) return name;
+        int slash = name.AsSpan(..^1).LastIndexOf('/');
+        return slash > 0 ? FindDescribedName(name[..(slash + 1)]) : null;
     }
 
     private Dictionary<string, Literal.Array?> ByName => field ??= ReadAll();
@@ -52,6 +60,6 @@ internal sealed class StoredSchemas(IJournal journal)
 
     private static Literal.Array? Parse(ReadOnlySpan<byte> json) => LiteralReader.TryRead(json, out var schema, out _) ? schema as Literal.Array : null;
 
-    private const string Prefix = StoreKeys.Login + "schema/";
+    private const string Prefix = StoreKeys.Login + "schema/", SharedPrefix = StoreKeys.Login + "shared-entries/";
     private const int CountMax = 1024;
 }

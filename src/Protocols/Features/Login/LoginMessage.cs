@@ -40,6 +40,9 @@ internal abstract record LoginMessage
     /// <param name="Json">The description.</param>
     public sealed record Schema(string Name, string Json) : LoginMessage
     {
+        /// <summary>True if a page may put separate adds into one entry, because no check of the map could notice the difference.</summary>
+        public bool AllowsSharedEntries { get; init; }
+
         /// <summary>The maximum size of a description. With the longest name, a message fits its size limit even if every byte is escaped.</summary>
         public const int JsonBytesMax = 25_000;
     }

@@ -32,6 +32,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.Hello(2), """["hello","2"]"""),
             (new LoginMessage.Hello(2) { WantsSchemas = true }, """["hello","2","schemas"]"""),
             (new LoginMessage.Schema("boards/", "[{}]"), """["schema","boards/","[{}]"]"""),
+            (new LoginMessage.Schema("boards/", "[{}]") { AllowsSharedEntries = true }, """["schema","boards/","[{}]","shared"]"""),
             (new LoginMessage.Retired("boards/a", Writer.KeyId) { MayReplay = true }, $"""["retired","boards/a","{Writer.KeyId}","1"]"""),
             (new LoginMessage.Refused("boards/a", id, "k", "No.", More: true), $"""["refused","boards/a","{id}","k","No.","1"]"""),
             (new LoginMessage.Receipt("boards/a", $"{id}", Position.Of(id)), $"""["receipt","boards/a","{id}","{id}"]"""),
