@@ -32,6 +32,9 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     /// <summary>The objects of logged-in users. They are resolved late, because they depend on this class.</summary>
     public ServedObjects Served => services.GetRequiredService<ServedObjects>();
 
+    /// <summary>The users of <c>MapHhs</c>. They are resolved late, because they depend on this class.</summary>
+    public HhsUsers Users => services.GetRequiredService<HhsUsers>();
+
     /// <summary>Starts the node if necessary, and returns it once it runs.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     public Task<HhsNode> NodeAsync(CancellationToken cancel)
@@ -102,10 +105,24 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
         node.UseUserIds(new LoginRecords(node.Journal).UserIdOf);
+        await StartRecoveryAsync(node, settings.Restored).ConfigureAwait(false);
         if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
         else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
         LogStarted(node.KeyId.ToString(), node.Listening.Count == 0 ? "no address" : string.Join(", ", node.Listening));
         return node;
+    }
+
+    private async Task StartRecoveryAsync(HhsNode node, string? label)
+    {
+        try
+        {
+            Users.StartRecovery(node, label, _ending.Token);
+        }
+        catch
+        {
+            await node.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     // Returns the host's actor system if the app has called WithHhs, and otherwise null.

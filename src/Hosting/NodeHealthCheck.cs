@@ -10,6 +10,7 @@ internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
     {
         if (await host.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false) is { } why) return new(context.Registration.FailureStatus, why);
         var node = await host.NodeAsync(cancellationToken).ConfigureAwait(false);
+        if (host.Users.IsRecovering) return HealthCheckResult.Degraded("the server is recovering from a restore, and waits for its devices");
         return await QuarantineHealth.DescribeAsync(node.Journal, cancellationToken).ConfigureAwait(false) is { } missing
             ? HealthCheckResult.Degraded(missing)
             : HealthCheckResult.Healthy();

@@ -192,6 +192,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
             if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
             _objects.Commit();
             OpenObjects.TryStore(() => _login?.Clean.MarkChanged());
+            _login?.SaveMark();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
         });

@@ -64,6 +64,9 @@ public sealed record HhsSettings
     /// <summary>The path of the identity file. If null, the file is in the data folder.</summary>
     public string? IdentityPath { get; init; }
 
+    /// <summary>Tells an app's server that its store was restored from a backup. Each new value, such as today's date, starts one recovery.</summary>
+    public string? Restored { get; init; }
+
     /// <summary>Returns the passphrase of the identity file. It is called only if the file has one.</summary>
     public Func<string?>? IdentityPassphrase { get; init; }
 
@@ -183,6 +186,7 @@ public sealed record HhsSettings
         {
             DataDirectory = read.Path("hhs.data-directory"),
             IdentityPath = read.Path("hhs.identity-file"),
+            Restored = config.GetString("hhs.restored") is { Length: > 0 } restored ? restored : null,
             Name = config.GetString("hhs.name") is { Length: > 0 } name ? name : null,
             Times = read.Flag("hhs.times"),
             Listen = [.. config.GetStringList("hhs.listen").Select(read.Address)],

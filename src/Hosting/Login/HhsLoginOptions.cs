@@ -50,6 +50,10 @@ public sealed class HhsLoginOptions
     /// <summary>The time limit of the access callback, and of each call of a check. A slower call is treated as if it had thrown an exception.</summary>
     public TimeSpan CallbackTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>The longest time for which a restored server waits for its recently active devices. The default is 12 hours.</summary>
+    /// <remarks>Meanwhile, new checked writes, erasing and the feed wait. See docs/server/restore.md.</remarks>
+    public TimeSpan RecoveryTimeout { get; set; } = TimeSpan.FromHours(12);
+
     /// <summary>The folder with <c>hhs.js</c> and its runtime, or null to use the files of the package.</summary>
     public string? WebFolder { get; set; }
 

@@ -22,6 +22,12 @@ internal sealed class LoginServer(ILoginHost host)
 
     public ILoginHost Host => host;
 
+    public MarkIssuer Marks { get; } = new(host);
+
+    public RecoveryMonitor Monitor => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
+    public IReadOnlyList<LoginSocket> Sockets => _sockets.All;
+
     /// <summary>How often this instance may have changed a user's logins or rights. Cached records may be outdated once it rises.</summary>
     public long ChangeCount => Interlocked.Read(ref _changeCount);
 

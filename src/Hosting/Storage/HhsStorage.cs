@@ -41,6 +41,39 @@ public sealed class HhsStorage
         }
     }
 
+    /// <summary>Returns the state and the findings of the latest recovery from a restore. Source: docs/server/restore.md.</summary>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<RecoveryReport> RecoveryReportAsync(CancellationToken cancel = default) => ChangeRecoveryAsync(_ => { }, cancel);
+
+    /// <summary>Ends a running recovery on all instances, without waiting for the missing devices. Returns the report.</summary>
+    /// <remarks>Those devices still send their saved writes when they return, if their users have access then.</remarks>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<RecoveryReport> EndRecoveryAsync(CancellationToken cancel = default) => ChangeRecoveryAsync(recovery =>
+    {
+        if (recovery.State is { } state) recovery.End(state, RecoveryStatus.EndedByCall);
+    }, cancel);
+
+    /// <summary>Deletes findings that you have reviewed from the report, with their contents. That makes room for further ones.</summary>
+    /// <param name="findings">Findings from <see cref="RecoveryReportAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task DismissFindingsAsync(IEnumerable<RecoveryFinding> findings, CancellationToken cancel = default)
+    {
+        var dismissed = ArgumentChecks.CopyNotNull(findings);
+        return ChangeRecoveryAsync(recovery => recovery.Findings.Delete(dismissed), cancel);
+    }
+
+    private async Task<RecoveryReport> ChangeRecoveryAsync(Action<ServerRecovery> change, CancellationToken cancel)
+    {
+        var node = await _host.NodeAsync(cancel).ConfigureAwait(false);
+        var recovery = _host.Users.RecoveryOn(node);
+        return await node.Scheduler.CallAsync(() =>
+        {
+            recovery.ReadIsRunning();
+            change(recovery);
+            return recovery.BuildReport();
+        }, cancel).WaitAsync(cancel).ConfigureAwait(false);
+    }
+
     // Finishes an interrupted deletion or forgetting. Its failure must not keep the other collections from being scrubbed.
     private async Task<string?> FinishAsync(string name, CancellationToken cancel)
     {

@@ -221,6 +221,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     {
     }
 
+    /// <summary>Passes a sync message of the remote peer to its object.</summary>
+    protected virtual void OnMessage(string topic, ReadOnlyMemory<byte> message) => _joined[topic].OnMessage(Peer, message);
+
     // A login server takes no part in peer exchange.
     private LoopPeerExchange? PeerExchange => _frames.RemoteRole == PeerRole.Mesh ? _owner.PeerExchange : null;
 
@@ -251,7 +254,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             case SessionEffect.Joined joined: Join(joined); break;
             case SessionEffect.Introduced(var introduction): _owner.PeerExchange?.OnIntroduction(this, introduction); break;
             case SessionEffect.Left(var topic): Leave(topic); break;
-            case SessionEffect.Message(var topic, var payload, _): _joined[topic].OnMessage(Peer, payload); break;
+            case SessionEffect.Message(var topic, var payload, _): OnMessage(topic, payload); break;
             case SessionEffect.NoRoom(var topic, var limit): OnRelayLimit(topic, limit); break;
             case SessionEffect.Presence(var presenceFrame, _): _owner.UsePresence().OnFrame(this, presenceFrame); break;
             case SessionEffect.ReadLogs(var topics): _session.Topics.Joins.OnLogsRead(ReadLogs(topics), from: (Action)OnLogsSent); break;

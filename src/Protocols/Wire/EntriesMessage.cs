@@ -42,6 +42,15 @@ internal sealed class EntriesMessage
     /// <summary>Returns whether the bytes start like a packed announcement of the sender's frontier.</summary>
     public static bool IsAnnouncement(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == Announcement;
 
+    /// <summary>Returns whether the bytes are a packed response, or an announcement that pushes entries. It parses no entry.</summary>
+    public static bool HasEntries(ReadOnlyMemory<byte> message)
+    {
+        if (message.Span is not [Announcement, .. var rest]) return message.Span is [Response, ..];
+        if (!Varint.TryTake(ref rest, out int outside) || outside > rest.Length / ContentHash.SizeBytes) return false;
+        rest = rest[(outside * ContentHash.SizeBytes)..];
+        return Varint.TryTake(ref rest, out int count) && count > 0;
+    }
+
     /// <summary>Parses the message's prefix, but not the entries. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
     public static bool TryOpen(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out EntriesMessage? message, out Reject why)
     {

@@ -43,6 +43,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by an object's id. The setting holds the object's allow list: the peers that may sync it.</summary>
     public const string Audience = "audience/";
 
+    /// <summary>The key of the setting that marks a copy made by <c>hhs backup</c>, until an app starts with that copy.</summary>
+    public const string Backup = "backup";
+
     /// <summary>Key prefix, followed by a peer's key id. The setting marks that the peer is blocked.</summary>
     public const string Blocked = "blocked/";
 
@@ -176,6 +179,9 @@ internal static class StoreKeys
     /// Key prefix, followed by an object's id. The setting marks the object as an attachment, and holds the number of pieces that it is split into.
     /// </summary>
     public const string AttachmentPieces = "quiet/";
+
+    /// <summary>Key prefix of the settings with which an app's server notices a restore, and recovers from it. A device stores its mark there.</summary>
+    public const string Recovery = "recovery/";
 
     /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";

@@ -57,6 +57,16 @@ internal static class SqliteBackup
         }
     }
 
+    /// <summary>Notes in a copy that it is a backup, so that an app's server that starts with it recovers the newer data from its devices.</summary>
+    internal static void MarkAsBackup(string copy)
+    {
+        using (var session = new SqliteSession(copy, SessionMode.ReadWrite, CacheKibibytes))
+        {
+            if (HasSettings(session)) new SqliteSettings(session).Put(session, StoreKeys.Backup, "1"u8.ToArray());
+        }
+        Flush(copy);
+    }
+
     private static void CreateDraft(string draft, string file)
     {
         try

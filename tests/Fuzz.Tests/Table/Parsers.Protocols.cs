@@ -83,6 +83,7 @@ internal static partial class Parsers
             Grant = new(Convert.ToBase64String(Alice.Sign([1])), Convert.ToBase64String(Alice.Sign([2])), Convert.ToBase64String(Alice.Sign([3]))),
         },
         new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
+        new LoginMessage.StoreMark("AAAA"),
         new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
         new LoginMessage.Held("boards/a", Bob.KeyId.Hash), new LoginMessage.Recheck("boards/a", Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),

@@ -36,6 +36,9 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>The login messages that have come.</summary>
     public ConcurrentQueue<LoginMessage> Heard { get; } = [];
 
+    /// <summary>The marks that have come. They arrive at any time, so <see cref="Heard"/> lacks them.</summary>
+    public ConcurrentQueue<LoginMessage.StoreMark> Marks { get; } = [];
+
     /// <summary>The batches that have come. <see cref="Heard"/> has their messages too.</summary>
     public ConcurrentQueue<LoginMessage.Batch> Batches { get; } = [];
 
@@ -215,7 +218,8 @@ internal sealed class UserDevice : IAsyncDisposable
 
         private LoginMessage? Hear(LoginMessage message)
         {
-            device.Heard.Enqueue(message);
+            if (message is LoginMessage.StoreMark mark) device.Marks.Enqueue(mark);
+            else device.Heard.Enqueue(message);
             return device.Incoming(message);
         }
 

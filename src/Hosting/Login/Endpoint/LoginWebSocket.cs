@@ -61,9 +61,9 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
 
     public bool Shares(ContentHash file, bool isVisited) => _login.Shares(file, isVisited);
 
-    public void OnSending(string topic, ReadOnlyMemory<byte> message) => _login.Receipts.OnSending(topic, message);
+    public void OnSending(string topic, ReadOnlyMemory<byte> message) => _login.OnSending(topic, message);
 
-    public void OnReceived(string topic, ReadOnlyMemory<byte> message) => _login.Progress.OnReceived(topic, message);
+    public void OnReceived(string topic, ReadOnlyMemory<byte> message) => _login.OnReceived(topic, message);
 
     public bool TryExcuseLeave() => Volatile.Read(ref _expectedLeaves) > 0 && Interlocked.Decrement(ref _expectedLeaves) >= 0;
 
@@ -102,6 +102,7 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
 
     protected override async ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel)
     {
+        await _login.Marks.SendIfDueAsync().ConfigureAwait(false);
         var receipts = _login.Receipts.TakeForNextFrame();
         var messages = _login.Version < LoginMessage.Batch.MinVersion ? receipts.Select(one => one.ToBytes()) : LoginMessageCodec.WriteBatches(receipts);
         foreach (byte[] message in messages) await WriteAsync(message, cancel).ConfigureAwait(false);

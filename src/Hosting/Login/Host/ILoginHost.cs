@@ -18,6 +18,8 @@ internal interface ILoginHost : IServerObjects
 
     ILogger Log { get; }
 
+    ServerRecovery Recovery { get; }
+
     /// <summary>True if other instances of the app use the same store.</summary>
     bool IsShared { get; }
 

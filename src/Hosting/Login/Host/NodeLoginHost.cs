@@ -26,6 +26,8 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public ILogger Log { get; } = services.GetRequiredService<ILogger<HhsUsers>>();
 
+    public ServerRecovery Recovery => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
     public bool IsShared => Node.IsShared;
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_created);

@@ -26,13 +26,15 @@ internal sealed class LoginSocket
         (_transport, _server, User) = (transport, server, login.User);
         _attachments = new(host);
         Collections = new(transport);
-        Receipts = new(host);
+        Receipts = new(this, host);
         ShownReceipts = new(host.Options.NamesMax);
         Checks = new(this, host);
         Kept = new(this, host);
         Progress = new(host);
         LostAccess = new(this, host, server);
         Revocation = new(this, server);
+        Marks = new(this, server);
+        CatchUp = new(this, host);
         Session = new(this, login, server);
     }
 
@@ -56,6 +58,10 @@ internal sealed class LoginSocket
     public LostAccessReporter LostAccess { get; }
 
     public RevokedLoginCloser Revocation { get; }
+
+    public SocketMarks Marks { get; }
+
+    public DeviceCatchUp CatchUp { get; }
 
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
@@ -86,6 +92,7 @@ internal sealed class LoginSocket
     public void OnEnded()
     {
         Session.OnEnded();
+        _server.Monitor.OnEnded(this);
         _server.Remove(this);
     }
 
@@ -98,6 +105,9 @@ internal sealed class LoginSocket
             case LoginMessage.Hello hello:
                 (Version, WantsSchemas) = (hello.Version, hello.WantsSchemas);
                 _ = Session.EnqueueAsync("", Kept.RefreshAsync);
+                break;
+            case LoginMessage.StoreMark mark:
+                Marks.OnShown(mark);
                 break;
             case LoginMessage.Receipt receipt:
                 ShownReceipts.Add(receipt);
@@ -117,15 +127,31 @@ internal sealed class LoginSocket
                 // The device leaves the collection's object and its permissions.
                 if (Collections.ByName.ContainsKey(close.Name)) _transport.ExpectLeaves(2);
                 ShownReceipts.Take(close.Name);
+                CatchUp.Skip(close.Name);
                 Revocation.OnClose(close.Name);
                 Session.Close(close.Name);
                 break;
             case LoginMessage.Ended:
+                Marks.OnSigningOut();
                 Session.SignOut();
                 break;
             default:
                 throw new FrameFaultException(RejectCode.UnexpectedMessage, "only a server sends this login message");
         }
+    }
+
+    /// <summary>Notes a sync message that the next queued frame carries.</summary>
+    public void OnSending(string topic, ReadOnlyMemory<byte> message)
+    {
+        Receipts.OnSending(topic, message);
+        Marks.OnSyncMessage(message);
+    }
+
+    /// <summary>Notes a sync message of the device.</summary>
+    public void OnReceived(string topic, ReadOnlyMemory<byte> message)
+    {
+        Progress.OnReceived(topic, message);
+        Marks.OnSyncMessage(message);
     }
 
     /// <summary>Returns true if a file may be synced with the device.</summary>
@@ -159,6 +185,7 @@ internal sealed class LoginSocket
 
     public void WithdrawAccess()
     {
+        CatchUp.OnClosing();
         _isClosed = true;
         Collections.CloseAll();
     }
@@ -182,7 +209,12 @@ internal sealed class LoginSocket
 
     private void Open(List<LoginMessage.Open> requests)
     {
-        foreach (var request in requests) Revocation.OnOpen(request);
+        foreach (var request in requests)
+        {
+            Revocation.OnOpen(request);
+            Marks.OnRequested(request);
+            CatchUp.OnRequested(request);
+        }
         Session.Open(requests);
     }
 }

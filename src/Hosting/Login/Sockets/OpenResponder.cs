@@ -49,6 +49,8 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     public async Task OpenAsync(List<OpenCollection> collections)
     {
         socket.Collections.Set(collections);
+        if (collections.Exists(open => ResponseTo(open) is LoginMessage.Opened { IsGrantUnknown: true }))
+            host.Recovery.Warn("a device claims a right to write that the store does not know");
         await socket.SendAsync([.. collections.Select(ResponseTo), .. SizesOf(collections)]).ConfigureAwait(false);
         foreach (var open in collections)
         {

@@ -10,7 +10,7 @@ internal sealed class ProgressTracker(ILoginHost host)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ContentHash> _versionsByTopic = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Position?> _headsByTopic = new(StringComparer.Ordinal);
     private DateTimeOffset _lastSeen = host.Time.GetUtcNow();
     // The latest announcement is parsed only when its heads are needed. That takes as long as reading its entries, and most are replaced before.
     private (string Topic, ReadOnlyMemory<byte> Message)? _unread;
@@ -22,8 +22,18 @@ internal sealed class ProgressTracker(ILoginHost host)
         lock (_lock)
         {
             ReadAnnouncement();
-            var versions = _topicsByName.ToDictionary(open => DeviceProgress.HashOf(open.Key), open => _versionsByTopic.GetValueOrDefault(open.Value));
+            var versions = _topicsByName.ToDictionary(open => DeviceProgress.HashOf(open.Key), open => VersionOf(open.Value));
             return _hasAnswered ? new(_lastSeen, IsConnected: true, versions) : null;
+        }
+    }
+
+    /// <summary>Returns the heads that the device has last announced for an object on this connection, or null.</summary>
+    public Position? HeadsOf(ContentHash id)
+    {
+        lock (_lock)
+        {
+            ReadAnnouncement();
+            return _headsByTopic.GetValueOrDefault($"{id}");
         }
     }
 
@@ -35,10 +45,10 @@ internal sealed class ProgressTracker(ILoginHost host)
         {
             ReadAnnouncement();
             _hasAnswered = _hasChanged = true;
-            if (_topicsByName.Remove(name, out string? before) && before != topic) _versionsByTopic.Remove(before);
+            if (_topicsByName.Remove(name, out string? before) && before != topic) _headsByTopic.Remove(before);
             if (topic is null) return;
             _topicsByName[name] = topic;
-            _versionsByTopic.TryAdd(topic, default);
+            _headsByTopic.TryAdd(topic, null);
         }
     }
 
@@ -49,7 +59,7 @@ internal sealed class ProgressTracker(ILoginHost host)
         {
             _hasAnswered = _hasChanged = true;
             _topicsByName.Clear();
-            _versionsByTopic.Clear();
+            _headsByTopic.Clear();
             _unread = null;
         }
     }
@@ -102,13 +112,16 @@ internal sealed class ProgressTracker(ILoginHost host)
     {
         if (_unread is not var (topic, message)) return;
         _unread = null;
-        if (!_versionsByTopic.TryGetValue(topic, out var before) || HeadsIn(message) is not { } heads) return;
-        var version = _versionsByTopic[topic] = DeviceProgress.HashOf(heads);
-        _hasChanged |= version != before;
+        if (!_headsByTopic.TryGetValue(topic, out var before) || HeadsIn(message) is not { } heads) return;
+        // Of very many heads, only the hash is kept, which bounds the memory of a socket.
+        heads = _headsByTopic[topic] = heads.Count > HeadsMax ? Position.Of(DeviceProgress.HashOf(heads)) : heads;
+        _hasChanged |= !heads.Equals(before);
     }
+
+    private ContentHash VersionOf(string topic) => _headsByTopic.GetValueOrDefault(topic) is { } heads ? DeviceProgress.HashOf(heads) : default;
 
     private static Position? HeadsIn(ReadOnlyMemory<byte> message) =>
         EntriesMessage.TryOpen(message, out var packed, out _) && packed.TryRead(out _, out var heads, out _) ? heads : null;
 
-    private const int AnnouncementBytesMax = 64 << 10;
+    private const int AnnouncementBytesMax = 64 << 10, HeadsMax = 64;
 }

@@ -10,9 +10,9 @@ namespace Hhs.Hosting;
 
 /// <summary>The receipts of one socket: those that the server issues for checked collections, and those that the device shows when it opens one.</summary>
 /// <remarks>Each receipt goes out directly before the sync frame that it covers, so a device never holds accepted entries without a receipt.</remarks>
-internal sealed class SocketReceipts(IServerObjects objects)
+internal sealed class SocketReceipts(LoginSocket socket, ILoginHost host)
 {
-    private readonly ReceiptIssuer _issuer = new(objects.Identity);
+    private readonly ReceiptIssuer _issuer = new(host.Identity);
     private readonly Dictionary<string, string> _topicsByName = new(StringComparer.Ordinal);   // Only queued requests use this field.
     // A collection stays here when the device loses access, because the session may still be sending its entries.
     private readonly ConcurrentDictionary<string, Collection> _byTopic = new(StringComparer.Ordinal);
@@ -27,13 +27,19 @@ internal sealed class SocketReceipts(IServerObjects objects)
         if (_topicsByName.GetValueOrDefault(name) != topic) Close(name);
         _topicsByName[name] = topic;
         var valid = shown.Where(receipt => _issuer.Verify(id, receipt)).ToList();
-        _byTopic[topic] = new(name, id, valid.LastOrDefault());
         var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
         // The store lacks accepted entries only after a restore.
-        if (heads.All(head => objects.Journal.Contains(id, head))) return;
-        var handle = await objects.OpenAsync(id).ConfigureAwait(false);
+        bool isLost = !heads.All(head => host.Journal.Contains(id, head));
+        _byTopic[topic] = new(name, id, valid.LastOrDefault(), isLost ? heads : LostHeadsOf(id) ?? Position.Empty);
+        if (!isLost) return;
+        socket.CatchUp.OnProvedAhead();
+        host.Recovery.Start($"a device has a receipt for writes to '{name}' that the store lacks");
+        var handle = await host.OpenAsync(id).ConfigureAwait(false);
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(device, heads), CancellationToken.None).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the heads of the device's receipts if the store lacked some, or else none. Returns null for an object without a check.</summary>
+    public Position? LostHeadsOf(ContentHash id) => _byTopic.GetValueOrDefault($"{id}")?.LostHeads;
 
     /// <summary>Stops issuing receipts for a copy that the device drops.</summary>
     public void Close(string name)
@@ -68,7 +74,7 @@ internal sealed class SocketReceipts(IServerObjects objects)
         return receipts;
     }
 
-    private sealed record Collection(string Name, ContentHash Id, LoginMessage.Receipt? Shown)
+    private sealed record Collection(string Name, ContentHash Id, LoginMessage.Receipt? Shown, Position LostHeads)
     {
         public LoginMessage.Receipt? LastReceipt { get; set; }
     }

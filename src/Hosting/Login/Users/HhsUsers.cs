@@ -19,7 +19,7 @@ public sealed class HhsUsers
     private readonly ServedObjects _served;
     private readonly IReadOnlyList<ServedName> _keptFamilies;
     private readonly Lock _lock = new();
-    private volatile LoginServer? _server;   // It is null until a device connects, or the app changes a user's rights.
+    private volatile LoginServer? _server;   // It is null until the node has started.
     private int _isListening;
 
     internal HhsUsers(IServiceProvider services, HhsLoginOptions options, TimeProvider time)
@@ -38,6 +38,9 @@ public sealed class HhsUsers
 
     /// <inheritdoc cref="LoginServer.ChangeCount"/>
     internal long ChangeCount => _server?.ChangeCount ?? 0;
+
+    /// <inheritdoc cref="ServerRecovery.IsRunning"/>
+    internal bool IsRecovering => _server?.Host.Recovery.IsRunning == true;
 
     /// <summary>
     /// Calls the app's access callback again for all collections of a user, even for offline devices. Call this method after you change a user's rights.
@@ -84,6 +87,16 @@ public sealed class HhsUsers
 
     /// <inheritdoc cref="LoginServer.UserOf"/>
     internal ContentHash? UserOf(KeyId device) => _server?.UserOf(device);
+
+    internal ServerRecovery RecoveryOn(HhsNode node) => ServerOn(node).Host.Recovery;
+
+    /// <summary>Loads the state of the recovery before anything uses the node, and watches it until the token is cancelled.</summary>
+    internal void StartRecovery(HhsNode node, string? label, CancellationToken stop)
+    {
+        var server = ServerOn(node);
+        server.Host.Recovery.Load(label, hasEndpoint: _served.Callback is not null);
+        _ = server.Monitor.RunAsync(stop);
+    }
 
     /// <summary>Returns the server for a new socket. From now on, that server also gets the news from other cluster nodes.</summary>
     internal LoginServer ListenOn(HhsNode node)

@@ -79,6 +79,12 @@ internal sealed class LoginRecords(IJournal journal)
 
     public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. ReadAll($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
+    /// <summary>Returns the devices of all users, without reading their claims.</summary>
+    public IEnumerable<(ContentHash User, KeyId Key, DateTimeOffset Used)> AllDevices() => ReadAll("device/").Select(found => (
+        ContentHash.Parse(found.Name.AsSpan(0, ContentHash.TextLength)),
+        KeyId.Parse(found.Name[(ContentHash.TextLength + 1)..]),
+        ParseTime(found.Text.Split(' ')[1])!.Value));
+
     public LoginDevice? FindDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is { } text ? ReadDevice(user, $"{key}", text) : null;
 
     public bool HasDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is not null;
@@ -216,11 +222,12 @@ internal sealed class LoginRecords(IJournal journal)
             ReplaceIfUnchanged(key, text, $"{newId}{text[ContentHash.TextLength..]}");
     }
 
-    /// <summary>Deletes all users' rights in the objects of a deleted collection, and their replay permits.</summary>
+    /// <summary>Deletes all users' rights in the objects of a deleted collection, their replay permits, and the findings about it.</summary>
     public void DeleteRights(string name, IReadOnlyCollection<ContentHash> ids)
     {
         var obsolete = ByName.Read("right/", name).Where(right => IsObsolete(ContentHash.Parse(right.Text.AsSpan(0, ContentHash.TextLength))));
         ByName.Delete(ByName.Read("replay/", name).Concat(obsolete).Select(record => record.Key));
+        FindingStore.DeleteAbout(journal, name);
 
         bool IsObsolete(ContentHash id) => ids.Contains(id) || !journal.Contains(id, id);
     }

@@ -38,7 +38,11 @@ internal static class BackupCommands
         string store = StoreOf(context);
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
         RequireNewPath(file);
-        var report = SqliteBackup.Write(store, file, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
+        var report = SqliteBackup.Write(store, file, draft =>
+        {
+            SqliteBackup.MarkAsBackup(draft);
+            DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel);
+        }, cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },

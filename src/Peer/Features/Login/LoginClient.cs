@@ -45,6 +45,7 @@ internal sealed class LoginClient
     private readonly Connections _connections;
     private readonly CollectionTable _collections;
     private readonly ServerLink _link;
+    private readonly StoredMark _mark;
     private readonly Scrubber _scrubber;
     private readonly GenerationMover _mover;
     private readonly SyncStateTracker _states;
@@ -58,6 +59,7 @@ internal sealed class LoginClient
         _collections = new(objects);
         Replayers = new(objects, connections);
         _link = new(objects, connections, Replayers);
+        _mark = new(objects);
         _scrubber = new(objects, device.Attachments, RefreshStates);
         var eraser = new CopyEraser(objects, connections, _scrubber, onErasing);
         _mover = new(_collections, _link, objects, connections, eraser, _scrubber);
@@ -181,6 +183,9 @@ internal sealed class LoginClient
         _link.OnFailure(status, why);
         RefreshStates();
     }
+
+    /// <inheritdoc cref="StoredMark.Save"/>
+    public void SaveMark() => _mark.Save();
 
     /// <summary>Schedules a refresh of all sync states.</summary>
     public void RefreshStates() => _states.RefreshAll();
@@ -306,6 +311,9 @@ internal sealed class LoginClient
             case LoginMessage.Gone gone:
                 DisconnectOn(Copies.OnGone(gone));
                 break;
+            case LoginMessage.StoreMark mark:
+                _mark.Set(mark);
+                return;
             case LoginMessage.Schema schema:
                 Schemas.Add(schema);
                 return;
@@ -403,6 +411,7 @@ internal sealed class LoginClient
         }
         _link.OnConnected(socket, welcome);
         _link.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
+        if (welcome.Version >= LoginMessage.RecoveryVersion && _mark.Newest is { } mark) _link.Send(mark);
         _scrubber.StartAll();
         foreach (var collection in _collections.All) collection.OnConnected();
         // If the store is full, the checkpoints stay in memory, so that the sync can continue.
@@ -418,6 +427,7 @@ internal sealed class LoginClient
     private void OnDisconnected()
     {
         _link.OnDisconnected();
+        SaveMark();
         foreach (var collection in _collections.All)
         {
             collection.Answer.Reset();

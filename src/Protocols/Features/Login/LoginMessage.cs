@@ -212,6 +212,9 @@ internal abstract record LoginMessage
         private const int NamesMax = 128;
     }
 
+    /// <summary>Says how far the server's store has come. Only the server can read it. A device shows its newest one after <see cref="Hello"/>.</summary>
+    public sealed record StoreMark(string Text) : LoginMessage;
+
     /// <summary>Several messages in one WebSocket message. A batch contains no batch.</summary>
     public sealed record Batch(IReadOnlyList<LoginMessage> Messages) : LoginMessage
     {
@@ -240,7 +243,10 @@ internal abstract record LoginMessage
     public const int FirstVersion = 1;
 
     /// <summary>The protocol version of this release. docs/protocol/login.md says what each version has added.</summary>
-    public const int CurrentVersion = 4;
+    public const int CurrentVersion = 5;
+
+    /// <summary>The first protocol version with the messages of docs/protocol/recovery.md.</summary>
+    public const int RecoveryVersion = 5;
 
     /// <summary>The maximum length of a reason. With the longest name and key, a message fits its size limit even if every character is escaped.</summary>
     public const int ReasonUnitsMax = 400;

@@ -96,6 +96,7 @@ internal static class LoginMessageCodec
             ["welcome", var user, var key, .. var rest] when KeyId.TryParse(key, out var server) =>
                 new Welcome(user, server) { Version = ReadVersion(rest) ?? FirstVersion, KeptFamilies = [.. rest.Skip(1)] },
             ["hello", .. var rest] when ReadVersion(rest) is { } version => new Hello(version) { WantsSchemas = rest is [_, "schemas", ..] },
+            ["mark", var text, ..] => new StoreMark(text),
             ["schema", var name, var schema, .. var rest] => new Schema(name, schema) { AllowsSharedEntries = rest is ["shared", ..] },
             ["open", var name] => new Open(name),
             ["open", var name, "", "", .. var rest] when ReadCopy(rest) is { } copy => new Open(name) { Copy = copy },
@@ -192,6 +193,7 @@ internal static class LoginMessageCodec
         Welcome(var user, var server) welcome => ["welcome", user, $"{server}", $"{welcome.Version}", .. welcome.KeptFamilies],
         Hello(var version) { WantsSchemas: true } => ["hello", $"{version}", "schemas"],
         Hello(var version) => ["hello", $"{version}"],
+        StoreMark(var text) => ["mark", text],
         Schema(var name, var schema) { AllowsSharedEntries: true } => ["schema", name, schema, "shared"],
         Schema(var name, var schema) => ["schema", name, schema],
         Open(var name, var writer, var proof) { Copy: { } copy } => ["open", name, writer?.ToBase64() ?? "", proof, .. PartsOf(copy)],

@@ -40,6 +40,7 @@ public sealed class LoginMessageTests
             (new LoginMessage.Open("boards/a") { Copy = new(Generation: 7, HasGrant: true, [Writer.KeyId]) },
                 $"""["open","boards/a","","","7","1","0","{Writer.KeyId}"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Of(id)) { From = 0 }, $"""["moved","boards/a","7","0","{id}","{id}"]"""),
+            (new LoginMessage.StoreMark("AAAA"), """["mark","AAAA"]"""),
             (new LoginMessage.Size("boards/a", 900), """["size","boards/a","900"]"""),
             (new LoginMessage.LastWrite("boards/a", 8), """["last-write","boards/a","8"]"""),
             (new LoginMessage.Moved("boards/a", 7, id, Position.Empty), $"""["moved","boards/a","7","","{id}"]"""),

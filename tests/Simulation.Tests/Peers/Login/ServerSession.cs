@@ -16,6 +16,9 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     /// <summary>Called with the topic and the plain bytes of each outgoing sync message. The server issues its receipts here.</summary>
     public Action<string, ReadOnlyMemory<byte>>? BeforeSend { get; set; }
 
+    /// <summary>Called with the topic and the plain bytes of each incoming sync message.</summary>
+    public Action<string, ReadOnlyMemory<byte>>? Received { get; set; }
+
     /// <summary>How often the device may still leave a topic without a penalty. The server raises this when it makes the device reopen an object.</summary>
     public int ExpectedLeaves { get; set; }
 
@@ -26,6 +29,12 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     {
         BeforeSend?.Invoke(topic, message);
         base.Send(topic, message, onSent);
+    }
+
+    protected override void OnMessage(string topic, ReadOnlyMemory<byte> message)
+    {
+        Received?.Invoke(topic, message);
+        base.OnMessage(topic, message);
     }
 
     // All simulated logs are small. A quarter of the objects count as large, so that data also arrives before its permissions.

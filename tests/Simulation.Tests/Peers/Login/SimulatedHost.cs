@@ -37,6 +37,8 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
 
     public ILogger Log => this;
 
+    public ServerRecovery Recovery => field ??= new(this);
+
     public bool IsShared => false;
 
     public TimeProvider Time => peer.Time;

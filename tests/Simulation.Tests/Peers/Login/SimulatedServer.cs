@@ -152,6 +152,8 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         _isChanging = true;
         Host = new(World, Peer);
         Logins = new(Host);
+        Host.Recovery.Load(label: null, hasEndpoint: true);
+        Observe(Logins.Monitor.RunAsync(CancellationToken.None));
         UpdateAllowLists([.. Peer.Journal.Settings(StoreKeys.Audience).Select(list => list.Key[StoreKeys.Audience.Length..])]);
         Post(() => Observe(ChangeAsync(_ => Task.CompletedTask)));
         World.App.OnServerStarted();

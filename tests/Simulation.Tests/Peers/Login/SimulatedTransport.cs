@@ -45,6 +45,7 @@ internal sealed class SimulatedTransport : ILoginTransport
         {
             _session = (ServerSession)Server.Peer.Sessions[^1];
             _session.BeforeSend = OnSending;
+            _session.Received = Socket.OnReceived;
         });
         Server.Observe(CheckRegularlyAsync());
     }
@@ -95,7 +96,8 @@ internal sealed class SimulatedTransport : ILoginTransport
     private void OnSending(string topic, ReadOnlyMemory<byte> message)
     {
         if (!_hasEnded) _world.Rights.OnSyncing(this, topic);
-        Socket.Receipts.OnSending(topic, message);
+        Socket.OnSending(topic, message);
+        Server.Observe(Socket.Marks.SendIfDueAsync());
         Socket.Receipts.OnFrameQueued();
         foreach (var receipt in Socket.Receipts.TakeForNextFrame()) _frames.Send(receipt);
     }

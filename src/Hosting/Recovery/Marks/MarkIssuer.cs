@@ -1,0 +1,98 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Bounds;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Issues the marks of this instance's line, and starts a recovery if a device shows a mark that the store lacks.</summary>
+/// <remarks>
+/// Each mark is stored before any device gets it, so a crash is no restore. All sockets share the marks, and their rate is limited.
+/// Any thread may call this class. Source: docs/protocol/recovery.md.
+/// </remarks>
+internal sealed class MarkIssuer(ILoginHost host)
+{
+    private readonly Lock _lock = new();
+    private readonly SerialQueue _commits = new(host);
+    private readonly MarkLines _lines = new(host.Journal);
+    private readonly TokenBucket _rateLimit = TokenBucket.Allowing(Burst, Interval);
+    private readonly List<(AwaitedDevice Device, DateTimeOffset Time)> _active = [];   // The latest comes last.
+    private volatile Issued? _newest;
+    private long _begun;
+
+    private sealed record Issued(long Number, StoreMark Mark, LoginMessage.StoreMark Message);
+
+    /// <summary>The newest stored mark, or null before the first.</summary>
+    public LoginMessage.StoreMark? Newest => _newest?.Message;
+
+    private MarkCipher Cipher => field ??= new(host.Identity);
+
+    /// <summary>Notes that a device has sent or received entries, or has signed out. Returns the number of the first mark that covers this.</summary>
+    public long OnActive(KeyId key, bool hasLeft = false)
+    {
+        var (device, now) = (new AwaitedDevice(AwaitedDevice.IdOf(key)) { HasLeft = hasLeft }, host.Time.GetUtcNow());
+        lock (_lock)
+        {
+            _active.RemoveAll(other => other.Device.Id == device.Id || now - other.Time > AwaitedDevices.RecentPeriod);
+            _active.Add((device, now));
+            if (_active.Count > DevicesMax) _active.RemoveAt(0);
+            return _begun + 1;
+        }
+    }
+
+    /// <summary>Makes sure that the mark with this number, or a later one, is stored. Returns false if the rate limit or the store prevents that.</summary>
+    public async Task<bool> TryReachAsync(long number)
+    {
+        if (MayAdvanceTo(number)) await _commits.RunAsync(() => Advance(number)).ConfigureAwait(false);
+        return _newest?.Number >= number;
+    }
+
+    /// <summary>Judges a device's mark. Returns true if the device is ahead of the store.</summary>
+    public bool Judge(LoginMessage.StoreMark shown)
+    {
+        if (Cipher.Decrypt(shown.Text) is not { } mark || _lines.Has(mark)) return false;
+        host.Recovery.Start("a device has synced with a later state of this store", mark.Time);
+        if (host.Recovery.ReadIsRunning()) host.Recovery.Devices.Merge(mark.Devices);
+        return true;
+    }
+
+    private bool MayAdvanceTo(long number)
+    {
+        lock (_lock) return (_newest?.Number ?? 0) < number && !_rateLimit.IsOverdrawn(host.Elapsed);
+    }
+
+    private Task Advance(long number)
+    {
+        if (!MayAdvanceTo(number)) return Task.CompletedTask;
+        var (next, mark) = BeginMark();
+        try
+        {
+            if (_newest is null) _lines.Trim();
+            _lines.Put(mark);
+            _newest = new(next, mark, new(Cipher.Encrypt(mark)));
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            // A full store must still serve reads. The sockets ask again.
+        }
+        return Task.CompletedTask;
+    }
+
+    private (long Number, StoreMark Mark) BeginMark()
+    {
+        var (now, last) = (host.Time.GetUtcNow(), _newest?.Mark);
+        // Even if the clock goes back, a new mark must be later than those of this line, and those that the last recovery covers.
+        var earlier = new[] { last?.Time ?? default, host.Recovery.State?.CoveredUntil ?? default }.Max();
+        var time = now > earlier ? now : earlier.AddTicks(1);
+        // Two clocks in ticks make the name unique, and a simulation stays repeatable.
+        string line = last?.Line ?? $"{now.UtcTicks:x}.{host.Elapsed.Ticks:x}";
+        lock (_lock)
+        {
+            _rateLimit.Spend(Interval, host.Elapsed);
+            return (++_begun, new(line, time, [.. _active.Select(active => active.Device)]));
+        }
+    }
+
+    private const int Burst = 64, DevicesMax = 32;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+}

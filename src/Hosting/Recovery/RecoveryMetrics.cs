@@ -1,0 +1,23 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Telemetry;
+
+namespace Hhs.Hosting;
+
+/// <summary>The metric that says whether a server of this process is recovering from a restore.</summary>
+internal sealed class RecoveryMetrics : IDisposable
+{
+    private static readonly ConcurrentDictionary<RecoveryMetrics, ServerRecovery> Observed = new();
+
+    static RecoveryMetrics() => HhsMeter.Instance.CreateObservableGauge(
+        "hhs.recovery.running", () => Observed.Values.Count(recovery => recovery.IsRunning), "{recovery}", "1 while the server recovers from a restore.");
+
+    /// <summary>Includes a server in the metric, until the result is disposed of.</summary>
+    public static RecoveryMetrics Observe(ServerRecovery recovery)
+    {
+        var observation = new RecoveryMetrics();
+        Observed[observation] = recovery;
+        return observation;
+    }
+
+    public void Dispose() => Observed.TryRemove(this, out _);
+}

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Journal;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Watches this instance's devices during a recovery, and ends it when none is missing, or at the time limit.</summary>
+/// <remarks>
+/// It polls, so that the sync itself needs no further work. A server that was never restored, and does not share its store, runs no timer.
+/// After the end, it goes on noting the missing devices that return.
+/// </remarks>
+internal sealed partial class RecoveryMonitor(LoginServer server)
+{
+    private readonly ConcurrentQueue<LoginSocket> _ended = [];
+    private string? _missingId;   // A device that was missing at the last look. While it still is, the others need not be read.
+    private bool _hasFailed;
+
+    private ILoginHost Host => server.Host;
+
+    private ServerRecovery Recovery => Host.Recovery;
+
+    /// <summary>Runs until the token is cancelled. Call it after <see cref="ServerRecovery.Load"/>.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var metric = RecoveryMetrics.Observe(Recovery);
+        var started = new TaskCompletionSource();
+        Recovery.Started += () => started.TrySetResult();
+        if (Recovery.State is null && !Host.IsShared) await started.Task.WaitAsync(stop).ConfigureAwait(false);
+        while (true)
+        {
+            await Host.DelayAsync(Recovery.IsRunning ? RunningInterval : IdleInterval, stop).ConfigureAwait(false);
+            await Host.RunAsync(() =>
+            {
+                if (!stop.IsCancellationRequested) TryPoll();
+                return Task.CompletedTask;
+            }).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Takes a socket that has ended, for a last look.</summary>
+    public void OnEnded(LoginSocket socket)
+    {
+        if (Recovery.State is not null) _ended.Enqueue(socket);
+    }
+
+    private void TryPoll()
+    {
+        try
+        {
+            Poll();
+            _hasFailed = false;
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            // The store reports its own failures, and the next poll tries again.
+        }
+        catch (Exception failure)
+        {
+            if (!_hasFailed) LogFailure(Host.Log, failure);
+            _hasFailed = true;
+        }
+    }
+
+    private void Poll()
+    {
+        Recovery.ReadIsRunning();
+        if (Recovery.State is not { } state) return;
+        if (state.Ended is null && Host.Time.GetUtcNow() - state.Started >= Host.Options.RecoveryTimeout)
+        {
+            Recovery.End(state, RecoveryStatus.TimedOut);
+            return;
+        }
+        List<LoginSocket> sockets = [.. server.Sockets];
+        while (_ended.TryDequeue(out var ended)) sockets.Add(ended);
+        sockets.RemoveAll(socket => socket.Session.Key is null || socket.CatchUp.DoneFor == state.CoveredUntil);
+        NoteDevices(state, sockets);
+        if (!Recovery.Work.IsEmpty)
+        {
+            foreach (var socket in sockets.Where(socket => socket.IsClosed).Distinct()) _ended.Enqueue(socket);
+            return;
+        }
+        NoteSynced(state, sockets);
+        if (state.Ended is null && HaveAllSynced() && Recovery.Work.IsEmpty) Recovery.End(state, RecoveryStatus.Completed);
+    }
+
+    // A running recovery also waits for each device that arrives with a copy. A device without one can bring nothing back.
+    private void NoteDevices(RecoveryState state, List<LoginSocket> sockets)
+    {
+        var (records, awaited) = (new LoginRecords(Host.Journal), new List<LoginSocket>());
+        foreach (var socket in sockets.Where(socket => socket.CatchUp.NotedFor != state.CoveredUntil))
+        {
+            // A device that is not registered yet would look as if it had signed out.
+            if (!socket.IsClosed && !records.HasDevice(socket.User, socket.Session.Key!.Value)) continue;
+            bool isAwaited = Recovery.Devices.Find(DeviceOf(socket).Id) is { } known ? !known.HasSynced : state.Ended is null && socket.CatchUp.HasCopies;
+            if (isAwaited) awaited.Add(socket);
+            else socket.CatchUp.DoneFor = state.CoveredUntil;
+        }
+        Recovery.Devices.Merge(awaited.Select(DeviceOf));
+        foreach (var socket in awaited) socket.CatchUp.NotedFor = state.CoveredUntil;
+    }
+
+    private void NoteSynced(RecoveryState state, List<LoginSocket> sockets)
+    {
+        var synced = sockets.FindAll(socket => socket.CatchUp.NotedFor == state.CoveredUntil && socket.CatchUp.HasSynced());
+        Recovery.Devices.Merge(synced.Select(socket => DeviceOf(socket) with { HasSynced = true }));
+        foreach (var socket in synced) socket.CatchUp.DoneFor = state.CoveredUntil;
+    }
+
+    // An empty store knows no device, and must wait for the first one.
+    private bool HaveAllSynced()
+    {
+        var devices = Recovery.Devices;
+        if (_missingId is not null && devices.Find(_missingId) is { } known && devices.IsMissing(known)) return false;
+        var all = devices.ReadAll();
+        _missingId = all.Find(devices.IsMissing)?.Id;
+        return all.Count > 0 && _missingId is null;
+    }
+
+    private static AwaitedDevice DeviceOf(LoginSocket socket) => AwaitedDevice.Of(socket.User, socket.Session.Key!.Value);
+
+    [LoggerMessage(46, LogLevel.Error, "The progress of the recovery cannot be checked now, and is checked again")]
+    private static partial void LogFailure(ILogger log, Exception failure);
+
+    private static readonly TimeSpan RunningInterval = TimeSpan.FromMilliseconds(200), IdleInterval = TimeSpan.FromSeconds(1);
+}

@@ -1,0 +1,29 @@
+using System.Globalization;
+using System.Text;
+
+namespace Hhs.Hosting;
+
+/// <summary>The stored state of the latest recovery.</summary>
+/// <param name="Started">The time when the server noticed the restore.</param>
+/// <param name="CoveredUntil">Proofs that were issued up to this time belong to that restore, and start no further recovery.</param>
+/// <param name="Cause">How the server noticed the restore.</param>
+internal sealed record RecoveryState(DateTimeOffset Started, DateTimeOffset CoveredUntil, string Cause)
+{
+    public DateTimeOffset? Ended { get; init; }
+
+    public RecoveryStatus Status { get; init; } = RecoveryStatus.Running;
+
+    public static RecoveryState Parse(ReadOnlySpan<byte> bytes)
+    {
+        string[] parts = Encoding.UTF8.GetString(bytes).Split(' ', 5);
+        return new(ParseTime(parts[0]), ParseTime(parts[1]), parts[4])
+        {
+            Ended = parts[2].Length == 0 ? null : ParseTime(parts[2]),
+            Status = (RecoveryStatus)int.Parse(parts[3], CultureInfo.InvariantCulture),
+        };
+    }
+
+    public static DateTimeOffset ParseTime(string ticks) => new(long.Parse(ticks, CultureInfo.InvariantCulture), TimeSpan.Zero);
+
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Started.UtcTicks} {CoveredUntil.UtcTicks} {Ended?.UtcTicks} {(int)Status} {Cause}");
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics.Metrics;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Hhs.Hosting.Tests.Recovery;
+
+/// <summary>The devices for which a recovery waits, its end, and its report.</summary>
+public sealed class RecoveryEndTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_recovery_survives_a_restart_ends_at_its_time_limit_and_notes_a_late_device()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var (ann, eve) = (await server.LogInAsync("ann"), await server.LogInAsync("eve"));
+        var backup = server.BackUpRunning();
+        await ann.SaveAsync("new");
+        await server.RestoreAsync(backup);
+        await server.SyncAsync(ann);
+        await server.WhenAsync(report => report.SyncedDeviceCount == 1);
+
+        await server.StartAsync();
+        Assert.Equal((RecoveryStatus.Running, HealthStatus.Degraded), (await server.StatusAsync(), await HealthAsync(server)));
+        Assert.True(ReadMetric() >= 1);
+        server.Clock.Move(RestorableServer.RecoveryTimeout);
+
+        var ended = await server.WhenAsync(report => report.Status == RecoveryStatus.TimedOut);
+        Assert.Equal(("eve", $"{eve.Peer.Identity.KeyId}"), ended.MissingDevices.Select(device => (device.UserId, device.Id)).Single());
+        await Eventually.Holds(async () => await HealthAsync(server) == HealthStatus.Healthy, "healthy");
+        Assert.Contains(server.Warnings, line => line.Contains("1 synced, 1 missing"));
+        await server.SyncAsync(eve);
+        await server.WhenAsync(report => report is { Status: RecoveryStatus.TimedOut, SyncedDeviceCount: 2, MissingDevices: [] });
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_empty_store_waits_for_the_devices_that_a_mark_names()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var empty = server.BackUpRunning();
+        var (eve, ann) = (await server.LogInAsync("eve"), await server.LogInAsync("ann"));
+        await ann.SaveAsync("card");
+        await server.RestoreAsync(empty);
+
+        await server.SyncAsync(ann);
+
+        var running = await server.WhenAsync(report => report.SyncedDeviceCount == 1);
+        Assert.StartsWith(Assert.Single(running.MissingDevices).Id, $"{eve.Peer.Identity.KeyId}");
+        await server.SyncAsync(eve);
+        await server.WhenCompletedAsync();
+        Assert.Equal(["card"], await server.App.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_recovery_does_not_wait_for_a_signed_out_device_and_needs_only_the_answer_to_a_denied_one()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var (ann, eve, vic) = (await server.LogInAsync("ann"), await server.LogInAsync("eve"), await server.LogInAsync("vic"));
+        var backup = server.BackUpRunning();
+        await eve.Peer.Login.SignOutAsync(lose: true);
+        await ann.SaveAsync("new");
+        await server.RestoreAsync(backup);
+        server.App.Rights[("vic", "boards/a")] = Access.None;
+
+        await server.SyncAsync(ann);
+        Assert.Equal("vic", Assert.Single((await server.WhenAsync(report => report.SyncedDeviceCount == 1)).MissingDevices).UserId);
+        await vic.ComeBackAsync(server.App);
+
+        await server.WhenCompletedAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_report_stores_each_finding_once_within_its_limits_until_it_is_dismissed_or_its_collection_is_deleted()
+    {
+        await using var server = await new Login.TeamServer().StartAsync();
+        var (recovery, storage) = (server.Users.RecoveryOn(server.Node), server.Services.GetRequiredService<HhsStorage>());
+        bool Report(string name, string contents) => recovery.Report(RecoveryFindingKind.WriteNotApplied, name, "Lost.", contents);
+        await server.Boards["a"].AddAsync(new("card"));
+
+        Assert.False(Report("boards/b", new('x', FindingStore.ContentsLengthMax + 1)));
+        Assert.True(Report("boards/b", "two\nlines") && Report("boards/b", "two\nlines"));
+        Assert.All(Enumerable.Range(1, FindingStore.CountMax - 1), number => Assert.True(Report("boards/a", $"{number}")));
+        Assert.False(Report("boards/b", "one too many"));
+        await server.Boards.DeleteAsync("a");
+
+        var findings = (await storage.RecoveryReportAsync()).Findings;
+        Assert.Equal("two\nlines", Assert.Single(findings).Contents);
+        Assert.True(Report("boards/b", "later"));
+        await storage.DismissFindingsAsync(findings);
+        Assert.Equal("later", Assert.Single((await storage.RecoveryReportAsync()).Findings).Contents);
+    }
+
+    private static async Task<HealthStatus> HealthAsync(RestorableServer server) =>
+        (await server.App.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status;
+
+    private static int ReadMetric()
+    {
+        int value = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument is { Meter.Name: HhsMeter.Name, Name: "hhs.recovery.running" }) listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<int>((_, measured, _, _) => value = measured);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return value;
+    }
+}

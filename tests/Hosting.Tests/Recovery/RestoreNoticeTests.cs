@@ -1,0 +1,145 @@
+using Hhs.Actors.Journal;
+using Hhs.Hosting.Tests.Login;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting.Tests.Recovery;
+
+/// <summary>Which stores, marks and receipts start a recovery.</summary>
+public sealed class RestoreNoticeTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_directly_after_a_backup_of_a_running_server_proves_the_restore_and_comes_back()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var ann = await server.LogInAsync("ann");
+        await ann.SaveAsync("old");
+        var backup = server.BackUpRunning();
+        await ann.SaveAsync("new");
+        await server.RestoreAsync(backup);
+        Assert.Equal(RecoveryStatus.None, await server.StatusAsync());
+
+        await server.SyncAsync(ann);
+
+        var report = await server.WhenCompletedAsync();
+        Assert.Equal(["new", "old"], await server.App.TitlesAsync());
+        Assert.Equal((RecoveryFindingKind.WritesReturned, "boards/a"), report.Findings.Select(found => (found.Kind, found.Collection)).Single());
+        Assert.Equal((1, 0), (report.SyncedDeviceCount, report.MissingDevices.Count));
+        Assert.Single(server.Warnings, line => line.Contains("was restored from a backup"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_moved_store_and_a_forged_or_foreign_mark_start_no_recovery()
+    {
+        await using var other = await new RestorableServer().StartAsync();
+        var foreign = (await other.LogInAsync("ann")).Marks.Last();
+        await using var server = await new RestorableServer().StartAsync();
+        var ann = await server.LogInAsync("ann");
+        await ann.SaveAsync("card");
+        string own = ann.Marks.Last().Text;
+        await server.RestoreAsync(await server.BackUpAsync());
+
+        foreach (string text in (string[])[own, foreign.Text, own[..50] + (own[50] == 'A' ? 'B' : 'A') + own[51..], own[..20], "", "not base64!"])
+        {
+            ann.Outgoing = message => message is LoginMessage.StoreMark ? new LoginMessage.StoreMark(text) : message;
+            await server.SyncAsync(ann);
+            Assert.Equal(RecoveryStatus.None, await server.StatusAsync());
+        }
+        Assert.DoesNotContain(server.Warnings, line => line.Contains("restored"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_repeated_lost_mark_starts_no_second_recovery_but_a_second_restore_does()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var ann = await server.LogInAsync("ann");
+        var first = server.BackUpRunning();
+        await ann.SaveAsync("one");
+        var lost = ann.Marks.Last();
+        await server.RestoreAsync(first);
+        await server.SyncAsync(ann);
+        var report = await server.WhenCompletedAsync();
+
+        ann.Outgoing = message => message is LoginMessage.StoreMark ? lost : message;
+        await server.SyncAsync(ann);
+        Assert.Equal(report.Started, (await server.Storage.RecoveryReportAsync()).Started);
+
+        ann.Outgoing = message => message;
+        var second = server.BackUpRunning();
+        await ann.SaveAsync("two");
+        await server.RestoreAsync(second);
+        await server.SyncAsync(ann);
+        Assert.True((await server.WhenCompletedAsync()).Started > report.Started);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_second_restore_during_a_recovery_waits_again_for_the_devices_that_had_synced()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var (ann, eve, _) = (await server.LogInAsync("ann"), await server.LogInAsync("eve"), await server.LogInAsync("vic"));
+        server.Label = "today";
+        await server.StartAsync();
+        await server.SyncAsync(ann);
+        await server.SyncAsync(eve);
+        var first = await server.WhenAsync(report => report.SyncedDeviceCount == 2);
+        var backup = server.BackUpRunning();
+        await ann.SaveAsync("during");
+        await server.RestoreAsync(backup);
+
+        await server.SyncAsync(ann);
+
+        var second = await server.WhenAsync(report => report.Started > first.Started && report.SyncedDeviceCount == 1);
+        Assert.Equal(["eve", "vic"], second.MissingDevices.Select(device => device.UserId).Order());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_receipt_of_an_earlier_release_starts_a_recovery_and_its_sync_ends_it()
+    {
+        await using var server = await new RestorableServer(isChecked: true).StartAsync();
+        var ann = await server.LogInAsync("ann", device => device.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 4 } : message);
+        ann.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(4) : message;
+        var backup = await server.BackUpAsync();
+        await server.SyncAsync(ann);
+        ann.Marks.Clear();
+        await ann.SaveAsync("new");
+        await server.RestoreAsync(backup);
+
+        await server.SyncAsync(ann);
+
+        Assert.Contains("receipt", (await server.WhenCompletedAsync()).Cause);
+        Assert.Equal(["new"], await server.App.TitlesAsync());
+        Assert.Empty(ann.Marks);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_marked_backup_or_a_new_label_starts_one_recovery_before_any_device_connects(bool usesLabel)
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var backup = server.BackUpRunning();
+        if (usesLabel) server.Label = "today";
+        else SqliteBackup.MarkAsBackup(RestorableServer.StoreIn(backup));
+
+        await server.RestoreAsync(backup);
+
+        Assert.True(server.App.Users.IsRecovering);
+        Assert.Equal(RecoveryStatus.EndedByCall, (await server.Storage.EndRecoveryAsync()).Status);
+        await server.StartAsync();
+        Assert.Equal(RecoveryStatus.EndedByCall, await server.StatusAsync());
+    }
+
+    [Fact]
+    public void The_store_keeps_a_limited_number_of_lines_and_takes_the_marks_of_older_ones_for_known()
+    {
+        using var journal = new MemoryJournal();
+        var marks = Enumerable.Range(1, MarkLines.LinesMax + 2).Select(line => new StoreMark($"{line}", DateTimeOffset.UnixEpoch.AddDays(line), [])).ToList();
+        var lines = new MarkLines(journal);
+        marks.ForEach(lines.Put);
+
+        lines.Trim();
+
+        Assert.Equal(MarkLines.LinesMax + 1, journal.Settings(StoreKeys.Recovery).Count);
+        Assert.All(marks, mark => Assert.True(lines.Has(mark)));
+        Assert.False(lines.Has(marks[^1] with { Time = marks[^1].Time.AddTicks(1) }));
+        Assert.False(lines.Has(marks[^1] with { Line = "unknown" }));
+    }
+}
