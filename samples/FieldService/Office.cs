@@ -58,7 +58,7 @@ internal sealed partial class Office(
     private async Task CloseAsync(Db db, string jobKey)
     {
         if (await data.Board.UpdateAsync(jobKey, open => open with { IsClosed = true }) is not { } job) return;
-        if (await db.Invoices.AnyAsync(invoice => invoice.JobKey == jobKey)) return;   // A feed starts over after a restored backup.
+        if (await db.Invoices.AnyAsync(invoice => invoice.JobKey == jobKey)) return;   // A feed can start over, and then repeats its changes.
         long cents = CallOutCents;
         var sheet = await data.Sheets[jobKey].ToDictionaryAsync();
         foreach (var uses in sheet.Values.OfType<PartUse>().GroupBy(use => use.PartId))

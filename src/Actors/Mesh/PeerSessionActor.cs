@@ -51,7 +51,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
             TakesPresence = setup.TakesPresence, TakesAttachments = true, TakesJoins = setup.Logs is not null, Rank = setup.Rank,
         }, SettingsOf(setup));
-        _presence = new(setup, _session, Self);
+        _presence = new(setup, _session, Self, IsUploadOnly);
         _subscriptions = setup.Logins is { } logins ? new(logins, Self) : null;
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
@@ -67,7 +67,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         });
         Receive<AllowList>(list =>
         {
-            _subscriptions!.SetAllowList(list.Topics, list.Changed);
+            _subscriptions!.SetAllowList(list);
             _session.OnTopicsChanged(list.Changed, Now);
         });
         Receive<MeshProtocol.Probe>(_ =>
@@ -148,7 +148,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         {
             // The sending actor counts its unsent bytes, and waits for TopicDrained before it sends more.
             // So report a discarded message as drained too, or the sender would wait forever.
-            if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
+            bool isSent = _subscriptions?.MaySend(send.TopicText, send.Message.Span) != false && _session.TrySend(send.TopicText, send.Message.Span, Sender);
+            if (!isSent) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
             else (_connection as ILoginConnection)?.OnSending(send.TopicText, send.Message);
         });
         Receive<MeshProtocol.Offer>(offer =>
@@ -192,7 +193,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     // The session is itself the sender of the logs that it reads from the store, so it is told when they have been sent.
     private void ReceiveLogs()
     {
-        Receive<LogsRead>(read => _session.Topics.Joins.OnLogsRead(read.Logs, Self));
+        Receive<LogsRead>(read => _session.Topics.Joins.OnLogsRead([.. read.Logs.Select(log => IsUploadOnly(log.Topic) ? (log.Topic, null) : log)], Self));
         Receive<MeshProtocol.TopicDrained>(_ => _session.Topics.Joins.OnLogsSent());
     }
 
@@ -357,6 +358,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _presence.Join(topic);
         _hasNewTopics |= !_peerTopics!.IsQuiet(topic);
     }
+
+    private bool IsUploadOnly(string topic) => _subscriptions?.IsUploadOnly(topic) == true;
 
     private void Join(string topic, IActorRef? before = null, SessionEffect.Joined? joined = null)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Mesh;
 
@@ -9,7 +10,18 @@ namespace Hhs.Actors.Mesh;
 internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
 {
     private readonly Dictionary<string, LoginTopics.Changed> _states = new(StringComparer.Ordinal);
-    private ImmutableHashSet<string> _allowed = [];
+    private ImmutableHashSet<string> _allowed = [], _uploadOnly = [];
+
+    /// <inheritdoc cref="AllowList.UploadOnly"/>
+    public bool IsUploadOnly(string topic) => _uploadOnly.Contains(topic);
+
+    /// <summary>Returns false for a sync message that would give the device data of a topic that it may only upload.</summary>
+    public bool MaySend(string topic, ReadOnlySpan<byte> message)
+    {
+        if (!IsUploadOnly(topic)) return true;
+        if (EntriesMessage.IsEntriesMessage(message) || !SyncMessage.TryDecode(message, out var decoded, out _)) return false;
+        return decoded is SyncMessage.HeaderRequest or SyncMessage.PayloadRequest or SyncMessage.CancelRequest;
+    }
 
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
     {
@@ -18,13 +30,12 @@ internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
         return carried is not null && (carried is { IsQuiet: true, Policy.Keys: null } || _allowed.Contains(topic));
     }
 
-    /// <summary>Replaces the allow list. <paramref name="changed"/> names the topics that were added or removed.</summary>
-    public void SetAllowList(ImmutableHashSet<string> allowed, IEnumerable<string> changed)
+    public void SetAllowList(AllowList list)
     {
-        _allowed = allowed;
-        foreach (string topic in changed)
+        (_allowed, _uploadOnly) = (list.Topics, list.UploadOnly);
+        foreach (string topic in list.Changed)
         {
-            if (allowed.Contains(topic)) Subscribe(topic);
+            if (_allowed.Contains(topic)) Subscribe(topic);
             else if (_states.Remove(topic)) topics.Unsubscribe(topic, session);
         }
     }

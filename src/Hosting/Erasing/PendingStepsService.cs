@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>Finishes the deletions and forgettings that a crash has interrupted, even if nobody uses their names again.</summary>
+/// <summary>Finishes the deletions, forgettings and ends of rights that a crash has interrupted, even if nobody uses their names again.</summary>
 /// <remarks>It looks at the start, and then each minute, because another instance can crash at any time.</remarks>
 internal sealed partial class PendingStepsService(HostedNode host, ServedObjects served, ILogger<PendingStepsService> log) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!served.HasFamilies) return;
+        if (!served.HasFamilies && served.Callback is null) return;
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
         do await LogFailureAsync(FinishAllAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
         while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false));
@@ -19,6 +19,7 @@ internal sealed partial class PendingStepsService(HostedNode host, ServedObjects
     private async Task FinishAllAsync(CancellationToken stop)
     {
         var node = await host.NodeAsync(stop).ConfigureAwait(false);
+        await host.Users.FinishPendingRightsAsync(node).WaitAsync(stop).ConfigureAwait(false);
         var names = await node.Scheduler.CallAsync(() => new GenerationStore(node.Journal).PendingNames, stop).WaitAsync(stop).ConfigureAwait(false);
         foreach (string name in names) await LogFailureAsync(served.FindAsync(name).WaitAsync(stop), stop).ConfigureAwait(false);
     }

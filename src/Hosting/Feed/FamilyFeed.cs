@@ -20,6 +20,7 @@ namespace Hhs.Hosting;
 /// A feed works only while the app asks for the next batch, so a slow app causes no backlog in memory.
 /// </para>
 /// <para>Invariant: a collection's batch begins at the cursor where its previous batch ended. A failed read is logged and repeated, never skipped.</para>
+/// <para>The feed waits while the server recovers from a restore.</para>
 /// </remarks>
 /// <param name="family">The prefix of the collections' names.</param>
 /// <param name="host">Supplies the node.</param>
@@ -34,8 +35,14 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
         if (end.IsCancellationRequested && !cancel.IsCancellationRequested) yield break;   // A stopped node cannot start the subscription.
         using var growth = node.WatchGrowth();
+        var recovery = host.Users.RecoveryOn(node);
         while (!end.IsCancellationRequested)
         {
+            if (recovery.IsRunning)
+            {
+                await recovery.WaitForEndAsync(end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+                continue;
+            }
             var (grown, mayHaveMissed) = growth.Take();
             queue.Add(grown, mayHaveMissed);
             if (await TryNextAsync(node, queue, end.Token).ConfigureAwait(false) is { } batch) yield return batch;
@@ -80,6 +87,8 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         if (await FindObjectAsync(node, name, cancel).ConfigureAwait(false) is not { } id)
         {
             var deleted = new GenerationStore(node.Journal).Read(name);
+            bool isLost = !deleted.IsDeleted && FeedCursor.Parse(from)?.ObjectId == host.Served.IdOf(node, name, deleted);
+            if (isLost && await TryStartRecoveryAsync(node).ConfigureAwait(false)) return (new(name, from, from, []), true);
             return (new(name, from, "", []) { IsReset = true, MayHaveMissedChanges = deleted.IsDeleted && from != deleted.PreviousEnd }, false);
         }
 
@@ -95,6 +104,8 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
         if (page.IsBehindCursor && node.Journal.Contains(id, cursor!.Last))
             throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
+        bool isAhead = page.IsBehindCursor && cursor!.ObjectId == id;
+        if (isAhead && await TryStartRecoveryAsync(node).ConfigureAwait(false)) return (new(name, from, from, []), true);
 
         var users = handle.UserIds();
         Change<T>[] changes = [.. page.Changes.Select(item => ToChange(name, item, users)).OfType<Change<T>>()];
@@ -102,6 +113,14 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         if (!node.Journal.Contains(id, id)) throw new HhsException(FrozenObjects.Refusal);
         return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset || hasMissed, MayHaveMissedChanges = hasMissed }, page.HasMore);
     }
+
+    // A worker can be first to show that the store was restored. Its cursor fits again when the devices have brought the lost entries back.
+    private Task<bool> TryStartRecoveryAsync(HhsNode node) => node.Scheduler.CallAsync(() =>
+    {
+        var recovery = host.Users.RecoveryOn(node);
+        if (!recovery.ReadIsRunning() && host.Served.Callback is not null) recovery.Start("a feed's cursor is ahead of the store");
+        return recovery.IsRunning;
+    });
 
     // Waits for a pending step only if the name's object is gone. While the items are being copied, the feed can still catch up in the former object.
     private async Task<ContentHash?> FindObjectAsync(HhsNode node, string name, CancellationToken cancel)

@@ -13,16 +13,30 @@ namespace Hhs.Hosting;
 /// </para>
 /// <para>Any thread may call this class. Only one change of a user's rights runs at a time.</para>
 /// </remarks>
-internal sealed class LoginServer(ILoginHost host)
+internal sealed class LoginServer
 {
-    // The hash of the user's id selects the queue.
-    private readonly SerialQueue[] _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
+    private readonly SerialQueue[] _userQueues;   // The hash of the user's id selects the queue.
     private readonly SocketTable _sockets = new();
     private long _changeCount;
 
-    public ILoginHost Host => host;
+    public LoginServer(ILoginHost host)
+    {
+        Host = host;
+        _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
+        Marks = new(host);
+        PendingRights = new(this);
+        OldData = new(host);
+        host.Recovery.Started += OldData.OnRecoveryStarted;
+        host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);
+    }
 
-    public MarkIssuer Marks { get; } = new(host);
+    public ILoginHost Host { get; }
+
+    public PendingRights PendingRights { get; }
+
+    public OldDataReporter OldData { get; }
+
+    public MarkIssuer Marks { get; }
 
     public RecoveryMonitor Monitor => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
@@ -54,10 +68,19 @@ internal sealed class LoginServer(ILoginHost host)
     /// <summary>Revokes a user, and deletes the records of the user's devices.</summary>
     public Task DeleteAsync(ContentHash user) => RevokeAsync(user, rights => rights.DeleteAsync());
 
+    /// <summary>Repeats a revocation that a restore has lost. Later logins keep their rights. It waits for no socket, so queued work may call it.</summary>
+    public Task RepeatRevocationAsync(ContentHash user, DateTimeOffset at, bool isDeletion) => WithUserLockAsync(user, rights =>
+    {
+        var records = new LoginRecords(Host.Journal);
+        if (records.RevokedAt(user) is not { } stored || stored < at) records.Revoke(user, at);
+        _ = RecheckEverywhereAsync(user);
+        return rights.RepeatRevocationAsync(isDeletion);
+    });
+
     /// <summary>Runs work on a user's rights under that user's lock, so that only one change per user runs at a time on this instance.</summary>
     public async Task WithUserLockAsync(ContentHash user, Func<UserRights, Task> work)
     {
-        var rights = new UserRights(host, user);
+        var rights = new UserRights(Host, user);
         try
         {
             await _userQueues[BitConverter.ToUInt16(user.ToBytes()) % _userQueues.Length].RunAsync(() => work(rights)).ConfigureAwait(false);
@@ -66,16 +89,19 @@ internal sealed class LoginServer(ILoginHost host)
         {
             Interlocked.Increment(ref _changeCount);
             if (rights.HasRevoked) _ = RecheckEverywhereAsync(user);
+            // The recovery can have ended just before the change was stored.
+            if (rights.HasPostponed && !Host.Recovery.IsRunning) _ = PendingRights.FinishAsync(user);
         }
     }
 
     /// <summary>Makes a user's sockets on this instance recheck their access.</summary>
     public Task RecheckAsync(ContentHash user) =>
-        Task.WhenAll(SocketsOf(user).Select(socket => host.RunAsync(() => socket.Session.RecheckAsync(haveRightsChanged: true))));
+        Task.WhenAll(SocketsOf(user).Select(socket => Host.RunAsync(() => socket.Session.RecheckAsync(haveRightsChanged: true))));
 
     /// <summary>Tells the devices that have a collection open that it was deleted or has a new generation. It does not block.</summary>
     public void OnReplaced(string name)
     {
+        OldData.OnErased(name);
         foreach (var socket in _sockets.All) socket.Session.OnReplaced(name);
     }
 
@@ -85,14 +111,21 @@ internal sealed class LoginServer(ILoginHost host)
         foreach (var socket in _sockets.OfDevice(report.Device)) socket.Checks.Report(report);
     }
 
+    // The rights end first, so that the waiting writes of their keys are refused.
+    private async Task ResumeAsync()
+    {
+        await PendingRights.FinishAsync().ConfigureAwait(false);
+        foreach (var socket in _sockets.All) _ = Host.RunAsync(() => socket.Session.RecheckAsync(haveRightsChanged: false));
+    }
+
     // Cookies and tokens record their time only in whole seconds, so the revocation covers all logins until the current second ends.
     // The method returns only after that second, so that the user can then log in again.
     private async Task RevokeAsync(ContentHash user, Func<UserRights, Task> revoke)
     {
-        var end = DateTimeOffset.FromUnixTimeSeconds(host.Time.GetUtcNow().ToUnixTimeSeconds() + 1);
-        new LoginRecords(host.Journal).Revoke(user, end);
-        var remaining = end - host.Time.GetUtcNow();
-        var secondOver = host.DelayAsync(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
+        var end = DateTimeOffset.FromUnixTimeSeconds(Host.Time.GetUtcNow().ToUnixTimeSeconds() + 1);
+        new LoginRecords(Host.Journal).Revoke(user, end);
+        var remaining = end - Host.Time.GetUtcNow();
+        var secondOver = Host.DelayAsync(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
         await ChangeAsync(user, revoke).ConfigureAwait(false);
         await secondOver.ConfigureAwait(false);
     }
@@ -107,7 +140,7 @@ internal sealed class LoginServer(ILoginHost host)
     // If the message to another instance is lost, that instance finds the change at its next periodic check.
     private Task RecheckEverywhereAsync(ContentHash user)
     {
-        host.NotifyOtherInstances(user);
+        Host.NotifyOtherInstances(user);
         return RecheckAsync(user);
     }
 }

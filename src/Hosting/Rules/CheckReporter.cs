@@ -8,7 +8,7 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because of a failing check or the quota.</summary>
+/// <summary>Tells one device that its writes are held or refused, or that they stay unsaved because of a failing check, the quota or a recovery.</summary>
 /// <remarks>All work runs in the device's request queue, so two rounds of refusals never interleave.</remarks>
 internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
 {
@@ -22,7 +22,9 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
         CheckOutcome.Held => SendHeldAsync(report.Name, ContentHash.FromDigest(report.Round)),
         CheckOutcome.Failed => SendFailureAsync(report.Name, CheckFails, host.Time.GetUtcNow() + FailureLifetime),
         CheckOutcome.OverQuota => SendOverQuotaAsync(ContentHash.FromDigest(report.Round)),
-        _ => SendRecoveryAsync(report.Name),
+        CheckOutcome.Paused when host.Recovery.IsRunning => SendFailureAsync(report.Name, RecoveryTrouble.Writes, DateTimeOffset.MaxValue),
+        CheckOutcome.Paused => FetchPausedAsync(report.Name),
+        _ => SendSuccessAsync(report.Name),
     });
 
     /// <summary>Passes the device's answer about a held write to the collection.</summary>
@@ -31,6 +33,21 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
     public Task RepeatFailureAsync(string name) =>
         FindFailure(name) is { } why ? socket.SendAsync(new LoginMessage.Trouble(name, why)) : Task.CompletedTask;
+
+    /// <summary>Has the writes judged that have waited for the end of a recovery.</summary>
+    public async Task ResumeAsync()
+    {
+        if (host.Recovery.IsRunning) return;
+        string[] names = [.. _failures.Where(failure => failure.Value.Why == RecoveryTrouble.Writes).Select(failure => failure.Key)];
+        foreach (string name in names.Order(StringComparer.Ordinal))
+        {
+            await SendSuccessAsync(name).ConfigureAwait(false);
+            await FetchPausedAsync(name).ConfigureAwait(false);
+        }
+    }
+
+    // The list is empty, because the device has not said yet which of its writes may be refused.
+    private Task FetchPausedAsync(string name) => RecheckAsync(name, new(name, []));
 
     // An older device cannot report on its earlier writes, so its refusals do not wait.
     private Task SendHeldAsync(string name, ContentHash entry) =>
@@ -84,14 +101,16 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
         return isKnown ? Task.CompletedTask : RepeatFailureAsync(name);
     }
 
-    private Task SendRecoveryAsync(string name) =>
-        _failures.Remove(name) && socket.Collections.ByName.TryGetValue(name, out var open) ? socket.SendAsync(open.Response) : Task.CompletedTask;
+    private Task SendSuccessAsync(string name) =>
+        _failures.Remove(name) && socket.Collections.ByName.GetValueOrDefault(name) is { IsWaiting: false } open
+            ? socket.SendAsync(open.Response)
+            : Task.CompletedTask;
 
     private string? FindFailure(string name) => _failures.TryGetValue(name, out var failure) && host.Time.GetUtcNow() < failure.Until ? failure.Why : null;
 
     private const string CheckFails = "the server cannot check your changes now: they stay on this device, and are tried again";
     private const string OverQuota = "you have reached the server's daily limit for new data: your changes stay on this device, and are saved tomorrow";
 
-    // A failure expires, because the report of a recovery can be lost in a cluster. A failing check is repeated about every minute.
+    // A failure expires, because the report of a success can be lost in a cluster. A failing check is repeated about every minute.
     private static readonly TimeSpan FailureLifetime = TimeSpan.FromSeconds(90);
 }

@@ -28,6 +28,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public bool MayReadOtherCollections => rule.Callback is not null;
 
+    public bool IsPaused => _users.IsRecovering;
+
     public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
     {
         using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
@@ -45,6 +47,10 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     }
 
     public void OnHeld(KeyId device, ContentHash entry) => _users.Report(new(device, name, CheckOutcome.Held, entry.ToBytes()));
+
+    public void OnPaused(KeyId device) => _users.Report(new(device, name, CheckOutcome.Paused, []));
+
+    public void OnHistoryAdmitted() => _users.OldData?.OnHistoryAdmitted(name, id);
 
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));
@@ -68,6 +74,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
             if (reason is null) approved.Add(proposed.Key, change!);
             else refusals.Add(new(proposed.Key, string.IsNullOrWhiteSpace(reason) ? "the server has refused this write" : reason));
         }
+        if (refusals.Count == 0) _users.OldData?.OnApproved(name, login.UserId!, changes);
         return refusals;
     }
 

@@ -71,9 +71,9 @@ public sealed class LoginTopicsTests
         var session = new Recorder("ann");
         var device = Allow(session, Id);
         Open(_gossip);
-        device.SetAllowList([], [$"{Id}"]);
+        device.SetAllowList(new([], [$"{Id}"]));
         Open(_stored);
-        device.SetAllowList([$"{Id}"], [$"{Id}"]);
+        device.SetAllowList(new([$"{Id}"], [$"{Id}"]));
         Assert.False(device.TryApply((LoginTopics.Changed)Assert.Single(session.Messages)));
     }
 
@@ -91,7 +91,7 @@ public sealed class LoginTopicsTests
     private TopicSubscriptions Allow(Recorder session, ContentHash id)
     {
         var subscriptions = new TopicSubscriptions(_logins, session);
-        subscriptions.SetAllowList([$"{id}"], [$"{id}"]);
+        subscriptions.SetAllowList(new([$"{id}"], [$"{id}"]));
         return subscriptions;
     }
 

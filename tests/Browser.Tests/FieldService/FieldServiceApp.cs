@@ -3,6 +3,7 @@ extern alias FieldService;
 using System.Diagnostics;
 using Hhs.Browser.Tests.Chromium;
 using Hhs.Hosting;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -27,6 +28,11 @@ internal sealed class FieldServiceApp(string folder, string? postgres) : WebAppl
     public async Task StartAsync()
     {
         await BuildPageAsync();
+        StartWithoutPage();
+    }
+
+    public void StartWithoutPage()
+    {
         UseKestrel(0);
         StartServer();
     }
@@ -42,6 +48,7 @@ internal sealed class FieldServiceApp(string folder, string? postgres) : WebAppl
         builder.ConfigureServices(services => services
             .Configure<HhsLoginOptions>(login => (login.WebFolder, login.CallbackTimeout) = (Site.Folder, Hang.Wait))
             .AddSingleton<IStartupFilter>(Runtime)
+            .AddSingleton<IStartupFilter, CookieFromToken>()
             .AddDataProtection().PersistKeysToFileSystem(new(Path.Combine(folder, "keys"))));
     }
 
@@ -66,5 +73,15 @@ internal sealed class FieldServiceApp(string folder, string? postgres) : WebAppl
     {
         string target = Directory.CreateDirectory(Path.Combine(folder, to)).FullName;
         foreach (string file in Directory.GetFiles(from)) File.Copy(file, Path.Combine(target, Path.GetFileName(file)));
+    }
+
+    // The sample has only cookies, and a .NET device sends only a token.
+    private sealed class CookieFromToken : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, nextMiddleware) =>
+        {
+            if ($"{http.Request.Headers.Authorization}".Split(' ') is ["Bearer", var cookie]) http.Request.Headers.Cookie = cookie;
+            return nextMiddleware(http);
+        }));
     }
 }

@@ -33,7 +33,11 @@ internal interface ILoginConnection : IFrameConnection
 }
 
 /// <summary>The objects that the peer of an <see cref="ILoginConnection"/> may sync from now on, and those that were added or removed.</summary>
-internal sealed record AllowList(ImmutableHashSet<string> Topics, string[] Changed);
+internal sealed record AllowList(ImmutableHashSet<string> Topics, string[] Changed)
+{
+    /// <summary>The allowed objects of which the peer gets nothing but requests for its own entries. An object must leave the list to change sides.</summary>
+    public ImmutableHashSet<string> UploadOnly { get; init; } = [];
+}
 
 /// <summary>Event: a user's access rights may have changed. Each node of a cluster publishes it on its event stream.</summary>
 internal sealed record UserChanged(ContentHash User) : ISingletonMessage;

@@ -15,7 +15,8 @@ namespace Hhs.Actors.Mesh;
 /// <param name="setup">The setup of the session, which names its mesh and its connection.</param>
 /// <param name="session">The protocol state of the session.</param>
 /// <param name="sessionActor">The sender of each message, by which the presence actor identifies the session.</param>
-internal sealed class SessionPresence(SessionSetup setup, PeerSession session, IActorRef sessionActor)
+/// <param name="isExcluded">Returns true for a synced topic whose presence the peer may neither see nor change.</param>
+internal sealed class SessionPresence(SessionSetup setup, PeerSession session, IActorRef sessionActor, Predicate<string> isExcluded)
 {
     // The ids of the objects for which this node tracks presence (who is online). Null if presence has never been used.
     private ImmutableHashSet<string>? _topics = setup.PresenceTopics;
@@ -41,7 +42,7 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
     {
         // The session of a logged-in device is told only of its own topics, so its set may be outdated.
         var topics = setup.Logins?.PresenceTopics ?? _topics;
-        if (topics?.Contains(topic) != true || !session.Abilities.TakesPresence) return;
+        if (topics?.Contains(topic) != true || !session.Abilities.TakesPresence || isExcluded(topic)) return;
         var id = ContentHash.Parse(topic);
         (_reported ??= []).Add(id);
         setup.Mesh.Tell(new PresenceActor.Joined(id), sessionActor);
@@ -50,8 +51,13 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
     /// <summary>Forwards a received presence frame. Its bytes count against the receive window until the presence actor has handled it.</summary>
     public void Forward(SessionEffect.Presence received)
     {
-        (_reported ??= []).Add(received.Frame.Object);
         var connection = setup.Connection;
+        if (isExcluded(received.Frame.Object.ToString()))
+        {
+            connection.Consumed(received.FrameBytes);
+            return;
+        }
+        (_reported ??= []).Add(received.Frame.Object);
         setup.Mesh.Tell(new PresenceActor.PresenceFrameReceived(received.Frame, () => connection.Consumed(received.FrameBytes)), sessionActor);
     }
 

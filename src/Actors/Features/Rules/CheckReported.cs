@@ -29,4 +29,7 @@ internal enum CheckOutcome
 
     /// <summary>The user has reached the daily limit for written bytes, so an object's entries stay unsaved.</summary>
     OverQuota,
+
+    /// <summary>The server recovers from a restore, so a write waits without a verdict.</summary>
+    Paused,
 }

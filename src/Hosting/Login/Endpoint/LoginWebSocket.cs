@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net.WebSockets;
 using Akka.Actor;
 using Hhs.Actors.Journal;
@@ -81,7 +80,7 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
         return sent.IsCompletedSuccessfully;
     }
 
-    void ILoginTransport.Allow(ImmutableHashSet<string> topics, string[] changed) => _session.Tell(new AllowList(topics, changed), ActorRefs.NoSender);
+    void ILoginTransport.Allow(AllowList list) => _session.Tell(list, ActorRefs.NoSender);
 
     void ILoginTransport.ExpectLeaves(int count) => Interlocked.Add(ref _expectedLeaves, count);
 

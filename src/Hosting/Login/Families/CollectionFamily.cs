@@ -25,13 +25,13 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     public async Task DeleteAsync(string key, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
-        await host.Served.DeleteAsync(NameOf(key)).WaitAsync(cancel).ConfigureAwait(false);
+        await host.Served.DeleteAsync(NameOf(key), cancel).WaitAsync(cancel).ConfigureAwait(false);
     }
 
     public async Task ForgetHistoryAsync(string key, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
-        await host.Served.ForgetHistoryAsync(NameOf(key)).WaitAsync(cancel).ConfigureAwait(false);
+        await host.Served.ForgetHistoryAsync(NameOf(key), cancel).WaitAsync(cancel).ConfigureAwait(false);
     }
 
     public async Task<string> CursorAsync(string key, CancellationToken cancel = default)

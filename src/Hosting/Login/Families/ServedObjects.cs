@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols.Invitation;
 
@@ -42,16 +44,21 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
     /// <summary>Like <see cref="FindAsync"/>, but creates a missing collection. A deleted name stays deleted.</summary>
     public Task<ServedCollection> CreateForDeviceAsync(string name) => WithStepsAsync(steps => steps.OpenAsync(name, mayReuse: false));
 
-    public async Task DeleteAsync(string name)
+    /// <inheritdoc cref="GenerationSteps.IdOf(string, NameGeneration)"/>
+    public ContentHash IdOf(HhsNode node, string name, NameGeneration generation) => StepsOn(node).IdOf(name, generation);
+
+    /// <summary>Deletes a collection, after the end of a recovery. The token cancels only the wait for that end.</summary>
+    public async Task DeleteAsync(string name, CancellationToken cancel = default)
     {
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        await node.Scheduler.EnterAsync(() => StepsOn(node).DeleteAsync(name)).ConfigureAwait(false);
+        await AfterRecoveryAsync(node, () => StepsOn(node).DeleteAsync(name), cancel).ConfigureAwait(false);
     }
 
-    public async Task ForgetHistoryAsync(string name)
+    /// <summary>Forgets a collection's history, after the end of a recovery. The token cancels only the wait for that end.</summary>
+    public async Task ForgetHistoryAsync(string name, CancellationToken cancel = default)
     {
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        await node.Scheduler.EnterAsync(() => StepsOn(node).ForgetAsync(name)).ConfigureAwait(false);
+        await AfterRecoveryAsync(node, () => StepsOn(node).ForgetAsync(name), cancel).ConfigureAwait(false);
         if (!_routers.TryGetValue(name, out var router)) return;
         // Update the binding now, so that the next handle shows the new object's id.
         await TryBindAsync(node, name, Task.CompletedTask).ConfigureAwait(false);
@@ -85,6 +92,17 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         host.JoinAsync(invitation, name, part, cancel);
 
     public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
+
+    private Task AfterRecoveryAsync(HhsNode node, Func<Task> erase, CancellationToken cancel) => node.Scheduler.EnterAsync(async () =>
+    {
+        var recovery = host.Users.RecoveryOn(node);
+        while (recovery.ReadIsRunning())
+        {
+            using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
+            await StoreScheduler.ResumeAsync(recovery.WaitForEndAsync(end.Token)).ConfigureAwait(false);
+        }
+        await erase().ConfigureAwait(false);
+    });
 
     private Task<NameBinding> OpenForAppAsync(HhsNode node, string name, ServedName served) => node.Scheduler.EnterAsync(async () =>
     {

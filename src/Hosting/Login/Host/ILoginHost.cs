@@ -49,6 +49,9 @@ internal interface ILoginHost : IServerObjects
     /// <inheritdoc cref="ServedObjects.CreateForDeviceAsync"/>
     Task<ServedCollection> CreateForDeviceAsync(string name);
 
+    /// <inheritdoc cref="GenerationSteps.IdOf(string, NameGeneration)"/>
+    ContentHash IdOf(string name, NameGeneration generation);
+
     /// <summary>Begins a series of calls of the app's callbacks.</summary>
     IAppScope CreateScope();
 

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Hhs.Actors.Mesh;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
@@ -10,7 +10,7 @@ internal interface ILoginTransport
     Task<bool> TrySendAsync(LoginMessage message);
 
     /// <summary>Replaces the ids of the objects that the device may sync. It must not block.</summary>
-    void Allow(ImmutableHashSet<string> topics, string[] changed);
+    void Allow(AllowList list);
 
     /// <summary>Lets the device leave a number of topics without a penalty.</summary>
     void ExpectLeaves(int count);

@@ -44,6 +44,8 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public Task<ServedCollection> CreateForDeviceAsync(string name) => _served.CreateForDeviceAsync(name);
 
+    public ContentHash IdOf(string name, NameGeneration generation) => _served.IdOf(Node, name, generation);
+
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
 
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>

@@ -154,6 +154,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
             opening.Collection = await CreateAsync(request.Name).ConfigureAwait(false);
         var access = opening.Collection.Id is null ? Access.None : opening.Allowed;
         opening.Response = await rights.ApplyAsync(Session.Device, request, access, opening.Collection).ConfigureAwait(false);
+        opening.IsWaiting = rights.WaitingNames.Contains(request.Name);
         if (opening.Response is LoginMessage.Opened { Objects: [var id, ..] }) opening.EntryCount = rights.CountEntries(id);
     }
 
@@ -164,7 +165,11 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         {
             if (opening.Response is LoginMessage.Opened opened)
             {
-                var open = new OpenCollection(opening.Request, opened, opening.Allowed, opening.Collection.Generation) { EntryCount = opening.EntryCount };
+                var open = new OpenCollection(opening.Request, opened, opening.Allowed, opening.Collection.Generation)
+                {
+                    EntryCount = opening.EntryCount,
+                    IsWaiting = opening.IsWaiting,
+                };
                 prepared.Add(await _responder.PrepareAsync(open, opening.Type).ConfigureAwait(false));
             }
             else if (opening.Response is { } refusal) await RefuseAsync(opening.Request.Name, refusal).ConfigureAwait(false);
@@ -212,6 +217,8 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         public LoginMessage? Response { get; set; }
 
         public long EntryCount { get; set; }
+
+        public bool IsWaiting { get; set; }
 
         public Exception? Failure { get; set; }
     }

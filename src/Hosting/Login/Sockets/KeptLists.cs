@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 
@@ -40,9 +41,14 @@ internal sealed partial class KeptLists(LoginSocket socket, ILoginHost host)
         await using var scope = host.CreateScope();
         var names = await scope.GetKeptNamesAsync(socket.Session.Device.Claims, family).ConfigureAwait(false);
         if (_sent.TryGetValue(family.Name, out var before) && before.SetEquals(names)) return [];
+        // The device would close the collections that the list lacks, although it may have their only copy.
+        if (host.Recovery.IsRunning && HasUnlisted(family, [.. names])) return [new LoginMessage.Trouble($"{family.Name}/", RecoveryTrouble.List)];
         _sent[family.Name] = [.. names];
         return LoginMessage.Keep.Split(family.Name, names);
     }
+
+    private bool HasUnlisted(ServedName family, HashSet<string> listed) =>
+        socket.Revocation.Requests.Any(request => family.Covers(request.Name) && !listed.Contains(request.Name));
 
     private async Task RetryAsync()
     {

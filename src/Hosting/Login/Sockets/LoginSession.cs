@@ -123,6 +123,7 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
     public async Task RecheckAsync(bool haveRightsChanged)
     {
         await RunGuardedAsync("", () => Task.FromResult(CloseIfRevoked(new(Host, login.User)))).ConfigureAwait(false);
+        socket.Revocation.Resume();
         if (_key is null || socket.IsClosed) return;
         if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
         await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : CheckRegularlyAsync()).ConfigureAwait(false);
@@ -197,9 +198,11 @@ internal sealed partial class LoginSession(LoginSocket socket, LoginDevice login
             await RunGuardedAsync(name, async () =>
             {
                 var access = await GetAccessAsync(name, scope).ConfigureAwait(false);
-                if (access != open.Allowed || mustAnswer(open)) await _opener.AnswerAsync([new(open.Request, access)]).ConfigureAwait(false);
+                bool hasWaitEnded = open.IsWaiting && !Host.Recovery.IsRunning;
+                if (access != open.Allowed || hasWaitEnded || mustAnswer(open)) await _opener.AnswerAsync([new(open.Request, access)]).ConfigureAwait(false);
             }).ConfigureAwait(false);
         }
+        if (!socket.IsClosed) await socket.Checks.ResumeAsync().ConfigureAwait(false);
         if (!socket.IsClosed) await socket.Kept.RefreshAsync().ConfigureAwait(false);
     }
 

@@ -35,6 +35,7 @@ internal sealed class LoginSocket
         Revocation = new(this, server);
         Marks = new(this, server);
         CatchUp = new(this, host);
+        Upload = new(this, host);
         Session = new(this, login, server);
     }
 
@@ -62,6 +63,8 @@ internal sealed class LoginSocket
     public SocketMarks Marks { get; }
 
     public DeviceCatchUp CatchUp { get; }
+
+    public SavedWritesUpload Upload { get; }
 
     /// <summary>The protocol version of the device.</summary>
     public int Version { get; private set; } = LoginMessage.FirstVersion;
@@ -180,6 +183,7 @@ internal sealed class LoginSocket
     {
         WithdrawAccess();
         LostAccess.Stop();
+        Upload.Stop();
         _transport.Close(why);
     }
 

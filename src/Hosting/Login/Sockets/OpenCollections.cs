@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Mesh;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
@@ -13,10 +14,13 @@ internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Op
 {
     /// <summary>The length of the collection's log at the time of the response; 0 without access.</summary>
     public long EntryCount { get; init; }
+
+    /// <summary>True if the device got <c>trouble</c> instead of the response, and is answered again when the recovery ends.</summary>
+    public bool IsWaiting { get; init; }
 }
 
 /// <summary>The collections that are open on one socket. It keeps the allow list of the socket's sync session equal to their objects.</summary>
-/// <remarks>Any thread may call this class. The allow list starts empty, and stays empty after <see cref="CloseAll"/>.</remarks>
+/// <remarks>Any thread may call this class. The allow list starts empty, and can only get uploads after <see cref="CloseAll"/>.</remarks>
 internal sealed class OpenCollections(ILoginTransport transport)
 {
     private readonly Lock _lock = new();
@@ -24,6 +28,7 @@ internal sealed class OpenCollections(ILoginTransport transport)
     private volatile ImmutableSortedDictionary<string, OpenCollection> _byName =
         ImmutableSortedDictionary.Create<string, OpenCollection>(StringComparer.Ordinal);
     private volatile ImmutableHashSet<string> _topics = [];
+    private ImmutableHashSet<string> _uploads = [];   // None of them is in _topics.
     private bool _isClosed;
 
     /// <summary>A snapshot of the open collections. It includes the names to which the device has no access.</summary>
@@ -38,6 +43,7 @@ internal sealed class OpenCollections(ILoginTransport transport)
         lock (_lock)
         {
             if (_isClosed) return;
+            EndUpload(collections.SelectMany(TopicsOf));
             string[] added = CountTopics(collections, 1);
             string[] removed = CountTopics(collections.Select(collection => ByName.GetValueOrDefault(collection.Request.Name)), -1);
             _byName = _byName.SetItems(collections.Select(collection => KeyValuePair.Create(collection.Request.Name, collection)));
@@ -53,6 +59,28 @@ internal sealed class OpenCollections(ILoginTransport transport)
             string[] removed = CountTopics([collection], -1);
             _byName = _byName.Remove(name);
             Publish(_topics.Except(removed), removed);
+        }
+    }
+
+    /// <summary>Lets the device send its entries of objects that it may not sync. It gets none of their data.</summary>
+    public void BeginUpload(IEnumerable<string> topics)
+    {
+        lock (_lock)
+        {
+            string[] added = [.. topics.Where(topic => !_topics.Contains(topic))];
+            _uploads = _uploads.Union(added);
+            Publish(_topics, added);
+        }
+    }
+
+    public void EndUpload(IEnumerable<string> topics)
+    {
+        lock (_lock)
+        {
+            if (_uploads.IsEmpty) return;
+            string[] removed = [.. topics.Where(_uploads.Contains)];
+            _uploads = _uploads.Except(removed);
+            Publish(_topics, removed);
         }
     }
 
@@ -81,7 +109,7 @@ internal sealed class OpenCollections(ILoginTransport transport)
     private void Publish(ImmutableHashSet<string> topics, string[] changed)
     {
         _topics = topics;
-        if (changed.Length > 0) transport.Allow(topics, changed);
+        if (changed.Length > 0) transport.Allow(new AllowList(topics.Union(_uploads), changed) { UploadOnly = _uploads });
     }
 
     private static IEnumerable<string> TopicsOf(OpenCollection? collection) => collection?.Response.Objects.Select(id => id.ToString()) ?? [];

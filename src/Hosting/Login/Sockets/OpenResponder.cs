@@ -28,6 +28,11 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     {
         var (request, name, generation) = (open.Request, open.Request.Name, open.Generation.Number);
         var id = open.Response.Objects is [var first, ..] ? first : (ContentHash?)null;
+        if (id is null && open.IsWaiting)
+        {
+            socket.Progress.SetOpen(name, null);
+            return open;
+        }
         if (id is not null) await OpenReceiptsAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
         if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
         if (id is null) await socket.LostAccess.ReportAsync(request).ConfigureAwait(false);
@@ -54,15 +59,19 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
         await socket.SendAsync([.. collections.Select(ResponseTo), .. SizesOf(collections)]).ConfigureAwait(false);
         foreach (var open in collections)
         {
+            if (open is { IsWaiting: true, Response.Access: Access.None }) socket.Upload.Start(open.Request);
             if (open.Response.Access == Access.Write) await socket.Checks.RepeatFailureAsync(open.Request.Name).ConfigureAwait(false);
         }
     }
 
     // A key whose grant is on record gets Retired instead. The mark ignores whether the collection exists, which must stay secret.
-    private LoginMessage ResponseTo(OpenCollection open) =>
-        open is { Response.Access: Access.None, Request.Copy.HasGrant: true } && host.RegistrationOf(open.Request.Name) is not null
-            ? open.Response with { IsGrantUnknown = true }
-            : open.Response;
+    private LoginMessage ResponseTo(OpenCollection open) => open switch
+    {
+        { IsWaiting: true } => new LoginMessage.Trouble(open.Request.Name, RecoveryTrouble.Access),
+        { Response.Access: Access.None, Request.Copy.HasGrant: true } when host.RegistrationOf(open.Request.Name) is not null =>
+            open.Response with { IsGrantUnknown = true },
+        _ => open.Response,
+    };
 
     // Sizes go only to devices that read batches, so that they add no WebSocket message.
     private IEnumerable<LoginMessage> SizesOf(List<OpenCollection> collections) => collections

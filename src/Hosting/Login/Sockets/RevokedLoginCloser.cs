@@ -10,7 +10,10 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
 {
     // A revoked login's requests are never answered, but they name the collections that its device has. They arrive before the handshake ends.
     private readonly ConcurrentDictionary<string, LoginMessage.Open> _requests = new(StringComparer.Ordinal);
-    private int _isStarted;
+    private int _isStarted, _isWaiting;
+
+    /// <summary>The device's latest request for each name that it has not closed, answered or not.</summary>
+    public IEnumerable<LoginMessage.Open> Requests => _requests.Values.OrderBy(request => request.Name, StringComparer.Ordinal);
 
     public void OnOpen(LoginMessage.Open request)
     {
@@ -23,14 +26,29 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
     public void Start()
     {
         socket.WithdrawAccess();
-        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = server.Host.RunAsync(RunAsync);
+        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = server.Host.RunAsync(server.Host.Recovery.IsRunning ? WaitAsync : RunAsync);
+    }
+
+    /// <summary>Goes on if the socket has waited for a recovery that has ended. It does not block.</summary>
+    public void Resume()
+    {
+        if (!server.Host.Recovery.IsRunning && Interlocked.Exchange(ref _isWaiting, 0) == 1) _ = server.Host.RunAsync(RunAsync);
+    }
+
+    // The report and the wipe wait for the end of the recovery, because the device may have the only copy of saved writes.
+    private async Task WaitAsync()
+    {
+        foreach (var request in Requests) socket.Upload.Start(request);
+        await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
+        Interlocked.Exchange(ref _isWaiting, 1);
+        Resume();
     }
 
     private async Task RunAsync()
     {
         var device = socket.Session.Device;
         await TryAsync(() => server.WithUserLockAsync(device.User, rights => rights.FinishRevocationAsync(device.Key))).ConfigureAwait(false);
-        foreach (var request in _requests.Values.OrderBy(request => request.Name, StringComparer.Ordinal))
+        foreach (var request in Requests)
             await TryAsync(() => WritePermissions.RetryIfReplacedAsync(() => socket.LostAccess.ReportAsync(request))).ConfigureAwait(false);
         if (server.Host.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", Revoked)).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);

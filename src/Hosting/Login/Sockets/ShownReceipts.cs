@@ -25,6 +25,12 @@ internal sealed class ShownReceipts(int namesMax)
         }
     }
 
+    /// <summary>Returns the receipts for a collection, and keeps them.</summary>
+    public IReadOnlyList<LoginMessage.Receipt> Peek(string name)
+    {
+        lock (_lock) return _byName.GetValueOrDefault(name, []);
+    }
+
     /// <summary>Removes and returns the receipts for a collection.</summary>
     public IReadOnlyList<LoginMessage.Receipt> Take(string name)
     {

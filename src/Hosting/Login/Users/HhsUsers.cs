@@ -42,14 +42,16 @@ public sealed class HhsUsers
     /// <inheritdoc cref="ServerRecovery.IsRunning"/>
     internal bool IsRecovering => _server?.Host.Recovery.IsRunning == true;
 
+    internal OldDataReporter? OldData => _server?.OldData;
+
     /// <summary>
     /// Calls the app's access callback again for all collections of a user, even for offline devices. Call this method after you change a user's rights.
     /// </summary>
     /// <remarks>
     /// Connected devices also get the new lists of <see cref="HhsBuilder.Keep"/>.
     /// If the access callback throws, this method throws the same exception, and you must call this method again.
-    /// After restoring the server from a backup, let the devices sync before you call this method.
-    /// When a user loses the right to write, all writes by that user that the server has not received are discarded. See docs/server/restore.md.
+    /// When a user loses the right to write, all writes by that user that the server has not received are discarded.
+    /// While the server recovers from a restore, the user loses access at once, but her saved writes can still come back. See docs/server/restore.md.
     /// </remarks>
     /// <param name="userId">The user's id. See <see cref="HhsLoginOptions.UserId"/>.</param>
     /// <param name="cancel">Cancels the wait, but the work continues.</param>
@@ -116,6 +118,9 @@ public sealed class HhsUsers
         _server?.Report(report);
         _host.Running?.NotifyOtherNodes(report);
     }
+
+    /// <summary>Ends the rights that a recovery has left in place, if a crash or a failure has interrupted that.</summary>
+    internal Task FinishPendingRightsAsync(HhsNode node) => node.Scheduler.RunAsync(() => ServerOn(node).PendingRights.FinishAsync());
 
     private LoginServer ServerOn(HhsNode node)
     {

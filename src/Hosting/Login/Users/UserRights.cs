@@ -16,6 +16,8 @@ namespace Hhs.Hosting;
 /// <para>A revoked signing key never gets its permission back. Otherwise its writes from the time in between would become valid.</para>
 /// <para>The server keeps its own record of each right. It writes the record before a grant, and deletes it after a revocation.
 /// So the record survives a crash during either change, and the next access check can complete the change.</para>
+/// <para>During a recovery, no key loses its permission and no grant is written, because both could void saved writes that have not come back yet.
+/// <see cref="PendingRights"/> has those changes carried out afterwards.</para>
 /// </remarks>
 internal sealed class UserRights(ILoginHost host, ContentHash user)
 {
@@ -24,6 +26,14 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     private Dictionary<ContentHash, ObjectSummary>? _summaries;   // The objects of the current batch, until a revocation changes one.
 
     private ReplayPermits Permits => new(_records, user);
+
+    private PendingRecords Pending => new(host.Journal, user);
+
+    /// <summary>True if a change was left for the end of a recovery.</summary>
+    public bool HasPostponed { get; private set; }
+
+    /// <summary>The names whose responses must not be sent before the recovery ends.</summary>
+    public HashSet<string> WaitingNames { get; } = new(StringComparer.Ordinal);
 
     /// <summary>True if this instance has revoked a key or removed a device, so that the user's sockets must check their rights again.</summary>
     public bool HasRevoked { get; private set; }
@@ -122,6 +132,39 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         return hasValidLogin ? Task.CompletedTask : RemoveAsync(rights, mayReplay: false);
     }
 
+    /// <summary>Revokes the rights of the devices whose logins are revoked, and optionally deletes those devices. Later logins keep their rights.</summary>
+    public async Task RepeatRevocationAsync(bool isDeletion)
+    {
+        var devices = _records.DevicesOf(user);
+        if (devices.All(IsLoginRevoked))
+        {
+            await (isDeletion ? DeleteAsync() : RevokeAllAsync()).ConfigureAwait(false);
+            return;
+        }
+        foreach (var device in devices.Where(IsLoginRevoked))
+        {
+            foreach (var permit in _records.PermitsOf(user).Where(permit => permit.Device == device.Key)) _records.Delete(user, permit);
+            await FinishRevocationAsync(device.Key).ConfigureAwait(false);
+            if (!isDeletion) continue;
+            _records.SetOwner(device.Key, null);
+            _records.Delete(device);
+        }
+    }
+
+    /// <summary>Carries out the changes that were left for the end of a recovery.</summary>
+    public async Task FinishPendingAsync()
+    {
+        await ForEachAsync(Pending.Revocations, async right =>
+        {
+            // A new recovery stores the record again, so it must then stay.
+            await RevokeWritersAsync(right, mayReplay: false).ConfigureAwait(false);
+            if (!HasPostponed) Pending.DeleteRevocation(right);
+        }).ConfigureAwait(false);
+        if (!Pending.NeedsRefresh) return;
+        await RefreshAsync().ConfigureAwait(false);
+        if (!HasPostponed) Pending.NeedsRefresh = false;
+    }
+
     /// <summary>Revokes all rights, and deletes the user's devices with their claims.</summary>
     public async Task DeleteAsync()
     {
@@ -139,7 +182,9 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     {
         var (name, writer) = (request.Name, request.Writer!);
         var old = _records.FindRight(user, name, device.Key);
-        if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
+        bool isRecovering = host.Recovery.IsRunning;
+        if (access != Access.Write) await LowerAsync(device, name, access, old, isRecovering).ConfigureAwait(false);
+        if (isRecovering && access == Access.None && request.Copy is not null) return Wait(new(name, Access.None, "", []));
 
         var permissions = WritePermissions.Find(host, name, collection, _summaries);
         if (permissions is not null && await FindRetiredAsync(permissions, request, access).ConfigureAwait(false) is { } retired) return retired;
@@ -157,18 +202,21 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             FormerWriter = former,
             DeferredKey = isDeferred ? writer.ToBase64() : old?.DeferredKey,
         };
+        // A lowered device's key stays on record until it is revoked.
+        if (isRecovering && access == Access.Read && old is { Writer: not null }) right = old with { Object = id, ClosedAt = null };
         Record(right, device.UserId!, type.IsChecked);
-        DeferredGrant? grant = null;
-        if (access == Access.Write && permissions is not null)
-        {
-            _records.SetOwner(writer.KeyId, user);
-            // On a restored server, a second grant would be concurrent with the lost revocations, and would void the saved writes of those keys.
-            bool hasGrant = request.Copy is { HasGrant: true } copy && copy.Generation == collection.Generation.Number;
-            if (!hasGrant && isDeferred) grant = permissions.SignGrant(writer);
-            else if (!hasGrant) await GrantInLogAsync(permissions, id, writer).ConfigureAwait(false);
-        }
         // A space holds its own permissions.
-        return new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]) { Grant = grant };
+        var opened = new LoginMessage.Opened(name, access, type.Kind, collection.Permissions is { } other && other != id ? [id, other] : [id]);
+        if (access != Access.Write || permissions is null) return opened;
+
+        _records.SetOwner(writer.KeyId, user);
+        // On a restored server, a grant in the log would be concurrent with the lost revocations, and would void the saved writes of those keys.
+        bool hasCurrentCopy = request.Copy?.Generation == collection.Generation.Number;
+        if (hasCurrentCopy && request.Copy!.HasGrant) return opened;
+        if (isDeferred) return opened with { Grant = permissions.SignGrant(writer) };
+        if (isRecovering && !permissions.IsSpace) return Wait(hasCurrentCopy ? opened : new(name, Access.None, "", []));
+        await GrantInLogAsync(permissions, id, writer).ConfigureAwait(false);
+        return opened;
     }
 
     /// <summary>
@@ -177,6 +225,11 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     /// </summary>
     public async Task RefreshAsync()
     {
+        if (host.Recovery.ReadIsRunning())
+        {
+            PostponeRefresh();
+            return;
+        }
         await using var scope = host.CreateScope();
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
         await ForEachAsync(_records.RightsOf(user), async right =>
@@ -184,10 +237,20 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             // Skip a right whose device is no longer stored. That happens while another cluster node is removing the device.
             if (!devices.TryGetValue(right.Device, out var device)) return;
             var access = await scope.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
-            if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
+            if (access != Access.Write) await LowerAsync(device, right.Name, access, right, host.Recovery.IsRunning).ConfigureAwait(false);
         }).ConfigureAwait(false);
         await Permits.ReviewAsync(host).ConfigureAwait(false);
     }
+
+    // The device may sync as the response says, but is not told so yet.
+    private LoginMessage.Opened Wait(LoginMessage.Opened response)
+    {
+        WaitingNames.Add(response.Name);
+        return response;
+    }
+
+    // The callback is asked again afterwards, because it may read the rights from data that has not come back yet.
+    private void PostponeRefresh() => (Pending.NeedsRefresh, HasPostponed) = (true, true);
 
     // A device can lose its connection before it has used a permit, and the user can lose the right meanwhile.
     // So the keys that still wait for their replay are checked again too.
@@ -196,6 +259,8 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var (name, writer) = (request.Name, request.Writer!.KeyId);
         if (await permissions.IsRetiredAsync(writer).ConfigureAwait(false))
             return new(name, writer) { MayReplay = access == Access.Write && Permits.Has(name, writer) };
+        // The device must stop using a key whose new writes are sure to be rejected.
+        if (host.Recovery.IsRunning && Pending.IsRevoked(name, writer) && !Permits.Has(name, writer)) return new(name, writer);
         if (access != Access.Write || request.Copy is not { } copy) return null;
         foreach (var former in copy.FormerWriters.TakeLast(copy.ReplacedCount))
         {
@@ -279,8 +344,13 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     }
 
     // Lowers a device's access to read-only or none. That can also retire the keys of the user's other devices.
-    private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
+    private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old, bool isRecovering)
     {
+        if (isRecovering)
+        {
+            if (_records.RightsOf(user, name).Count + _records.PermitsOf(user, name).Count > 0) PostponeRefresh();
+            return;
+        }
         bool isNewlyLowered = RightsRules.IsNewlyLowered(access, old);
         foreach (var right in _records.RightsOf(user, name).Where(right => right.Writer is not null))
         {
@@ -322,6 +392,14 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var collection = await host.FindAsync(right.Name).ConfigureAwait(false);
         if (WritePermissions.Find(host, right.Name, collection) is not { } permissions) return;
         (HasRevoked, _summaries) = (true, null);
+        if (host.Recovery.ReadIsRunning())
+        {
+            bool isPermitted = mayReplay && !Pending.IsRevoked(right.Name, writer) && !await permissions.IsRetiredAsync(writer).ConfigureAwait(false);
+            if (isPermitted) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
+            Pending.AddRevocation(right, writer);
+            HasPostponed = true;
+            return;
+        }
         var deferred = writer == right.Device && PublicKey.TryDecodeBase64(right.DeferredKey, out var key, out _) ? key : null;
         if (deferred is not null) await permissions.AppendDeferredGrantAsync(deferred).ConfigureAwait(false);
         // The permit comes first, because a device on another instance can learn of the revocation at once.

@@ -37,6 +37,21 @@ internal sealed record FeedCursor(ContentHash ObjectId, int Entries, int ItemsOf
     /// <summary>Returns true if the log's first <paramref name="stored"/> entries begin with the entries that this cursor has passed.</summary>
     public bool Fits(DagLog log, int stored) => Entries <= stored && this == At(log, log.VersionWithout([], Entries), ItemsOfLast);
 
+    /// <summary>Finds the version that this cursor has passed, in a log that got its entries back in another order. Returns null if that fails.</summary>
+    /// <remarks>The cursor has only a hash of its heads. They are searched where they usually are: among the heads of a prefix of the log.</remarks>
+    public DagVersion? FindVersion(DagLog log, int stored)
+    {
+        if (ItemsOfLast > 0 || Entries > stored || ObjectId != log.HashOf(0) || !log.TryIndex(Last, out int last) || last >= stored) return null;
+        var prefix = log.VersionWithout([], Math.Max(Entries, last + 1));
+        for (int count = prefix.Tips[^1] + 1, end = Math.Min(stored, count + SearchEntriesMax); ; count++)
+        {
+            var candidates = SubsetsOf([.. prefix.Tips.ToArray().Where(tip => tip != last).TakeLast(SearchHeadsMax)]).Select(others => (int[])[.. others, last]);
+            if (candidates.FirstOrDefault(tips => HashOf(Position.Of([.. tips.Select(log.HashOf)])) == Heads) is { } found) return log.MinimalVersionOf(found);
+            if (count == end) return null;
+            prefix = log.MinimalVersionOf([.. prefix.Tips, count]);
+        }
+    }
+
     /// <summary>Returns true if the store's summary proves that nothing follows this cursor.</summary>
     public bool IsAtEndOf(ObjectSummary stored) => ItemsOfLast == 0 && stored.Frontier is { } heads && HashOf(heads) == Heads;
 
@@ -44,5 +59,9 @@ internal sealed record FeedCursor(ContentHash ObjectId, int Entries, int ItemsOf
 
     private static ContentHash HashOf(Position heads) => ContentHash.Of(Encoding.ASCII.GetBytes(string.Concat(heads)));
 
+    private static IEnumerable<IEnumerable<int>> SubsetsOf(int[] items) =>
+        Enumerable.Range(0, 1 << items.Length).Select(bits => items.Where((_, index) => (bits & (1 << index)) != 0));
+
     private const string Format = "1";
+    private const int SearchEntriesMax = 500, SearchHeadsMax = 6;
 }

@@ -34,8 +34,23 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
     {
         if (cursor is null) return Read(first: 0, skip: 0);
         if (cursor.Fits(_log, _storedCount)) return Read(cursor.ItemsOfLast > 0 ? cursor.Entries - 1 : cursor.Entries, cursor.ItemsOfLast);
+        if (cursor.FindVersion(_log, _storedCount) is { } passed && new FeedReader(source, stored).ReadGaps(passed) is { } gaps) return gaps;
         bool hasLast = _log.TryIndex(cursor.Last, out int last) && last < _storedCount;
         return Read(first: 0, skip: 0) with { IsReset = true, IsBehindCursor = !hasLast };
+    }
+
+    // Reads the entries that a restored server stored before the passed ones came back. Returns null if they need more than one page,
+    // because a cursor cannot describe a log with gaps.
+    private FeedMessages.Page? ReadGaps(DagVersion passed)
+    {
+        var (version, end) = (passed, passed.Tips[^1] + 1);
+        foreach (int entry in _log.EntriesBetween(passed, _log.VersionWithout([], end)).Order())
+        {
+            var step = new FeedStep(entry, version, _log.MinimalVersionOf([.. version.Tips, entry]));
+            version = step.After;
+            if (ReadItems(step, skip: 0) > 0 || IsFull) return null;
+        }
+        return new(_changes, FeedCursor.At(_log, version), HasMore: end < _storedCount);
     }
 
     private FeedMessages.Page Read(int first, int skip)

@@ -14,6 +14,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
 
     public bool MayReadOtherCollections => true;
 
+    public bool IsPaused => world.Server.Host.Recovery.IsRunning;
+
     public HashSet<ItemChange> Approved { get; } = [];
 
     public List<(ItemChange Change, string Reason)> Refused { get; } = [];
@@ -46,6 +48,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
 
     public void OnHeld(KeyId device, ContentHash entry) =>
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Held, entry.ToBytes()));
+
+    public void OnPaused(KeyId device) => world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, []));
 
     public void OnRefused(KeyId device, RefusalRound round)
     {

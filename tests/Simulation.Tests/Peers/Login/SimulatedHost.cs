@@ -69,6 +69,8 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
 
     public Task<ServedCollection> CreateForDeviceAsync(string name) => OffLoopAsync(Steps.OpenAsync(name, mayReuse: false));
 
+    public ContentHash IdOf(string name, NameGeneration generation) => Steps.IdOf(name, generation);
+
     public IAppScope CreateScope() => this;
 
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Hhs.Actors.Mesh;
 using Hhs.Hosting;
 using Hhs.Model.Identity;
 using Hhs.Peer.Login;
@@ -68,9 +68,9 @@ internal sealed class SimulatedTransport : ILoginTransport
         return Task.FromResult(true);
     }
 
-    public void Allow(ImmutableHashSet<string> topics, string[] changed)
+    public void Allow(AllowList list)
     {
-        if (_host.IsAlive) Server.UpdateAllowLists(changed);
+        if (_host.IsAlive) Server.UpdateAllowLists(list.Changed);
     }
 
     public void ExpectLeaves(int count) => _session?.ExpectedLeaves += count;

@@ -104,7 +104,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || _hasForgottenGrant;
 
     /// <summary>Whether a restored server may lack entries of this copy, and the user has no access to send them. Such a copy must stay.</summary>
-    public bool MayBeOnlyCopy => _hasForgottenGrant && Access == Access.None;
+    public bool MayBeOnlyCopy => (_hasForgottenGrant && Access == Access.None) || Answer.Error == RecoveryTrouble.Access;
 
     public WriterKeys Keys { get; } = new(name, objects.Identity);
 

@@ -84,6 +84,9 @@ internal sealed class GenerationSteps(IGenerationHost host)
         }
     });
 
+    /// <summary>Returns the id that a name's object has in a generation, whether it exists or not.</summary>
+    public ContentHash IdOf(string name, NameGeneration generation) => IdOf(host.PayloadsOf(name, generation.Origin, generation.Number)[^1]);
+
     /// <summary>Returns the id of the object that a payload creates.</summary>
     public static ContentHash IdOf(Literal.Map create) => TypeRegistry.BuiltIn.CreateEntry(create, null).Hash;
 

@@ -26,6 +26,9 @@ internal interface IObjectCheck
     /// <summary>True if a verdict can depend on other collections, so that a refusal must wait for the device's earlier writes to them.</summary>
     bool MayReadOtherCollections { get; }
 
+    /// <summary>True while the server recovers from a restore. Saved writes then come back, and all others wait without a verdict.</summary>
+    bool IsPaused => false;
+
     /// <summary>Asks the app about a write, and returns the refused items. An empty list approves the write.</summary>
     /// <remarks>
     /// The next call comes only after the task has ended, so the task needs a timeout.
@@ -37,6 +40,12 @@ internal interface IObjectCheck
 
     /// <summary>Tells a device that the app would refuse its entry. The answer arrives as <see cref="ObjectProtocol.Recheck"/>.</summary>
     void OnHeld(KeyId device, ContentHash entry);
+
+    /// <summary>Tells a device that its writes wait, because of <see cref="IsPaused"/>. An <see cref="ObjectProtocol.Recheck"/> fetches them again.</summary>
+    void OnPaused(KeyId device) { }
+
+    /// <summary>Called after entries were admitted without a check.</summary>
+    void OnHistoryAdmitted() { }
 
     /// <summary>Sends a stored part of a round to the device that offered the entries. The call is repeated if a device offers them again.</summary>
     void OnRefused(KeyId device, RefusalRound round);

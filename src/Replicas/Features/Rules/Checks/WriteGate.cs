@@ -15,7 +15,7 @@ namespace Hhs.Actors.Objects;
 /// Outputs: admitted entries, refusals for the check to send, and <see cref="ObjectEffect"/>s.
 /// </para>
 /// <para>
-/// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because of a failure or of its user's quota.
+/// A valid entry has one of three outcomes. It is admitted, or refused for good, or postponed because of a failure, a quota or a recovery.
 /// Refused and postponed entries leave the server's memory. The sync state machine fetches them again later, if the device still has them.
 /// For the same reason, nothing is lost when the object stops during a check.
 /// Before the app's refusal counts, the entry is held until its device's earlier writes to other collections are judged, and is checked again.
@@ -46,6 +46,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private readonly GateTimer _commitTimer = new(ObjectTimer.Commit, CommitDelay, carryOut);
     private readonly GateTimer _holdTimer = new(ObjectTimer.Hold, HoldTimerInterval, carryOut);
     private readonly Dictionary<KeyId, BacklogReview> _backlogs = [];   // By device. Each belongs to the first entry in the device's queue.
+    private readonly HashSet<KeyId> _paused = [];   // The devices whose entries wait for the end of a recovery.
     private EntryReview? _review;
     private BacklogReview? _backlog;   // The one whose turn it is.
     private (KeyId Author, int LogLength) _lastApproved;
@@ -103,8 +104,10 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     public void OnRecheck(ObjectProtocol.Recheck recheck)
     {
         var device = recheck.Device;
-        if (_phase == Phase.Closed || !_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device), recheck.Bounds)) return;
-        if (!_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
+        if (_phase == Phase.Closed) return;
+        bool wasPaused = _paused.Remove(device);
+        if (!_held.TryResume(device, recheck.InOrder ?? _queue.HashesOf(device), recheck.Bounds) && !wasPaused) return;
+        if (wasPaused || !_queue.Has(device)) Report(new([], [], []) { ResumedPeer = device });
         RunIfIdle();
     }
 
@@ -193,7 +196,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         int mayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0;
         try
         {
-            if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, [earlier]);
+            if (check.IsPaused) Pause(offer);
+            else if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, [earlier]);
             else if (offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
             else _review = new(Target, check, offer, author, _verdicts) { MayWriteAt = mayWriteAt, Held = _held };
         }
@@ -218,7 +222,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
             return null;
         }
         _review = null;
-        if (review.MustHold) Hold(review.Offer);
+        if (check.IsPaused) Pause(review.Offer);
+        else if (review.MustHold) Hold(review.Offer);
         else if (review.Refusals.Count > 0) StartBacklog(review);
         else AdmitApproved(review.Offer, review.Author);
         return null;
@@ -238,7 +243,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         _backlog = null;
         _queue.EndTurn(device);
         if (!backlog.IsFinished) _holdTimer.Arm();   // The timer ends a wait for the upload.
-        else if (_backlogs.Remove(device)) Refuse(backlog.Root, backlog.Round);
+        // During a recovery, the entry stays queued, and is paused at its next turn.
+        else if (_backlogs.Remove(device) && !check.IsPaused) Refuse(backlog.Root, backlog.Round);
         return null;
     }
 
@@ -247,6 +253,15 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         _held.Add(offer.Device);
         _holdTimer.Arm();
         check.OnHeld(offer.Device, offer.Entry.Hash);
+    }
+
+    // Unlike Postpone, it gives back one entry and does not delay the device, whose other entries may be saved writes that the server has lost.
+    private void Pause(OfferedEntry offer)
+    {
+        RemoveFirst(offer.Device);
+        _paused.Add(offer.Device);
+        Report(new([], [], []) { Declined = [offer.Entry.Hash] });
+        check.OnPaused(offer.Device);
     }
 
     private void AdmitApproved(OfferedEntry offer, KeyId author)
@@ -267,8 +282,10 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     private void EndHistory()
     {
-        if (_hasUnreportedHistory) check.Preview.AfterHistory(local, setup.Identity);
+        if (!_hasUnreportedHistory) return;
+        check.Preview.AfterHistory(local, setup.Identity);
         _hasUnreportedHistory = false;
+        check.OnHistoryAdmitted();
     }
 
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.

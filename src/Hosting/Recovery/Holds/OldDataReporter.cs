@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Space;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Names the writes in a recovery's report that the server has checked against the backup's data, before it noticed the restore.</summary>
+/// <remarks>
+/// A restore needs a restart, so these are the writes that this instance has approved since its start. They are kept in memory only,
+/// which costs a healthy server no commit. Any thread may call this class.
+/// </remarks>
+internal sealed partial class OldDataReporter(ILoginHost host)
+{
+    private readonly Lock _lock = new();
+    private readonly Queue<Approval> _approved = new();
+    private readonly ConcurrentDictionary<ContentHash, bool> _dueSpaces = [];   // The values are unused.
+    private long _droppedCount;
+
+    private readonly record struct Approval(string Name, string UserId, string Key, DateTimeOffset Time);
+
+    public void OnApproved(string name, string userId, IReadOnlyList<IProposedChange> changes)
+    {
+        var now = host.Time.GetUtcNow();
+        lock (_lock)
+        {
+            foreach (var change in changes) _approved.Enqueue(new(name, userId, change.Key, now));
+            for (; _approved.Count > ApprovalsMax; _droppedCount++) _approved.Dequeue();
+        }
+    }
+
+    /// <summary>Forgets the writes of an erased collection, so that their keys cannot return to the store.</summary>
+    public void OnErased(string name)
+    {
+        lock (_lock)
+        {
+            for (int left = _approved.Count; left > 0; left--)
+            {
+                var approval = _approved.Dequeue();
+                if (approval.Name != name) _approved.Enqueue(approval);
+            }
+        }
+    }
+
+    /// <summary>Reports the approved writes. It does not block.</summary>
+    public void OnRecoveryStarted() => Run(() =>
+    {
+        var (approved, otherCount) = Take();
+        var byName = approved.GroupBy(approval => approval.Name).ToList();
+        foreach (var writes in byName.Take(CollectionsMax))
+        {
+            var lines = writes.DistinctBy(write => (write.UserId, write.Key)).Select(write => $"{write.Time:u} user '{write.UserId}', item '{write.Key}'");
+            string contents = string.Join('\n', lines);
+            Report(writes.Key, $"Writes {Checked}", contents.Length > ContentsLengthMax ? $"{contents[..ContentsLengthMax]}..." : contents);
+        }
+        otherCount += byName.Skip(CollectionsMax).Sum(writes => writes.Count());
+        if (otherCount > 0) Report("", $"About {otherCount} more writes {Checked}. The collections' histories list them");
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Reports the final transactions that returning ones have rolled back, also after the recovery. It does not block.</summary>
+    public void OnHistoryAdmitted(string name, ContentHash id)
+    {
+        if (host.RegistrationOf(name)?.Kind != ServedSpace.Kind || !_dueSpaces.TryAdd(id, true)) return;
+        Run(async () =>
+        {
+            _dueSpaces.TryRemove(id, out _);
+            var space = await host.OpenAsync(id).ConfigureAwait(false);
+            var lost = await space.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(0, TransactionsMax)).ConfigureAwait(false);
+            foreach (var transaction in lost)
+                Report(name, $"The final transaction {transaction.Entry} was rolled back after a restore. The space's ReviewAsync returns it");
+        });
+    }
+
+    private (List<Approval> Approved, long DroppedCount) Take()
+    {
+        lock (_lock)
+        {
+            var taken = (_approved.ToList(), _droppedCount);
+            _approved.Clear();
+            _droppedCount = 0;
+            return taken;
+        }
+    }
+
+    private void Report(string name, string description, string? contents = null) =>
+        host.Recovery.Report(RecoveryFindingKind.CheckedAgainstOldData, name, description, contents);
+
+    private void Run(Func<Task> work) => _ = host.RunAsync(async () =>
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            LogFailure(host.Log, failure);
+        }
+    });
+
+    [LoggerMessage(32, LogLevel.Warning, "The recovery's report may lack writes that were checked against the backup's data")]
+    private static partial void LogFailure(ILogger log, Exception failure);
+
+    private const string Checked = "were checked against the backup's data before the server noticed the restore";
+    private const int ApprovalsMax = 10_000, CollectionsMax = 100, TransactionsMax = 100, ContentsLengthMax = 16_000;
+}

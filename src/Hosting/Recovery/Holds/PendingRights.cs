@@ -1,0 +1,36 @@
+using Hhs.Model.Hashing;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Ends the rights that <see cref="UserRights"/> has left in place during a recovery. Any thread may call this class.</summary>
+/// <remarks>Each change can be repeated, so all instances of a cluster may run it. A failed change keeps its record for the next call.</remarks>
+internal sealed partial class PendingRights(LoginServer server)
+{
+    private ILoginHost Host => server.Host;
+
+    /// <summary>Carries out the changes of all users, unless a recovery is running. It logs failures, and does not throw them.</summary>
+    public Task FinishAsync() => TryAsync(async () =>
+    {
+        if (Host.Recovery.IsRunning) return;
+        foreach (var user in PendingRecords.ReadUsers(Host.Journal)) await FinishAsync(user).ConfigureAwait(false);
+    });
+
+    /// <inheritdoc cref="FinishAsync()"/>
+    public Task FinishAsync(ContentHash user) => TryAsync(() => server.WithUserLockAsync(user, rights => rights.FinishPendingAsync()));
+
+    private async Task TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception failure)   // The app's callback can throw anything.
+        {
+            LogFailure(Host.Log, failure);
+        }
+    }
+
+    [LoggerMessage(30, LogLevel.Warning, "Rights that have waited for the recovery cannot be ended now, and are tried again in a minute")]
+    private static partial void LogFailure(ILogger log, Exception failure);
+}

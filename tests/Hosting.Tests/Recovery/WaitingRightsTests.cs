@@ -1,0 +1,118 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Hosting.Tests.Login;
+using Hhs.Peer;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting.Tests.Recovery;
+
+/// <summary>A user is locked out at once during a recovery, but loses her rights and her copies only afterwards.</summary>
+public sealed class WaitingRightsTests : IAsyncLifetime
+{
+    private readonly RestoredApp _app = new() { DevicesMax = 1 };
+
+    private TeamServer Server => _app.Server;
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_locked_out_device_uploads_only_its_saved_writes_gets_no_data_and_is_wiped_after_the_recovery(bool isRevoked)
+    {
+        var (ann, eve) = await SaveReportAfterBackupAsync(reachesAnn: false);
+        await (await eve.OpenAsync()).PutAsync("unsaved", new("unsaved"));
+        await _app.RestoreAsync(isDeclared: true);
+        await Server.Boards["a"].PutAsync("secret", new("secret"));
+        if (isRevoked) await Server.Users.RevokeAsync("eve");
+        else _app.Denied.Add("eve");
+
+        await _app.ConnectAsync(eve);
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report", "secret"], "the report is back");
+        await eve.WhenAsync(state => isRevoked ? state.Status == SyncStatus.Expired : state.Trouble == RecoveryTrouble.Access);
+        Assert.Equal(["report", "unsaved"], await eve.TitlesAsync());
+        Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Gone or LoginMessage.Saved);
+
+        await _app.ConnectAsync(ann);
+        await Eventually.Holds(() => eve.Heard.Any(message => message is LoginMessage.Gone), "wiped");
+        await ann.SaveAsync("after");
+        Assert.Equal(["after", "report", "secret"], await Server.TitlesAsync());
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("refresh"), InlineData("revoke"), InlineData("delete"), InlineData("new device")]
+    public async Task A_key_that_loses_its_right_during_a_recovery_keeps_its_lost_writes_and_is_revoked_afterwards_despite_a_restart(string change)
+    {
+        var (ann, eve) = await SaveReportAfterBackupAsync(reachesAnn: true);
+        await _app.RestoreAsync(isDeclared: true);
+        if (change == "refresh") _app.Denied.Add("eve");
+        await (change switch
+        {
+            "refresh" => Server.Users.RefreshAsync("eve"),
+            "revoke" => Server.Users.RevokeAsync("eve"),
+            "delete" => Server.Users.DeleteAsync("eve"),
+            _ => _app.LogInAsync("eve"),
+        });
+        await _app.RestartAsync();
+        await _app.ConnectAsync(ann);
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
+
+        await _app.Storage.EndRecoveryAsync();
+        var permissions = WritePermissions.Find(Server.Users.ListenOn(Server.Node).Host, Board, await Server.Users.ListenOn(Server.Node).Host.FindAsync(Board))!;
+        await Eventually.Holds(() => PendingRecords.ReadUsers(Server.Node.Journal).Count == 0, "the changes are carried out");
+        Assert.True(await permissions.IsRetiredAsync(eve.Peer.Identity.KeyId));
+        Assert.Equal(["report"], await Server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_device_of_an_earlier_release_gets_its_grant_only_after_the_recovery()
+    {
+        var (ann, _) = await SaveReportAfterBackupAsync(reachesAnn: true);
+        await _app.RestoreAsync(isDeclared: true);
+        await using var bob = await UserDevice.LogInAsync(Server, "bob", configure: device =>
+            device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(3) : message);
+        Assert.Contains("recovering", (await Assert.ThrowsAsync<HhsException>(() => bob.OpenAsync())).Message);
+
+        await _app.ConnectAsync(ann);
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
+        await _app.Storage.EndRecoveryAsync();
+        await Eventually.Holds(() => bob.Heard.Any(message => message is LoginMessage.Opened { Access: Access.Write }), "granted");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_denied_device_cannot_close_its_copy_during_a_recovery_and_gets_no_list_that_lacks_it()
+    {
+        _app.Kept = ["a"];
+        var (_, eve) = await SaveReportAfterBackupAsync(reachesAnn: false);
+        _app.Kept = [];
+        _app.Denied.Add("eve");
+        await _app.RestoreAsync(isDeclared: true);
+        eve.Heard.Clear();
+        await _app.ConnectAsync(eve);
+        await eve.WhenAsync(state => state.Trouble == RecoveryTrouble.Access);
+        Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Keep);
+        Assert.Contains("restored", (await Assert.ThrowsAsync<HhsException>(() => eve.Peer.Login.CheckSignOutAsync())).Message);
+
+        _app.Denied.Clear();
+        await _app.Storage.EndRecoveryAsync();
+        await Eventually.Holds(() => eve.Peer.Loop.GetAsync(() => eve.Peer.Login.Find(Board) is null), "the board has left the device");
+        Assert.Equal(["report"], await Server.TitlesAsync());
+    }
+
+    private async Task<(UserDevice Ann, UserDevice Eve)> SaveReportAfterBackupAsync(bool reachesAnn)
+    {
+        await _app.StartAsync();
+        var (ann, eve) = (await _app.LogInAsync("ann"), await _app.LogInAsync("eve"));
+        await _app.BackUpAsync();
+        await _app.ConnectAsync(eve);
+        await eve.SaveAsync("report");
+        await eve.LeaveAsync();
+        if (!reachesAnn) return (ann, eve);
+        await _app.ConnectAsync(ann);
+        await ann.SeesAsync("report");
+        return (ann, eve);
+    }
+
+    private const string Board = "boards/a";
+}
