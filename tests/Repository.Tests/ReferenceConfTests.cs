@@ -52,7 +52,7 @@ public sealed partial class ReferenceConfTests
     [OwnSamples]
     public void An_invalid_configuration_value_is_refused_with_an_error_that_names_its_key(string key)
     {
-        if (IsPath(key) || key == "hhs.name") return;   // any text names a file, a folder or a person
+        if (IsPath(key) || key is "hhs.name" or "hhs.restored") return;   // any text names a file, a folder, a person or a restore
         foreach (string nonsense in NonsenseFor(key, HhsSettings.Reference.GetString(key), IsList(key)))
         {
             var config = ConfigurationFactory.ParseString($"{key} = {nonsense}");
@@ -124,7 +124,7 @@ public sealed partial class ReferenceConfTests
     private static string OtherThan(string key) => key switch
     {
         _ when IsPath(key) => "\"elsewhere\"",
-        "hhs.name" => "Ann",
+        "hhs.name" or "hhs.restored" => "Ann",
         "hhs.relay.objects-per-key-max" or "hhs.relay.bytes-per-key-max" => "7",
         "hhs.journal.provider" => "memory",
         "hhs.original" => OriginalVersion.Known.First(version => version != HhsSettings.Reference.GetString(key)),

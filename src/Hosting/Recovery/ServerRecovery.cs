@@ -45,11 +45,12 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <param name="hasEndpoint">Whether the app has called <c>MapHhs</c>. A backup of an app that never had devices needs no recovery.</param>
     public void Load(string? label, bool hasEndpoint)
     {
-        Change(() => { });
+        Reload();
         bool isBackup = _settings.Get(StoreKeys.Backup) is not null;
         bool isNewLabel = label is not null && !_settings.Holds(LabelKey, Encoding.UTF8.GetBytes(label));
+        bool isServersBackup = isBackup && (hasEndpoint || new LoginRecords(host.Journal).AllDevices().Any());
         if (isNewLabel) Change(() => Begin($"the setting hhs.restored is '{label}'", default));
-        else if (isBackup && (hasEndpoint || new LoginRecords(host.Journal).AllDevices().Any())) Change(() => Begin("'hhs backup' has made this store", default));
+        else if (isServersBackup) Change(() => Begin("the store is marked as a backup", default));
         else if (IsRunning) LogContinued(host.Log, _state!.Started);
 
         if (isNewLabel) _settings.Put(LabelKey, Encoding.UTF8.GetBytes(label!));
@@ -59,7 +60,7 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <summary>Returns <see cref="IsRunning"/>, but first reads the store if other instances share it.</summary>
     public bool ReadIsRunning()
     {
-        if (host.IsShared) Change(() => { });
+        if (host.IsShared) Reload();
         return IsRunning;
     }
 
@@ -139,6 +140,8 @@ internal sealed partial class ServerRecovery(ILoginHost host)
         };
     }
 
+    private void Reload() => Change(() => { });
+
     // Runs a change on the stored state. The waiting callers and the handlers run outside the lock.
     private void Change(Action change)
     {
@@ -196,7 +199,8 @@ internal sealed partial class ServerRecovery(ILoginHost host)
 
     [LoggerMessage(EventId = 42, Message = "The recovery from a restore has ended ({Status}). Devices: {SyncedCount} synced, {MissingCount} missing. "
         + "Collections and decisions that came back: {ReturnedCount}. Findings to review: {ReviewCount}. HhsStorage.RecoveryReportAsync has the details")]
-    private static partial void LogEnded(ILogger log, LogLevel level, RecoveryStatus status, int syncedCount, int missingCount, int returnedCount, int reviewCount);
+    private static partial void LogEnded(
+        ILogger log, LogLevel level, RecoveryStatus status, int syncedCount, int missingCount, int returnedCount, int reviewCount);
 
     [LoggerMessage(43, LogLevel.Warning, "The store may have been restored from a backup: {Sign}. "
         + "If so, and no recovery has followed that restore, set hhs.restored to today's date, and restart")]

@@ -34,6 +34,7 @@ public sealed class RecoveryEndTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task An_empty_store_waits_for_the_devices_that_a_mark_names()
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -88,6 +89,27 @@ public sealed class RecoveryEndTests
         Assert.True(Report("boards/b", "later"));
         await storage.DismissFindingsAsync(findings);
         Assert.Equal("later", Assert.Single((await storage.RecoveryReportAsync()).Findings).Contents);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_instance_follows_the_start_and_the_end_of_a_recovery_on_another_instance()
+    {
+        await using var server = await new Login.TeamServer().StartAsync();
+        var host = server.Users.ListenOn(server.Node).Host;
+        var other = new ServerRecovery(Login.SharedHost.Around(host));
+        List<string> events = [];
+        other.Started += () => events.Add("started");
+        other.Ended += () => events.Add("ended");
+
+        host.Recovery.Start("a proof");
+        Assert.True(other.ReadIsRunning());
+        var end = other.WaitForEndAsync();
+        Assert.False(end.IsCompleted);
+        await server.Services.GetRequiredService<HhsStorage>().EndRecoveryAsync();
+
+        Assert.False(other.ReadIsRunning());
+        await end;
+        Assert.Equal(["started", "ended"], events);
     }
 
     private static async Task<HealthStatus> HealthAsync(RestorableServer server) =>

@@ -1,6 +1,8 @@
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Hosting.Tests.Login.ManyCollections;
 using Hhs.Protocols.Login;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Recovery;
 
@@ -25,6 +27,46 @@ public sealed class RestoreNoticeTests
         Assert.Equal((RecoveryFindingKind.WritesReturned, "boards/a"), report.Findings.Select(found => (found.Kind, found.Collection)).Single());
         Assert.Equal((1, 0), (report.SyncedDeviceCount, report.MissingDevices.Count));
         Assert.Single(server.Warnings, line => line.Contains("was restored from a backup"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_device_that_is_closed_directly_after_its_write_still_proves_the_restore()
+    {
+        await using var server = await new RestorableServer().StartAsync();
+        var (store, backup) = (new MemoryJournal(), server.BackUpRunning());
+        await using (var before = await UserDevice.LogInAsync(server.App, "ann", store)) await before.SaveAsync("new");
+        await server.RestoreAsync(backup);
+
+        await using var restarted = await UserDevice.LogInAsync(server.App, "ann", store);
+
+        await server.WhenCompletedAsync();
+        Assert.Equal(["new"], await server.App.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_mark_is_stored_before_a_device_gets_it_and_a_reconnect_without_news_stores_none()
+    {
+        var store = SettingsSpy.Create();
+        await using var server = await new TeamServer().StartAsync((builder, _) =>
+            builder.Services.Configure<HhsOptions>(options => options.Settings = options.Settings with { Store = store.Journal }));
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        int received = 0, early = 0;
+        ann.Incoming = message =>
+        {
+            if (message is LoginMessage.StoreMark && ++received > store.CountCommits(StoreKeys.Recovery)) early++;
+            return message;
+        };
+        await ann.SaveAsync("card");
+        await ann.LeaveAsync();
+        await server.AllGoneAsync("ann");
+        Assert.Equal((true, 0), (received > 0, early));
+        store.Commits.Clear();
+
+        await ann.ComeBackAsync(server);
+        await ann.SavedAsync();
+
+        Assert.Equal(0, store.CountCommits(StoreKeys.Recovery));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -72,6 +114,7 @@ public sealed class RestoreNoticeTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_second_restore_during_a_recovery_waits_again_for_the_devices_that_had_synced()
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -95,7 +138,8 @@ public sealed class RestoreNoticeTests
     public async Task The_receipt_of_an_earlier_release_starts_a_recovery_and_its_sync_ends_it()
     {
         await using var server = await new RestorableServer(isChecked: true).StartAsync();
-        var ann = await server.LogInAsync("ann", device => device.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 4 } : message);
+        var ann = await server.LogInAsync("ann");
+        ann.Incoming = message => message is LoginMessage.Welcome welcome ? welcome with { Version = 4 } : message;
         ann.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(4) : message;
         var backup = await server.BackUpAsync();
         await server.SyncAsync(ann);

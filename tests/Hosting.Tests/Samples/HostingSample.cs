@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Security.Claims;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -12,7 +13,7 @@ using Samples.Rules;
 
 namespace Hhs.Hosting.Tests;
 
-/// <summary>The tenants of docs/server/hosting.md, and the lockout of docs/server/restore.md.</summary>
+/// <summary>The tenants of docs/server/hosting.md, and the endpoints of docs/server/restore.md.</summary>
 public sealed class HostingSample : IDisposable
 {
     private readonly DataFolder _first = new(), _second = new();
@@ -50,30 +51,23 @@ public sealed class HostingSample : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_user_who_is_locked_out_keeps_her_writes_and_saves_them_afterwards()
+    public async Task An_admin_reads_the_report_of_a_recovery_and_ends_it()
     {
         var builder = CreateBuilder();
-        builder.Configuration["LockedOut:0"] = "vic";
+        builder.Configuration["Hhs:restored"] = "2027-01-31";
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Job>("jobs");
+        builder.Services.AddAuthorizationBuilder().AddPolicy("admin", policy => policy.RequireClaim("sub", "ann"));
         await using var app = builder.Build();
-        var lockedOut = app.Configuration.GetSection("LockedOut");   // an array of user ids
-        app.MapHhs("/sync", AccessOf).RequireAuthorization().RequireAuthorization(policy => policy.RequireAssertion(request =>
-            lockedOut.GetChildren().All(id => id.Value != request.User.FindFirstValue(ClaimTypes.NameIdentifier))));
+        app.MapGet("/recovery", (HhsStorage storage) => storage.RecoveryReportAsync()).RequireAuthorization("admin");
+        app.MapPost("/recovery/end", (HhsStorage storage) => storage.EndRecoveryAsync()).RequireAuthorization("admin");
         await app.StartAsync();
-        await using (var before = LogIn(app, "eve@acme", _first)) await before.Map("jobs/a", TestJson.Default.Job).GetAsync("1");
+        using var http = new HttpClient { BaseAddress = new(app.Urls.Single()), DefaultRequestHeaders = { Authorization = new("Bearer", "ann@acme") } };
 
-        lockedOut["0"] = "eve";
-        await using var eve = LogIn(app, "eve@acme", _first);
-        await eve.Map("jobs/a", TestJson.Default.Job).PutAsync("1", new("boiler", IsClosed: false));
-        await eve.SyncStatesAsync("jobs/a").FirstAsync(state => state is { Status: SyncStatus.Expired, Access: Access.Write, Unsaved: > 0 });
-
-        lockedOut["0"] = "vic";
-        Assert.True(await eve.SyncAsync(Hang.Wait));
-        Assert.NotNull(await app.Services.GetRequiredService<IReplicatedMaps<Job>>()["a"].GetAsync("1"));
+        Assert.Equal(RecoveryStatus.Running, (await http.GetFromJsonAsync<RecoveryReport>("/recovery"))!.Status);
+        using var ended = await http.PostAsync("/recovery/end", null);
+        Assert.Contains("\"EndedByCall\"", await ended.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         await app.StopAsync();
     }
-
-    private static Access AccessOf(ClaimsPrincipal user, string name) => Access.Write;
 
     private static HhsPeer LogIn(WebApplication app, string token, DataFolder folder) =>
         new() { Folder = folder.Path, Server = new($"{app.Urls.Single()}/sync"), Token = _ => Task.FromResult<string?>(token) };

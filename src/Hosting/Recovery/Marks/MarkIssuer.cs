@@ -51,6 +51,7 @@ internal sealed class MarkIssuer(ILoginHost host)
     public bool Judge(LoginMessage.StoreMark shown)
     {
         if (Cipher.Decrypt(shown.Text) is not { } mark || _lines.Has(mark)) return false;
+        using var delay = host.Recovery.DelayEnd();   // The recovery must not end before it has the mark's devices.
         host.Recovery.Start("a device has synced with a later state of this store", mark.Time);
         if (host.Recovery.ReadIsRunning()) host.Recovery.Devices.Merge(mark.Devices);
         return true;

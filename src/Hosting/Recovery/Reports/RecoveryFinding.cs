@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Hhs.Hosting;
 
 /// <summary>One item of a <see cref="RecoveryReport"/>.</summary>
@@ -15,6 +17,7 @@ public sealed record RecoveryFinding(RecoveryFindingKind Kind, string Collection
 }
 
 /// <summary>The kinds of <see cref="RecoveryFinding"/>.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<RecoveryFindingKind>))]
 public enum RecoveryFindingKind
 {
     /// <summary>Devices have brought writes back.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Hhs.Hosting;
 
 /// <summary>The state and the result of the server's latest recovery from a restore. Source: docs/server/restore.md.</summary>
@@ -19,6 +21,7 @@ public sealed record RecoveryReport(
 }
 
 /// <summary>Whether a recovery is running, or why it has ended.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<RecoveryStatus>))]
 public enum RecoveryStatus
 {
     /// <summary>The server has noticed no restore of this store.</summary>
