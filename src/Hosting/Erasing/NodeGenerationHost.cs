@@ -11,6 +11,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
@@ -25,6 +26,9 @@ namespace Hhs.Hosting;
 internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> registrations, Action<string> onChanged) : IGenerationHost
 {
     private readonly LoginRecords _records = new(node.Journal);
+
+    /// <summary>Returns the recovery that gets the findings.</summary>
+    public Func<ServerRecovery>? Recovery { get; init; }
 
     public IJournal Journal => node.Journal;
 
@@ -88,6 +92,8 @@ internal sealed class NodeGenerationHost(HhsNode node, IEnumerable<ServedName> r
         ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);
         _records.DeleteRecordsOf(id);
     }
+
+    public void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes) => LostWriteFindings.ReportLate(Recovery!(), name, writes);
 
     public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
     {

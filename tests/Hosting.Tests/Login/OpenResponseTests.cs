@@ -57,7 +57,9 @@ public sealed class OpenResponseTests
         Assert.Contains("out of date", (await old.NextAsync<Trouble>()).Why);
 
         await using var eve = await ScriptedDevice.ConnectAsync(server, "eve");
-        Assert.Contains("restored", (await eve.OpenAsync<Trouble>(copy: long.MaxValue)).Why);
+        await eve.OpenAsync<ShowGeneration>(copy: long.MaxValue);
+        await eve.SendAsync(new Hhs.Protocols.Login.LoginMessage.GenerationRecord("boards/a", ""));
+        Assert.Contains("restored", (await eve.NextAsync<Trouble>()).Why);
         await using var bob = await ScriptedDevice.ConnectAsync(server, "bob");
         Assert.Equal(Access.None, (await bob.OpenAsync<Opened>(copy: 0)).Access);
         Assert.Equal(Access.None, (await bob.OpenAsync<Opened>(copy: long.MaxValue)).Access);

@@ -34,7 +34,9 @@ internal sealed class ScriptedDevice(UserDevice device) : IAsyncDisposable
     public async Task<T> NextAsync<T>()
     {
         await Eventually.Holds(() => device.Heard.Count > _read, typeof(T).Name);
-        return Assert.IsType<T>(device.Heard.ElementAt(_read++));
+        var next = device.Heard.ElementAt(_read++);
+        // A record follows each move, and only the tests of a restore need it.
+        return next is LoginMessage.GenerationRecord ? await NextAsync<T>() : Assert.IsType<T>(next);
     }
 
     /// <summary>Asserts that the server has sent nothing else before its response to a further request.</summary>

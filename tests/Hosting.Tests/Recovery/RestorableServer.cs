@@ -14,6 +14,11 @@ internal sealed class RestorableServer(bool isChecked = false) : IAsyncDisposabl
     /// <summary>It is shorter than the life of a token.</summary>
     public static TimeSpan RecoveryTimeout => TimeSpan.FromMinutes(20);
 
+    /// <summary>Registers the app's collections, in the place of the family <c>boards</c>.</summary>
+    public Action<HhsBuilder>? Collections { get; init; }
+
+    public bool WipesOnLostAccess { get; init; }
+
     public TeamServer App => _app!;
 
     public DataFolder Folder => field ??= NewFolder();
@@ -32,11 +37,11 @@ internal sealed class RestorableServer(bool isChecked = false) : IAsyncDisposabl
     {
         await StopAsync();
         meanwhile?.Invoke();
-        _app = await new TeamServer { Collections = AddBoards }.StartAsync((builder, _) =>
+        _app = await new TeamServer { Collections = Collections ?? AddBoards }.StartAsync((builder, _) =>
         {
             builder.Configuration["Hhs:data-directory"] = Folder.Path;
             builder.Configuration["Hhs:restored"] = Label;
-            builder.Services.Configure<HhsLoginOptions>(options => options.RecoveryTimeout = RecoveryTimeout);
+            builder.Services.Configure<HhsLoginOptions>(options => (options.RecoveryTimeout, options.WipeOnLostAccess) = (RecoveryTimeout, WipesOnLostAccess));
             builder.Services.AddSingleton<TimeProvider>(Clock).AddHealthChecks().AddHhs();
         });
         return this;

@@ -78,6 +78,9 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         return router.Binding;
     }
 
+    public GenerationSteps StepsOn(HhsNode node) => LazyInitializer.EnsureInitialized(ref _steps,
+        () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name)) { Recovery = () => host.Users.RecoveryOn(node) }));
+
     /// <inheritdoc cref="HhsNode.TryOpenInFamilyAsync"/>
     public async Task<bool> TryOpenInFamilyAsync(string name)
     {
@@ -135,9 +138,6 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         return await node.Scheduler.EnterAsync(() => work(StepsOn(node))).ConfigureAwait(false);
     }
-
-    private GenerationSteps StepsOn(HhsNode node) =>
-        LazyInitializer.EnsureInitialized(ref _steps, () => new(new NodeGenerationHost(node, names, name => Changed?.Invoke(name))));
 
     // A single collection without a check is served only if the app has called MapHhs.
     private ServedName? RegistrationOf(string name) =>

@@ -52,6 +52,9 @@ internal interface ILoginHost : IServerObjects
     /// <inheritdoc cref="GenerationSteps.IdOf(string, NameGeneration)"/>
     ContentHash IdOf(string name, NameGeneration generation);
 
+    /// <summary>Runs work that changes the generations of collections.</summary>
+    Task WithStepsAsync(Func<GenerationSteps, Task> work);
+
     /// <summary>Begins a series of calls of the app's callbacks.</summary>
     IAppScope CreateScope();
 

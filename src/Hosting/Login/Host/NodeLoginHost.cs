@@ -46,6 +46,8 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public ContentHash IdOf(string name, NameGeneration generation) => _served.IdOf(Node, name, generation);
 
+    public Task WithStepsAsync(Func<GenerationSteps, Task> work) => Node.Scheduler.EnterAsync(() => work(_served.StepsOn(Node)));
+
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
 
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>

@@ -26,6 +26,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     private readonly LoginRecords _records = new(host.Journal);
     private readonly GenerationStore _generations = new(host.Journal);
     private readonly OpenResponder _responder = new(socket, host);
+    private readonly GenerationReturn _return = new(socket, host);
     private volatile IReadOnlyList<AccessDecision> _answering = [];
 
     private LoginSession Session => socket.Session;
@@ -76,6 +77,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         List<Opening> openings = [.. decisions.Select(decision => new Opening(decision, host.RegistrationOf(decision.Request.Name)))];
         var settled = FindSettled(openings.Where(opening => opening.Type is not null).Select(opening => opening.Request.Name));
         await ForEachAsync(openings, opening => FindAsync(opening, settled)).ConfigureAwait(false);
+        openings.RemoveAll(opening => opening.IsReturning);
         await StoreRightsAsync(openings.FindAll(opening => opening is { Response: null, Failure: null })).ConfigureAwait(false);
         await RespondAsync(openings).ConfigureAwait(false);
 
@@ -120,6 +122,11 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     {
         if (opening.Type is not { } type) return;
         opening.Collection = settled.GetValueOrDefault(opening.Request.Name) ?? await host.FindAsync(opening.Request.Name).ConfigureAwait(false);
+        if (opening.Allowed != Access.None && opening.Collection.Generation.FateOf(opening.Request.Copy?.Generation) == CopyFate.Ahead)
+        {
+            var found = await _return.BeginAsync(opening.Decision, type, opening.Collection).ConfigureAwait(false);
+            (opening.Collection, opening.IsReturning) = (found ?? opening.Collection, found is null);
+        }
         if (opening.Allowed != Access.None && WhyCannotSync(opening.Request, type, opening.Collection.Generation) is { } why)
             opening.Response = new LoginMessage.Trouble(opening.Request.Name, why);
     }
@@ -221,6 +228,9 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         public bool IsWaiting { get; set; }
 
         public Exception? Failure { get; set; }
+
+        /// <summary>True if the device first uploads a newer generation. <see cref="GenerationReturn"/> then has the request answered again.</summary>
+        public bool IsReturning { get; set; }
     }
 
     private const int TriesMax = 8;

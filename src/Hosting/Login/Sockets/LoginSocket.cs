@@ -31,6 +31,8 @@ internal sealed class LoginSocket
         Checks = new(this, host);
         Kept = new(this, host);
         Progress = new(host);
+        Questions = new(this, host);
+        LostWrites = new(this, host);
         LostAccess = new(this, host, server);
         Revocation = new(this, server);
         Marks = new(this, server);
@@ -55,6 +57,10 @@ internal sealed class LoginSocket
     public KeptLists Kept { get; }
 
     public ProgressTracker Progress { get; }
+
+    public DeviceQuestions Questions { get; }
+
+    public LostWriteCollector LostWrites { get; }
 
     public LostAccessReporter LostAccess { get; }
 
@@ -115,6 +121,15 @@ internal sealed class LoginSocket
             case LoginMessage.Receipt receipt:
                 ShownReceipts.Add(receipt);
                 break;
+            case LoginMessage.GenerationRecord record:
+                Questions.OnReply(record.Name, record, isLast: true);
+                break;
+            case LoginMessage.LostWrites part:
+                LostWrites.OnListed(part);
+                break;
+            case LoginMessage.Restored:
+                LostWrites.OnCompared();
+                break;
             case LoginMessage.Recheck recheck:
                 Checks.Recheck(recheck);
                 break;
@@ -168,7 +183,8 @@ internal sealed class LoginSocket
     public async Task SendAsync(LoginMessage message)
     {
         // A request that was running during a revocation must not report access afterwards.
-        if (_isClosed && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
+        bool isQuestion = message is LoginMessage.ListWrites or LoginMessage.ShowGeneration;
+        if (_isClosed && !isQuestion && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
         if (!await _transport.TrySendAsync(message).ConfigureAwait(false)) End("the device does not read");
     }
 
@@ -184,6 +200,7 @@ internal sealed class LoginSocket
         WithdrawAccess();
         LostAccess.Stop();
         Upload.Stop();
+        Questions.Stop();
         _transport.Close(why);
     }
 

@@ -19,6 +19,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
     {
         if (socket.Version <= LoginMessage.FirstVersion || request.Copy is null) return request;
         if (!OpeningRules.IsCopyDeleted(request.Copy.Generation, prefetched ?? _generations.Read(request.Name))) return request;
+        await socket.LostWrites.CollectAsync(request, Access.None, isErasing: true).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Gone(request.Name, Deleted)).ConfigureAwait(false);
         return request with { Copy = null };
     }
@@ -33,6 +34,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
             socket.Progress.SetOpen(name, null);
             return open;
         }
+        await socket.LostWrites.CollectAsync(request, open.Allowed, isErasing: WhyErase(open) is not null).ConfigureAwait(false);
         if (id is not null) await OpenReceiptsAsync(name, id.Value, type!.IsChecked).ConfigureAwait(false);
         if (id is not null) await SendSchemaAsync(type!).ConfigureAwait(false);
         if (id is null) await socket.LostAccess.ReportAsync(request).ConfigureAwait(false);
@@ -42,7 +44,7 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
             request = request with { Copy = null };
             await socket.SendAsync(new LoginMessage.Gone(name, why)).ConfigureAwait(false);
         }
-        if (id is not null && generation != (request.Copy?.Generation ?? 0)) await SendMoveAsync(request, generation, id.Value).ConfigureAwait(false);
+        if (id is not null && generation != (request.Copy?.Generation ?? 0)) await SendMoveAsync(request, open.Generation, id.Value).ConfigureAwait(false);
 
         // The request is answered again after each change, so it must describe the copy that the device now downloads.
         if (id is not null && request.Copy is null) request = request with { Copy = new(generation, HasGrant: false, []) };
@@ -93,14 +95,17 @@ internal sealed class OpenResponder(LoginSocket socket, ILoginHost host)
             _ => null,
         };
 
-    private async Task SendMoveAsync(LoginMessage.Open request, long generation, ContentHash id)
+    private async Task SendMoveAsync(LoginMessage.Open request, NameGeneration generation, ContentHash id)
     {
         var (name, copy) = (request.Name, request.Copy);
         KeyId[] writers = [.. copy?.FormerWriters ?? [], (request.Writer ?? socket.Session.PublicKey).KeyId];
         var heads = copy is null ? Position.Empty : _generations.LastEntriesOf(name, copy.Generation, writers);
-        await socket.SendAsync(new LoginMessage.Moved(name, generation, id, heads) { From = copy?.Generation }).ConfigureAwait(false);
+        await socket.SendAsync(new LoginMessage.Moved(name, generation.Number, id, heads) { From = copy?.Generation }).ConfigureAwait(false);
         if (copy is not null && _generations.LastTimeOf(name, copy.Generation, writers) is { } time)
             await socket.SendAsync(new LoginMessage.LastWrite(name, time)).ConfigureAwait(false);
+        if (socket.Version < LoginMessage.RecoveryVersion) return;
+        var record = ReturningGenerations.RecordOf(host.Journal, name, generation, host.Time.GetUtcNow());
+        await socket.SendAsync(new LoginMessage.GenerationRecord(name, new GenerationCipher(host.Identity, name).Encrypt(record))).ConfigureAwait(false);
     }
 
     // The object must know of the device's receipts before an entry arrives.

@@ -11,7 +11,7 @@ internal enum SyncObstacle
     /// <summary>The device's protocol version can neither remove a refused write nor move to another generation.</summary>
     OutdatedDevice,
 
-    /// <summary>The device's copy has a generation that the restored server lacks.</summary>
+    /// <summary>The device's copy has a generation that the restored server lacks, and the device has no record to prove it.</summary>
     CopyAhead,
 }
 

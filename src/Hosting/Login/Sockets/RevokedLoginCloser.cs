@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Collections;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 
@@ -50,6 +51,9 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
         await TryAsync(() => server.WithUserLockAsync(device.User, rights => rights.FinishRevocationAsync(device.Key))).ConfigureAwait(false);
         foreach (var request in Requests)
             await TryAsync(() => WritePermissions.RetryIfReplacedAsync(() => socket.LostAccess.ReportAsync(request))).ConfigureAwait(false);
+        await TryAsync(socket.LostWrites.StartAsync).ConfigureAwait(false);
+        foreach (var request in Requests)
+            await TryAsync(() => socket.LostWrites.CollectAsync(request, Access.None, isErasing: true)).ConfigureAwait(false);
         if (server.Host.Options.WipeOnLostAccess) await socket.SendAsync(new LoginMessage.Gone("", Revoked)).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         await socket.LostAccess.WhenFetchedAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

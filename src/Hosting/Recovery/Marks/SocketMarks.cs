@@ -29,7 +29,7 @@ internal sealed class SocketMarks(LoginSocket socket, LoginServer server)
     {
         if (_judged is not null) return;
         _judged = Host.RunAsync(() => JudgeAsync(mark));
-        _ = socket.Session.EnqueueAsync("", () => Judged);
+        _ = socket.Session.EnqueueAsync("", socket.LostWrites.StartAsync);
     }
 
     /// <summary>Notes a request. A small log reaches a device without a copy outside the messages that <see cref="OnSyncMessage"/> gets.</summary>

@@ -152,6 +152,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
     [
         .. new RefusedWrites(id, Journal).Removal, .. UndoRecords.RemovalOf(id, Journal), .. objects.Results.RemovalOf(id),
         (VoidedWrites.Prefix + id, null), (StoreKeys.Index + id, null), DeferredGrants.RemovalOf(id), .. PendingRefusals.RemovalOf(id, Journal),
+        StoredGeneration.SettingFor(id, null),
     ];
 
     // Returns true for a file that the server may lack, and will not fetch.

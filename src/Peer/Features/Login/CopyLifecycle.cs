@@ -65,10 +65,11 @@ internal sealed class CopyLifecycle(
         foreach (var opened in answers)
         {
             if (opened.Objects is not [var id, ..] || collections.Find(opened.Name) is not { Phase: CopyPhase.Requested } collection) continue;
-            long generation = collection.Answer.GenerationOf(id) ?? collection.Generation;
-            var stored = collection.StoredAs(id) with { Kind = opened.Kind, Access = opened.Access, Generation = generation };
+            var move = collection.Answer.MoveTo(id);
+            var stored = collection.StoredAs(id) with { Kind = opened.Kind, Access = opened.Access, Generation = move?.Generation ?? collection.Generation };
             settings.AddRange(opened.Objects.Select(objectId => objects.AllowLists.SettingFor(objectId, [link.Server])));
             if (opened.Grant is { } grant) settings.Add(DeferredGrants.SettingFor(id, grant));
+            if (move?.Record is { } record) settings.Add(StoredGeneration.SettingFor(id, record));
             // A crash can leave the first settings only. So the one that makes the collection exist comes last.
             settings.AddRange(Enumerable.Reverse(stored.ToSettings(opened.Name)));
         }
@@ -98,6 +99,7 @@ internal sealed class CopyLifecycle(
         else if (id != collection.IncomingId) error ??= Adopt(collection, opened, move);
         if (error is not null) return error;
         if (opened.Grant is { } grant) collection.Grants.Add(id, grant);
+        if (move?.Record is { } record) OpenObjects.TryStore(() => objects.Settings.Write([StoredGeneration.SettingFor(id, record)]));
         collection.OnSyncing(opened.Objects);
         foreach (var objectId in opened.Objects.Where(objectId => objects.Unloaded.Find(objectId) is null)) objects.Request(objectId);
         // A request without a copy names no former keys. The server needs them for the heads of a later move.

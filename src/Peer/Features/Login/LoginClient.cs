@@ -327,6 +327,18 @@ internal sealed class LoginClient
             case LoginMessage.LastWrite last when Find(last.Name) is { } collection:
                 collection.Answer.OnLastWrite(last);
                 return;
+            case LoginMessage.GenerationRecord record when Find(record.Name) is { } collection:
+                collection.Answer.OnRecord(record);
+                return;
+            case LoginMessage.ShowGeneration(var name):
+                Send(new LoginMessage.GenerationRecord(name, StoredGeneration.Read(Journal, Find(name)?.Id)));
+                return;
+            case LoginMessage.ListWrites question:
+                _states.LostWrites.Reply(question, Find(question.Name));
+                return;
+            case LoginMessage.Restored:
+                _states.LostWrites.OnRestored(_collections.All.Where(_states.IsDownloaded));
+                break;
             // These messages are frequent, so they do not refresh the states of other collections.
             case LoginMessage.Receipt receipt:
                 OnReceipts([receipt]);

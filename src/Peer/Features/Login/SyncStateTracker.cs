@@ -28,6 +28,8 @@ internal sealed class SyncStateTracker(
 
     public StateSignals Signals { get; } = new(objects.Loop);
 
+    public LostWriteLister LostWrites { get; } = new(link, objects);
+
     /// <summary>Raised when the state of a collection may have changed, or the collection was removed.</summary>
     public event Action<ServerCollection>? Changed;
 
@@ -114,17 +116,8 @@ internal sealed class SyncStateTracker(
     /// <summary>Computes the state of a collection, without the connection status and the attachments; null while it cannot be read.</summary>
     public CopyState? ComputeState(ServerCollection collection)
     {
-        if (collection.IsUnloadedAndClean) return new(collection.Access, CountedUnsaved: 0);
-        if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
-        UpdateSaved(collection, replica);
-        var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
-        bool hasOneKey = collection.Keys.Ids.Count == 1;
-        if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
-        var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
-        // The number of entries that the server has lost is unknown, but the state must not say that everything is saved.
-        if (collection.MayBeOnlyCopy) return state?.WithDoubt();
-        if (state is { IsAllSaved: true, HasRejected: false }) _cleanStates[collection] = (inputs, state);
-        return state;
+        var state = ComputeOwnState(collection);
+        return LostWrites.MayServerLackWrites(collection, this) ? state?.WithDoubt() : state;
     }
 
     /// <summary>Returns the progress of a collection's download, or null if it has not begun.</summary>
@@ -248,6 +241,21 @@ internal sealed class SyncStateTracker(
     private ServerCollection GetCollection(ContentHash id) =>
         collections.ById.GetValueOrDefault(objects.Redirects.Resolve(id))
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
+
+    private CopyState? ComputeOwnState(ServerCollection collection)
+    {
+        if (collection.IsUnloadedAndClean) return new(collection.Access, CountedUnsaved: 0);
+        if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
+        UpdateSaved(collection, replica);
+        var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
+        bool hasOneKey = collection.Keys.Ids.Count == 1;
+        if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
+        var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
+        // The number of entries that the server has lost is unknown, but the state must not say that everything is saved.
+        if (collection.MayBeOnlyCopy) return state?.WithDoubt();
+        if (state is { IsAllSaved: true, HasRejected: false }) _cleanStates[collection] = (inputs, state);
+        return state;
+    }
 
     // Other heads than the stored ones count only after the object is loaded, because they may mean that the server has lost writes.
     private bool HasServerHeads(ContentHash id) =>

@@ -176,12 +176,41 @@ internal abstract record LoginMessage
 
         /// <summary>The time of the <see cref="LastWrite"/> that has followed this message, or null. The device sets it.</summary>
         public long? LastWriteTime { get; init; }
+
+        /// <summary>The record of the <see cref="GenerationRecord"/> message that has followed this one, or null. The device sets it.</summary>
+        public string? Record { get; init; }
     }
 
     /// <summary>Follows <see cref="Moved"/>. It is a message of its own, because earlier releases take all further parts of that one for heads.</summary>
     /// <param name="Name">The collection.</param>
     /// <param name="Time">The latest time that the device's entries in the forgotten generations claim, in Unix milliseconds.</param>
     public sealed record LastWrite(string Name, long Time) : LoginMessage;
+
+    /// <summary>The server's encrypted record of a generation. It follows <see cref="Moved"/>. A device that has none shows an empty text.</summary>
+    public sealed record GenerationRecord(string Name, string Record) : LoginMessage;
+
+    /// <summary>The server asks for the <see cref="GenerationRecord"/> of a copy whose generation it does not know.</summary>
+    public sealed record ShowGeneration(string Name) : LoginMessage;
+
+    /// <summary>The server lacks the device's mark. The device sends this message back when it has compared all its copies with the server.</summary>
+    public sealed record Restored : LoginMessage;
+
+    /// <summary>The server asks for the saved writes in a copy of the given generation that precede none of <paramref name="Heads"/>.</summary>
+    public sealed record ListWrites(string Name, long Generation, Position Heads) : LoginMessage
+    {
+        /// <summary>True if the device leaves out the writes that it will replay.</summary>
+        public bool SkipsOwn { get; init; }
+
+        /// <summary>True if a device that lacks one of the heads must list nothing.</summary>
+        public bool NeedsAllHeads { get; init; }
+    }
+
+    /// <summary>A part of the device's list of the saved writes that a restored server has lost, the newest first.</summary>
+    public sealed record LostWrites(string Name, IReadOnlyList<ListedWrite> Writes, LostWritesKind Kind) : LoginMessage
+    {
+        /// <summary>The maximum number of parts with writes in one list.</summary>
+        public const int CountMax = 256;
+    }
 
     /// <summary>The device must erase its copy of a collection, or of all collections if <paramref name="Name"/> is empty.</summary>
     /// <remarks>Unless the login has ended, the response for a device without a copy follows.</remarks>

@@ -124,6 +124,13 @@ internal static class LoginMessageCodec
                 when ReadNumber(number) is { } generation && ReadHashes(ids) is [var id, .. var heads] =>
                 new Moved(name, generation, id, Position.Of(heads)) { From = ReadNumber(origin) },
             ["last-write", var name, var text, ..] when ReadNumber(text) is { } time => new LastWrite(name, time),
+            ["generation", var name, var record, ..] => new GenerationRecord(name, record),
+            ["show-generation", var name, ..] => new ShowGeneration(name),
+            ["restored", ..] => new Restored(),
+            ["list-writes", var name, var number, var skipsOwn, var needsAll, .. var heads]
+                when ReadNumber(number) is { } generation && ReadHashes(heads) is { } hashes =>
+                new ListWrites(name, generation, Position.Of(hashes)) { SkipsOwn = skipsOwn == "1", NeedsAllHeads = needsAll == "1" },
+            ["lost-writes", var name, [>= '0' and <= '3' and var kind], .. var writes] => ReadLostWrites(name, (LostWritesKind)(kind - '0'), writes),
             ["saved", var name, .. var lists] => ReadSaved(name, lists),
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
@@ -132,7 +139,7 @@ internal static class LoginMessageCodec
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Saved or Keep or Schema)) message = null;
+        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Saved or Keep or Schema or GenerationRecord or ListWrites or LostWrites)) message = null;
         return message;
     }
 
@@ -164,6 +171,17 @@ internal static class LoginMessageCodec
         int separator = Array.IndexOf(lists, "");
         if (separator < 0 || ReadHashes(lists[..separator]) is not { Length: <= Saved.HeadsMax } heads) return null;
         return ReadHashes(lists[(separator + 1)..]) is { Length: <= Saved.FilesMax } files ? new(name, heads, files) : null;
+    }
+
+    private static LostWrites? ReadLostWrites(string name, LostWritesKind kind, string[] parts)
+    {
+        var writes = new List<ListedWrite>();
+        foreach (string[] write in parts.Chunk(3))
+        {
+            if (write is not [var hash, var key, var json] || !ContentHash.TryParse(hash, out var entry)) return null;
+            writes.Add(new(entry, key, json));
+        }
+        return new(name, writes, kind);
     }
 
     private static ContentHash[]? ReadHashes(string[] texts)
@@ -214,6 +232,13 @@ internal static class LoginMessageCodec
         Moved(var name, var generation, var id, var heads) moved =>
             ["moved", name, $"{generation}", $"{moved.From}", $"{id}", .. heads.Select(head => $"{head}")],
         LastWrite(var name, var time) => ["last-write", name, $"{time}"],
+        GenerationRecord(var name, var record) => ["generation", name, record],
+        ShowGeneration(var name) => ["show-generation", name],
+        Restored => ["restored"],
+        ListWrites(var name, var generation, var heads) list =>
+            ["list-writes", name, $"{generation}", list.SkipsOwn ? "1" : "0", list.NeedsAllHeads ? "1" : "0", .. heads.Select(head => $"{head}")],
+        LostWrites(var name, var writes, var kind) =>
+            ["lost-writes", name, $"{(int)kind}", .. writes.SelectMany(write => (string[])[$"{write.Entry}", write.Key, write.Json])],
         Saved(var name, var heads, var files) =>
             ["saved", name, .. heads.Take(Saved.HeadsMax).Select(head => $"{head}"), "", .. files.Take(Saved.FilesMax).Select(file => $"{file}")],
         Gone(var name, var why) => ["gone", name, Shorten(why)],

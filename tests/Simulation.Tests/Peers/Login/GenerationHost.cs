@@ -8,6 +8,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Peer;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -78,6 +79,9 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer, IServerOb
         await peer.Attachments.FreeOfAsync(id, []).ConfigureAwait(false);
         await WithStoreAsync(() => _records.DeleteRecordsOf(id)).ConfigureAwait(false);
     }
+
+    public void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes) =>
+        LostWriteFindings.ReportLate(world.Server.Logins.Host.Recovery, name, writes);
 
     public void OnChanged(string name, IReadOnlyList<ContentHash> obsolete)
     {

@@ -71,6 +71,17 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
 
     public ContentHash IdOf(string name, NameGeneration generation) => Steps.IdOf(name, generation);
 
+    public Task WithStepsAsync(Func<GenerationSteps, Task> work)
+    {
+        return OffLoopAsync(RunStepsAsync());
+
+        async Task<bool> RunStepsAsync()
+        {
+            await work(Steps).ConfigureAwait(false);
+            return true;
+        }
+    }
+
     public IAppScope CreateScope() => this;
 
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>

@@ -18,10 +18,15 @@ internal sealed class ServerAnswer
     /// <summary>Whether the server has reported the saved writes, because the user has lost all access.</summary>
     public bool HasFinalReport { get; private set; }
 
-    /// <summary>Returns the generation that the server has announced for an object, or null.</summary>
-    public long? GenerationOf(ContentHash id) => _announcedMove?.Id == id ? _announcedMove.Generation : null;
+    /// <summary>Whether the server has said that it is older than this device.</summary>
+    public bool IsServerRestored { get; private set; }
 
-    public void OnConnected() => HasFinalReport = false;
+    /// <summary>Returns the generation that the server has announced for an object, or null.</summary>
+    public LoginMessage.Moved? MoveTo(ContentHash id) => _announcedMove?.Id == id ? _announcedMove : null;
+
+    public void OnConnected() => (HasFinalReport, IsServerRestored) = (false, false);
+
+    public void OnRestored() => IsServerRestored = true;
 
     public void OnFinalReport() => HasFinalReport = true;
 
@@ -31,6 +36,11 @@ internal sealed class ServerAnswer
     public void OnLastWrite(LoginMessage.LastWrite last)
     {
         if (_announcedMove is { } move) _announcedMove = move with { LastWriteTime = last.Time };
+    }
+
+    public void OnRecord(LoginMessage.GenerationRecord generation)
+    {
+        if (_announcedMove is { } move) _announcedMove = move with { Record = generation.Record };
     }
 
     /// <summary>Returns the announced generation once, or null if the server has announced none.</summary>

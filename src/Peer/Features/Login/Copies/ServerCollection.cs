@@ -100,8 +100,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// </summary>
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
-    /// <summary>Whether this device has write access now, or had it earlier.</summary>
-    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || _hasForgottenGrant;
+    /// <summary>Whether this device has write access now, or had it earlier. A viewer counts too while it restores the server's data.</summary>
+    public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || _hasForgottenGrant || (Access == Access.Read && Answer.IsServerRestored);
 
     /// <summary>Whether a restored server may lack entries of this copy, and the user has no access to send them. Such a copy must stay.</summary>
     public bool MayBeOnlyCopy => (_hasForgottenGrant && Access == Access.None) || Answer.Error == RecoveryTrouble.Access;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -34,6 +33,9 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     /// <summary>For each writer except the server, the latest time that any of its entries claims, in Unix milliseconds.</summary>
     public required IReadOnlyDictionary<KeyId, long> LastTimes { get; init; }
 
+    /// <summary>The frozen object's <see cref="Objects.Landmarks"/>.</summary>
+    public required Position Landmarks { get; init; }
+
     /// <summary>Copies a frozen map, list, log or text.</summary>
     /// <param name="journal">The server's store. It must have the permissions of both objects.</param>
     /// <param name="id">The frozen object.</param>
@@ -55,6 +57,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
             {
                 SqlNonces = CopiedSqlEdits.NoncesIn(guarded, server.KeyId),
                 LastTimes = LastTimesOf(guarded, server.KeyId),
+                Landmarks = Objects.Landmarks.Of(source.Scope.Log),
             };
         }
         catch (Exception) when (!journal.Contains(id, id))
@@ -92,7 +95,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     {
         using var scratch = new MemoryJournal();
         var first = TypeRegistry.BuiltIn.CreateEntry(create, null);
-        var payloads = new PayloadStore(first.Hash, scratch, PayloadCacheBytes);
+        var payloads = new PayloadStore(first.Hash, scratch, StoredObjects.PayloadCacheBytes);
         var copy = new LocalObject(ReplicaStorage.Load(first.Hash, scratch, payloads, TypeRegistry.BuiltIn, stored), payloads) { ReadsUnstored = true };
         copy.Judge([first]);
         if (copy.Write(commands, server).Refused is { } refused) throw new UnreachableException($"an item cannot be copied: {refused.Why}");
@@ -100,7 +103,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
         return InBatches(copy.ReadLog(new(From: 1, int.MaxValue)).Entries, payloads);
     }
 
-    private static List<List<Entry>> InBatches(IReadOnlyList<Entry> entries, PayloadStore payloads)
+    public static List<List<Entry>> InBatches(IReadOnlyList<Entry> entries, PayloadStore payloads)
     {
         var batches = new List<List<Entry>>();
         int bytes = BytesPerBatch;
@@ -117,7 +120,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
         return batches;
     }
 
-    private static Dictionary<KeyId, Position> LastEntriesOf(GuardedObject source, KeyId server)
+    public static Dictionary<KeyId, Position> LastEntriesOf(GuardedObject source, KeyId server)
     {
         var log = source.Scope.Log;
         var takesEffect = source.Counts(log.FrontierVersion);
@@ -132,7 +135,7 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     }
 
     // The last entry need not have the latest time, because a clock can go back, and a replay keeps the time of its original.
-    private static Dictionary<KeyId, long> LastTimesOf(GuardedObject source, KeyId server)
+    public static Dictionary<KeyId, long> LastTimesOf(GuardedObject source, KeyId server)
     {
         var times = new Dictionary<KeyId, long>();
         for (int entry = 1; entry < source.Scope.Log.Count; entry++)
@@ -143,19 +146,5 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
         return times;
     }
 
-    /// <summary>Loads objects from the store on demand, apart from their running instances.</summary>
-    private sealed class StoredObjects(IJournal journal) : IForeignObjects
-    {
-        private readonly Dictionary<ContentHash, ReplicatedObject?> _loaded = [];
-
-        public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)
-        {
-            if (!_loaded.TryGetValue(id, out obj))
-                _loaded[id] = obj = ReplicaStorage.Load(id, journal, new(id, journal, PayloadCacheBytes), TypeRegistry.BuiltIn, this).Object;
-            return obj is not null;
-        }
-    }
-
     private const int BytesPerBatch = 512 << 10;
-    private const int PayloadCacheBytes = 16 << 20;
 }

@@ -2,8 +2,10 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Actors.Collections;
 
@@ -12,6 +14,7 @@ namespace Hhs.Actors.Collections;
 /// <para>
 /// A call first stores its intent as the name's <see cref="PendingStep"/>. Forgetting then freezes the object, copies its items into the next
 /// generation, and cleans up. Deleting only cleans up, which moves or removes the name, and drops the obsolete objects.
+/// After a restore, a generation that a device has brought back takes the place of the copy: see <see cref="ReturningGenerations"/>.
 /// </para>
 /// <para>
 /// Threading: calls for one name run one at a time. Other instances may run the same step at once, and each stage ends with a compare-and-swap.
@@ -22,9 +25,12 @@ namespace Hhs.Actors.Collections;
 internal sealed class GenerationSteps(IGenerationHost host)
 {
     private readonly GenerationStore _store = new(host.Journal);
+    private readonly FormerGenerations _former = new(host.Journal);
     private readonly GenerationIds _ids = new(host);
     private readonly LocalNames _names = new(host.Journal);
     private readonly Dictionary<string, Task> _lastCalls = new(StringComparer.Ordinal);
+
+    public ReturningGenerations Returning { get; } = new(host);
 
     /// <summary>Finishes a name's pending step, and returns its objects.</summary>
     public Task<ServedCollection> FindAsync(string name) => InOrderAsync(name, () => FinishAsync(name));
@@ -56,18 +62,36 @@ internal sealed class GenerationSteps(IGenerationHost host)
     });
 
     /// <summary>Deletes a collection. It also marks an unknown name as deleted, because devices may have a collection that a restored server lacks.</summary>
-    public Task DeleteAsync(string name) => InOrderAsync(name, async () =>
+    public Task DeleteAsync(string name) => InOrderAsync(name, () => DeleteAsync(name, original: null));
+
+    /// <summary>Repeats a deletion that a restored server has lost, unless the name was deleted since. Writes after that deletion are reported.</summary>
+    /// <param name="name">The collection.</param>
+    /// <param name="number">The generation that the deletion started.</param>
+    public Task RepeatDeletionAsync(string name, long number) => InOrderAsync(name, async () =>
     {
-        // A deletion takes over a pending step instead of finishing it, so a copy that keeps failing cannot prevent it.
-        NameGeneration state, deleted;
-        do
+        List<ListedWrite> late = [];
+        await host.WithStoreAsync(() =>
         {
-            state = _store.Read(name);
-            long next = NextNumber(state);
-            deleted = new() { Number = next, Origin = next, IsDeleted = true, Pending = new(name, CopyTo: 0, AllObjectsOf(name, state)) };
+            _former.SetSettled(GenerationStore.HashOf(name), number);
+            if (_store.Read(name).Origin < number && _names.TryFind(name, out var id)) late = LateWrites.MadeAfter(host.Journal, id, number);
+        }).ConfigureAwait(false);
+        var found = await DeleteAsync(name, number).ConfigureAwait(false);
+        if (late.Count > 0) await host.WithStoreAsync(() => host.ReportLateWrites(name, late)).ConfigureAwait(false);
+        return found;
+    });
+
+    /// <summary>Makes a returning generation the name's own, unless the name has moved past it. Its copied items must have arrived.</summary>
+    public Task AdoptAsync(string name, GenerationRecord record) => InOrderAsync(name, async () =>
+    {
+        while (true)
+        {
+            var found = await FinishAsync(name).ConfigureAwait(false);
+            var state = found.Generation;
+            if (state.Number >= record.State.Number || state.Origin != record.State.Origin) return found;
+            // After two restores, neither generation may descend from the other. The server's own then moves ahead, and devices list their writes.
+            long next = record.DescendsFrom(state.Number) || found.Id is null ? record.State.Number : Math.Max(NextNumber(state), record.State.Number + 1);
+            await TryReplaceAsync(name, state, state with { Pending = new(name, next, [found.Id ?? _ids.Of(name, state).Data]) }).ConfigureAwait(false);
         }
-        while (!await TryReplaceAsync(name, state, deleted).ConfigureAwait(false));
-        return await FinishAsync(name).ConfigureAwait(false);
     });
 
     /// <summary>Replaces a collection by a copy of its present items. It does nothing if the collection does not exist.</summary>
@@ -90,6 +114,25 @@ internal sealed class GenerationSteps(IGenerationHost host)
     /// <summary>Returns the id of the object that a payload creates.</summary>
     public static ContentHash IdOf(Literal.Map create) => TypeRegistry.BuiltIn.CreateEntry(create, null).Hash;
 
+    // A deletion takes over a pending step instead of finishing it, so a copy that keeps failing cannot prevent it.
+    private async Task<ServedCollection> DeleteAsync(string name, long? original)
+    {
+        for (var state = _store.Read(name); !(state.Origin >= original); state = _store.Read(name))
+        {
+            long next = original > Math.Max(state.Number, state.Pending?.CopyTo ?? 0) ? original.Value : NextNumber(state);
+            var deleted = new NameGeneration { Number = next, Origin = next, IsDeleted = true, Pending = new(name, CopyTo: 0, AllObjectsOf(name, state)) };
+            if (await TryReplaceAsync(name, state, deleted, before: () => NoteHeads(name, state)).ConfigureAwait(false)) break;
+        }
+        return await FinishAsync(name).ConfigureAwait(false);
+    }
+
+    // Only the heads serve as landmarks here, because a deletion must not depend on reading the log.
+    private void NoteHeads(string name, NameGeneration state)
+    {
+        if (!_names.TryFind(name, out var id) || !host.Journal.TryGetSummary(id, out var summary) || summary.Frontier is not { } heads) return;
+        _former.PutLandmarks(name, state.Number, Position.Of([.. heads.Take(Landmarks.HeadsMax)]));
+    }
+
     private async Task<ServedCollection> FinishAsync(string name)
     {
         while (true)
@@ -99,7 +142,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
             var state = _store.Read(name);
             if (state.Pending is { } step)
             {
-                await RunStageAsync(name, state, () => step.CopyTo > 0 ? CopyAsync(state, step) : CleanUpAsync(state, step)).ConfigureAwait(false);
+                await RunStageAsync(name, state, () => step.CopyTo > 0 ? FillAsync(state, step) : CleanUpAsync(state, step)).ConfigureAwait(false);
                 continue;
             }
             if (id is null && (state.Number == 0 || state.IsDeleted)) return new(state, null, null);
@@ -160,7 +203,16 @@ internal sealed class GenerationSteps(IGenerationHost host)
         throw new HhsException(new(RejectCode.Declined, $"'{name}' has damaged entries, which forgetting would lose: see docs/server/erasing.md"));
     }
 
-    private async Task CopyAsync(NameGeneration state, PendingStep step)
+    private async Task FillAsync(NameGeneration state, PendingStep step)
+    {
+        var returning = _former.ReturningOf(step.Name).Find(record => record.State.Number == step.CopyTo);
+        var filled = returning is null
+            ? await CopyAsync(state, step).ConfigureAwait(false)
+            : await Returning.CompleteAsync(state, step, returning).ConfigureAwait(false);
+        await TryReplaceAsync(step.Name, state, filled with { Pending = step with { CopyTo = 0 } }).ConfigureAwait(false);
+    }
+
+    private async Task<NameGeneration> CopyAsync(NameGeneration state, PendingStep step)
     {
         var payloads = host.PayloadsOf(step.Name, state.Origin, step.CopyTo);
         var (former, next) = (HandleOf(step.Obsolete[0]), HandleOf(IdOf(payloads[^1])));
@@ -173,19 +225,18 @@ internal sealed class GenerationSteps(IGenerationHost host)
             _store.PutLastEntries(step.Name, state.Number, copy.LastEntries);
             _store.PutLastTimes(step.Name, state.Number, copy.LastTimes);
             _store.AddSqlNonces(step.Name, copy.SqlNonces);
+            _former.PutLandmarks(step.Name, state.Number, copy.Landmarks);
         }).ConfigureAwait(false);
 
         await host.CreateAsync(step.Name, payloads).ConfigureAwait(false);
         foreach (var batch in copy.Batches) await next.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.Take(batch)).ConfigureAwait(false);
         await host.PrepareFilesAsync(former.Id, next.Id).ConfigureAwait(false);
-        var copied = state with
+        return state with
         {
             Number = step.CopyTo,
-            Pending = step with { CopyTo = 0 },
             PreviousEnd = await former.AskAsync<string>(new FeedMessages.GetEnd()).ConfigureAwait(false),
             CopyEnd = await next.AskAsync<string>(new FeedMessages.GetEnd()).ConfigureAwait(false),
         };
-        await TryReplaceAsync(step.Name, state, copied).ConfigureAwait(false);
     }
 
     private async Task CleanUpAsync(NameGeneration state, PendingStep step)
@@ -197,6 +248,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
 
         await SetNameAsync(step.Name, copy).ConfigureAwait(false);
         await host.MoveRightsAsync(step.Name, step.Obsolete, copy).ConfigureAwait(false);
+        await DropOvertakenAsync(step.Name, state).ConfigureAwait(false);
         foreach (var id in step.Obsolete) await host.DropAsync(id).ConfigureAwait(false);
         await host.WithStoreAsync(() =>
         {
@@ -205,6 +257,21 @@ internal sealed class GenerationSteps(IGenerationHost host)
         }).ConfigureAwait(false);
         await TryReplaceAsync(step.Name, state, done).ConfigureAwait(false);
         host.OnChanged(step.Name, step.Obsolete);
+    }
+
+    // Drops the generations that devices have begun to bring back, and that are now too old.
+    private async Task DropOvertakenAsync(string name, NameGeneration state)
+    {
+        foreach (var returning in _former.ReturningOf(name).Select(record => record.State).Where(returning => returning.Number <= state.Number))
+        {
+            if (returning.Number < state.Number)
+            {
+                var id = _ids.Of(name, returning).Data;
+                await FreezeForDeletionAsync([id]).ConfigureAwait(false);
+                await host.DropAsync(id).ConfigureAwait(false);
+            }
+            await host.WithStoreAsync(() => _former.DeleteReturning(name, returning.Number)).ConfigureAwait(false);
+        }
     }
 
     // Returns the feed's cursor at the end of the first object, or an empty text if that object is gone.
@@ -249,10 +316,14 @@ internal sealed class GenerationSteps(IGenerationHost host)
         else foreach (string spelling in NameNormalizer.Spellings(name)) _names.Remove(spelling);
     });
 
-    private async Task<bool> TryReplaceAsync(string name, NameGeneration expected, NameGeneration next)
+    private async Task<bool> TryReplaceAsync(string name, NameGeneration expected, NameGeneration next, Action? before = null)
     {
         bool isReplaced = false;
-        await host.WithStoreAsync(() => isReplaced = _store.TryReplace(name, expected, next)).ConfigureAwait(false);
+        await host.WithStoreAsync(() =>
+        {
+            before?.Invoke();
+            isReplaced = _store.TryReplace(name, expected, next);
+        }).ConfigureAwait(false);
         return isReplaced;
     }
 

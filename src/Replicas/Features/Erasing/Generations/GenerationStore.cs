@@ -47,6 +47,8 @@ internal sealed class GenerationStore(IJournal journal)
     {
         var entries = ReadValues(LastEntriesPrefix(name), generation, keys);
         var later = entries.Where(each => each.Key > generation).SelectMany(each => each);
+        // If a restore has lost the last entries, a hash that no device has tells the device that its unconfirmed writes are uncertain.
+        if (generation < new FormerGenerations(journal).GapOf(name)?.Generation) later = [$"{HashOf(name)}"];
         return Position.Of([.. entries[generation].Concat(later.Take(1)).Select(hash => ContentHash.Parse(hash))]);
     }
 
@@ -56,7 +58,39 @@ internal sealed class GenerationStore(IJournal journal)
     {
         var times = ReadValues(LastTimesPrefix(name), generation, keys);
         bool isComplete = ReadValues(LastEntriesPrefix(name), generation, keys).All(entries => times.Contains(entries.Key));
-        return isComplete ? times.SelectMany(each => each).Max(time => (long?)ParseNumber(time)) : null;
+        var known = times.SelectMany(each => each).Select(time => (long?)ParseNumber(time));
+        if (new FormerGenerations(journal).GapOf(name) is var (gapEnd, gapTime) && generation < gapEnd) known = known.Append(gapTime);
+        return isComplete ? known.Max() : null;
+    }
+
+    /// <summary>Returns the last writes of all keys, by generation.</summary>
+    public Dictionary<long, Dictionary<KeyId, LastWrites>> WritersOf(string name)
+    {
+        var writers = new Dictionary<long, Dictionary<KeyId, LastWrites>>();
+        var entries = ReadLines(LastEntriesPrefix(name)).Select(line => (line.Generation, line.Key, Writes: new LastWrites(ToPosition(line.Values), null)));
+        var times = ReadLines(LastTimesPrefix(name)).Select(line => (line.Generation, line.Key, new LastWrites(Position.Empty, ParseNumber(line.Values[0]))));
+        foreach (var (generation, key, writes) in entries.Concat(times))
+        {
+            writers.TryAdd(generation, []);
+            Merge(writers[generation], KeyId.Parse(key), writes);
+        }
+        return writers;
+
+        static Position ToPosition(string[] hashes) => Position.Of([.. hashes.Select(hash => ContentHash.Parse(hash))]);
+    }
+
+    /// <summary>Adds last writes to the stored ones.</summary>
+    public void AddWriters(string name, IEnumerable<ForgottenGeneration> generations)
+    {
+        var stored = WritersOf(name);
+        foreach (var (number, added) in generations)
+        {
+            stored.TryAdd(number, []);
+            var writers = stored[number];
+            foreach (var (key, writes) in added) Merge(writers, key, writes);
+            PutLastEntries(name, number, writers.Where(one => one.Value.Entries.Count > 0).ToDictionary(one => one.Key, one => one.Value.Entries));
+            PutLastTimes(name, number, writers.Where(one => one.Value.Time is not null).ToDictionary(one => one.Key, one => one.Value.Time!.Value));
+        }
     }
 
     /// <summary>Stores the last entries. They stay until the collection is deleted, because a device can return to an old backup of its own.</summary>
@@ -96,20 +130,28 @@ internal sealed class GenerationStore(IJournal journal)
         if (journal.TryGetSetting(SqlNoncesKey(name), out _)) journal.PutSetting(SqlNoncesKey(name), null);
     }
 
-    // Each generation has a setting with a line for each writer: the key's id, and then its values.
+    private static void Merge(Dictionary<KeyId, LastWrites> writers, KeyId key, LastWrites added) => writers[key] = writers.TryGetValue(key, out var known)
+        ? new(Position.Of([.. known.Entries.Union(added.Entries)]), new[] { known.Time, added.Time }.Max())
+        : added;
+
     private ILookup<long, string> ReadValues(string prefix, long firstGeneration, IEnumerable<KeyId> keys)
     {
         var own = keys.Select(key => key.ToString()).ToHashSet(StringComparer.Ordinal);
-        var values = from setting in journal.Settings(prefix)
-                     let generation = ParseNumber(setting.Key[prefix.Length..])
-                     where generation >= firstGeneration
-                     from line in Encoding.UTF8.GetString(setting.Value.Span).Split('\n')
-                     let parts = line.Split(' ')
-                     where own.Contains(parts[0])
-                     from value in parts.Skip(1)
-                     select (generation, value);
-        return values.ToLookup(each => each.generation, each => each.value);
+        var values = from line in ReadLines(prefix, firstGeneration)
+                     where own.Contains(line.Key)
+                     from value in line.Values
+                     select (line.Generation, value);
+        return values.ToLookup(each => each.Generation, each => each.value);
     }
+
+    // Each generation has a setting with a line for each writer: the key's id, and then its values.
+    private IEnumerable<(long Generation, string Key, string[] Values)> ReadLines(string prefix, long firstGeneration = 0) =>
+        from setting in journal.Settings(prefix)
+        let generation = ParseNumber(setting.Key[prefix.Length..])
+        where generation >= firstGeneration
+        from line in Encoding.UTF8.GetString(setting.Value.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        let parts = line.Split(' ')
+        select (generation, parts[0], parts[1..]);
 
     private void PutLines(string key, IEnumerable<string> lines)
     {
@@ -148,7 +190,7 @@ internal sealed class GenerationStore(IJournal journal)
 
     private static string SqlNoncesKey(string name) => $"{StoreKeys.Login}sql-nonces/{HashOf(name)}";
 
-    private static ContentHash HashOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/generation {name}"));
+    public static ContentHash HashOf(string name) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/generation {name}"));
 
     private const string Prefix = StoreKeys.Login + "name-generation/";
     private const string Deleted = "deleted";

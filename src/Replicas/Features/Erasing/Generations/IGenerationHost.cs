@@ -2,6 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Actors.Collections;
 
@@ -36,6 +37,9 @@ internal interface IGenerationHost
 
     /// <summary>Deletes a frozen object with its files, and with the server's records about it. The object may be missing.</summary>
     Task DropAsync(ContentHash id);
+
+    /// <summary>Lists saved writes for the operator, because a returning generation or deletion has no place for them. It may use the store.</summary>
+    void ReportLateWrites(string name, IReadOnlyList<ListedWrite> writes);
 
     /// <summary>Reports that a name has moved, was deleted or is in use again, so that devices can be told. It must not block.</summary>
     void OnChanged(string name, IReadOnlyList<ContentHash> obsolete);

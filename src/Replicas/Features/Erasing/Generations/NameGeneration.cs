@@ -34,7 +34,7 @@ internal sealed record NameGeneration
 
 /// <summary>The unfinished part of a deletion or forgetting, which any instance can finish.</summary>
 /// <param name="Name">The collection's name.</param>
-/// <param name="CopyTo">The generation into which the items must still be copied, or 0 if only the cleanup is left.</param>
+/// <param name="CopyTo">The generation that must still be filled, by a copy or as a returning one; 0 if only the cleanup is left.</param>
 /// <param name="Obsolete">The objects to drop. The collection's former object comes first, and permissions after the objects that use them.</param>
 internal sealed record PendingStep(string Name, long CopyTo, IReadOnlyList<ContentHash> Obsolete);
 
@@ -50,7 +50,7 @@ internal enum CopyFate
     /// <summary>The collection was deleted. The device erases its copy.</summary>
     Gone,
 
-    /// <summary>The server was restored from a backup that lacks the copy's generation. The device stops, and keeps its data.</summary>
+    /// <summary>The server was restored from a backup that lacks the copy's generation. The device brings it back.</summary>
     Ahead,
 }
 

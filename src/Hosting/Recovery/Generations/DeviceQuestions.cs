@@ -1,0 +1,81 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Transport;
+using Hhs.Model;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Asks one device about its copies, one question at a time, and waits for each reply. Any thread may call this class.</summary>
+/// <remarks>The replies bypass the device's request queue, in which the caller usually waits.</remarks>
+internal sealed class DeviceQuestions(LoginSocket socket, ILoginHost host)
+{
+    private readonly SerialQueue _turns = new(host);
+    private volatile Question? _open;
+    private volatile bool _isStopped;
+
+    /// <summary>Returns the record that the device keeps for a generation, or null if it has no genuine one.</summary>
+    /// <exception cref="HhsException">The device does not reply.</exception>
+    public async Task<GenerationRecord?> AskForRecordAsync(string name, long generation)
+    {
+        if (await AskAsync(name, new LoginMessage.ShowGeneration(name)).ConfigureAwait(false) is not [LoginMessage.GenerationRecord shown]) return null;
+        return new GenerationCipher(host.Identity, name).Decrypt(shown.Record) is { } record && record.State.Number == generation ? record : null;
+    }
+
+    /// <inheritdoc cref="AskForRecordAsync" path="/exception"/>
+    public async Task<List<LoginMessage.LostWrites>> AskForWritesAsync(LoginMessage.ListWrites request) =>
+        [.. (await AskAsync(request.Name, request).ConfigureAwait(false)).OfType<LoginMessage.LostWrites>()];
+
+    /// <summary>Takes a part of a reply. A reply that comes too late is ignored.</summary>
+    /// <exception cref="FrameFaultException">The reply is too long.</exception>
+    public void OnReply(string name, LoginMessage part, bool isLast)
+    {
+        if (_open is not { } question || question.Name != name) return;
+        if (question.Parts.Count > LoginMessage.LostWrites.CountMax) throw new FrameFaultException(RejectCode.OverLimit, "the reply is too long");
+        question.Parts.Add(part);
+        if (isLast) Finish(question, isAnswered: true);
+    }
+
+    /// <summary>Fails the open question and all later ones.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        if (_open is { } question) Finish(question, isAnswered: false);
+    }
+
+    private async Task<List<LoginMessage>> AskAsync(string name, LoginMessage message)
+    {
+        var question = new Question(name);
+        await _turns.RunAsync(async () =>
+        {
+            _open = question;
+            if (_isStopped) throw NoReply();
+            await socket.SendAsync(message).ConfigureAwait(false);
+            var first = await Task.WhenAny(question.Ended.Task, host.DelayAsync(ReplyTimeout)).ConfigureAwait(false);
+            if (first == question.Ended.Task && await question.Ended.Task.ConfigureAwait(false)) return;
+            // A late reply could pass for that of the next question, and a silent device must not hold up each of its collections in turn.
+            (_isStopped, _open) = (true, null);
+            if (!socket.IsClosed) socket.End("the device does not reply");
+            throw NoReply();
+        }).ConfigureAwait(false);
+        return question.Parts;
+    }
+
+    // The waiting work uses the store, so it must not go on in the thread that reads the socket.
+    private void Finish(Question question, bool isAnswered)
+    {
+        _open = null;
+        _ = host.RunAsync(() => Task.FromResult(question.Ended.TrySetResult(isAnswered)));
+    }
+
+    private static HhsException NoReply() => HhsException.Invalid("the server was restored, and this device has not replied to its question");
+
+    private sealed record Question(string Name)
+    {
+        public List<LoginMessage> Parts { get; } = [];
+
+        public TaskCompletionSource<bool> Ended { get; } = new();
+    }
+
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(2);
+}

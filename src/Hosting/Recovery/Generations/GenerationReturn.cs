@@ -1,0 +1,90 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Lets one device bring back a generation that the restored server lacks. Source: docs/protocol/generations.md#after-a-restore.</summary>
+/// <remarks>
+/// The device may sync the returning object, but gets no response until that object has replaced the old one.
+/// So it reports its writes as saved only when the app's own code can read them.
+/// </remarks>
+internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
+{
+    /// <summary>Begins to take back a copy that is ahead. Call it from queued work, for a user with access.</summary>
+    /// <returns>The collection to answer with, or null if the answer follows after the upload. The copy is still ahead if it has no proof.</returns>
+    public async Task<ServedCollection?> BeginAsync(AccessDecision decision, ServedName type, ServedCollection found)
+    {
+        var (name, number) = (decision.Request.Name, decision.Request.Copy!.Generation);
+        var record = socket.Version < LoginMessage.RecoveryVersion ? null : await socket.Questions.AskForRecordAsync(name, number).ConfigureAwait(false);
+        if (record is null)
+        {
+            host.Recovery.Warn($"a device claims to have a newer generation of '{name}', but has no proof");
+            return found;
+        }
+
+        host.Recovery.Start($"a device has a newer generation of '{name}'", DateTimeOffset.FromUnixTimeMilliseconds(record.Time));
+        ServedCollection? returning = null;
+        await host.WithStepsAsync(async steps =>
+        {
+            if (record.State.Origin > found.Generation.Origin) await steps.RepeatDeletionAsync(name, record.State.Origin).ConfigureAwait(false);
+            found = await steps.FindAsync(name).ConfigureAwait(false);
+            if (found.Generation.FateOf(number) != CopyFate.Ahead || found.Generation.Origin != record.State.Origin) return;
+            // A name that was only used again has no copied items to wait for.
+            if (number == record.State.Origin) found = await steps.OpenAsync(name, mayReuse: true).ConfigureAwait(false);
+            else returning = await steps.Returning.BeginAsync(name, record).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (returning is null)
+        {
+            if (found.Generation.FateOf(number) == CopyFate.Current) ReportReturned(name);
+            return found;
+        }
+        await AllowUploadAsync(decision, type, returning, record, found.Generation).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task AllowUploadAsync(AccessDecision decision, ServedName type, ServedCollection returning, GenerationRecord record, NameGeneration old)
+    {
+        var (name, id) = (decision.Request.Name, returning.Id!.Value);
+        bool isWatched = IsUploading(name, id);
+        if (host.IsShared) new LoginRecords(host.Journal).SetChecked(id, type.IsChecked);
+        var shown = socket.ShownReceipts.Take(name);
+        if (type.IsChecked) await socket.Receipts.OpenAsync(name, id, socket.Session.Device.Key, shown).ConfigureAwait(false);
+        // The response after the upload needs the receipts again.
+        foreach (var receipt in shown) socket.ShownReceipts.Add(receipt);
+        // With the old state, the change of the generation makes the session answer the request again.
+        socket.Collections.Set([new(decision.Request, new(name, decision.Allowed, type.Kind, [id, returning.Permissions!.Value]), decision.Allowed, old)]);
+        if (!isWatched) _ = AdoptAfterUploadAsync(name, id, record, old);
+    }
+
+    private async Task AdoptAfterUploadAsync(string name, ContentHash id, GenerationRecord record, NameGeneration old)
+    {
+        using var unsynced = socket.CatchUp.Delay();
+        try
+        {
+            for (int polls = 1; !host.Journal.Contains(id, record.LastCopied ?? id); polls++)
+            {
+                await host.DelayAsync(PollStep * Math.Min(polls, PollStepsMax)).ConfigureAwait(false);
+                if (!IsUploading(name, id)) return;
+            }
+            await host.WithStepsAsync(steps => steps.AdoptAsync(name, record)).ConfigureAwait(false);
+            if (new GenerationStore(host.Journal).Read(name).Number == record.State.Number) ReportReturned(name);
+            if (old.Number < record.CompleteFrom) host.Recovery.Report(RecoveryFindingKind.Other, name, Uncertain);
+            socket.Session.OnReplaced(name);
+        }
+        catch (Exception failure)
+        {
+            _ = socket.Session.EnqueueAsync(name, () => socket.Session.ReportFailureAsync(name, failure));
+        }
+    }
+
+    private bool IsUploading(string name, ContentHash id) => socket.Collections.ByName.GetValueOrDefault(name)?.Response.Objects.Contains(id) == true;
+
+    private void ReportReturned(string name) =>
+        host.Recovery.Report(RecoveryFindingKind.CollectionReturned, name, "A device has brought back a newer generation of the collection.");
+
+    private const int PollStepsMax = 100;
+    private const string Uncertain = "The history was forgotten too often, or had too many writers, to tell which writes the returned generation includes. "
+        + "Writes that were made offline before the restore, and were saved after it, may be missing.";
+    private static readonly TimeSpan PollStep = TimeSpan.FromMilliseconds(10);
+}

@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Login;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Gets the saved writes that a restore has lost from a device's copy, before the server lets the device delete that copy.</summary>
+/// <remarks>
+/// Only a device with a mark that the store lacks is asked, because no other device can have such writes.
+/// The writes are listed for the operator and never applied, so a modified client gains nothing by a false list.
+/// Any thread may call this class. Source: docs/protocol/recovery.md#lost-writes.
+/// </remarks>
+internal sealed partial class LostWriteCollector(LoginSocket socket, ILoginHost host)
+{
+    private readonly FormerGenerations _former = new(host.Journal);
+    private readonly ConcurrentDictionary<(string Name, long Generation), bool> _collected = [];
+    private volatile bool _isAhead;
+    private int _voidedCount;
+
+    /// <summary>Waits until the device's mark is judged. A device that is ahead is told to keep its copies until they are compared.</summary>
+    /// <remarks>The fact is stored, because the device can get a new mark, and then lose its connection before the comparison ends.</remarks>
+    public async Task StartAsync()
+    {
+        await socket.Marks.Judged.ConfigureAwait(false);
+        bool isLost = socket.CatchUp.IsAhead;
+        if (isLost) new SettingsBuffer(host.Journal).Put(AheadKey, "1"u8.ToArray());
+        _isAhead = isLost || (host.Recovery.State is not null && host.Journal.TryGetSetting(AheadKey, out _));
+        if (_isAhead) await socket.SendAsync(new LoginMessage.Restored()).ConfigureAwait(false);
+    }
+
+    /// <summary>Notes that the device has compared all its copies.</summary>
+    public void OnCompared()
+    {
+        if (!_isAhead) return;
+        _isAhead = false;
+        _ = socket.Session.EnqueueAsync("", () =>
+        {
+            host.Journal.PutSetting(AheadKey, null);
+            return Task.CompletedTask;
+        });
+    }
+
+    /// <summary>Lists the lost writes of a copy that is about to be erased, moved or left without access. It does nothing for a copy that syncs.</summary>
+    /// <param name="request">The device's request.</param>
+    /// <param name="allowed">The user's access.</param>
+    /// <param name="isErasing">True if the copy must go even if the report is full.</param>
+    /// <exception cref="HhsException">The device does not reply, or the report is full.</exception>
+    public async Task CollectAsync(LoginMessage.Open request, Access allowed, bool isErasing)
+    {
+        string name = request.Name;
+        if (!_isAhead || request.Copy is not { Generation: var generation } || host.RegistrationOf(name) is null) return;
+        if (_collected.ContainsKey((name, generation)) || generation < _former.SettledOf(name)) return;
+        var found = await host.FindAsync(name).ConfigureAwait(false);
+        var fate = found.Generation.FateOf(generation);
+        if (fate == CopyFate.Current && allowed != Access.None) return;
+        if (await QuestionForAsync(name, generation, fate).ConfigureAwait(false) is not { } question) return;
+
+        bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write;
+        var reply = await socket.Questions.AskForWritesAsync(question with { SkipsOwn = replaysOwn }).ConfigureAwait(false);
+        List<ListedWrite> listed = [.. reply.SelectMany(part => part.Writes)];
+        var lost = found.Id is { } id && question.Heads.Count == 0 ? WithoutKnown(listed, id, isSameObject: fate == CopyFate.Current) : listed;
+        bool isStored = Report(name, lost, ReasonFor(fate));
+        // The newest writes come first. So a list that was cut off after it had reached known writes is complete.
+        if (reply is [.., { Kind: LostWritesKind.Incomplete }] && lost.LastOrDefault() == listed.LastOrDefault())
+            host.Recovery.Report(RecoveryFindingKind.WriteNotApplied, name, $"Saved writes may be lost without being listed, because {ReasonFor(fate)}.");
+        if (!isStored && !isErasing) throw HhsException.Invalid("the server was restored, and its report has no room for this copy: tell its operator");
+        _collected[(name, generation)] = true;
+    }
+
+    /// <summary>Handles a part of a device's list.</summary>
+    public void OnListed(LoginMessage.LostWrites part)
+    {
+        if (part.Kind != LostWritesKind.Voided) socket.Questions.OnReply(part.Name, part, isLast: part.Kind != LostWritesKind.More);
+        else if (_isAhead && socket.Collections.ByName.ContainsKey(part.Name) && _voidedCount++ < LoginMessage.LostWrites.CountMax)
+            _ = socket.Session.EnqueueAsync(part.Name, () => Task.FromResult(Report(part.Name, part.Writes, "the author's right had ended")));
+    }
+
+    private string AheadKey => $"{StoreKeys.Recovery}ahead/{socket.Session.Key}";
+
+    // After a deletion, the device must be sure that the server lacked a write. Otherwise the report could keep data that the operator has erased.
+    private async Task<LoginMessage.ListWrites?> QuestionForAsync(string name, long generation, CopyFate fate)
+    {
+        var everything = new LoginMessage.ListWrites(name, generation, Position.Empty);
+        if (fate == CopyFate.Current) return everything;
+        if (_former.LandmarksOf(name, generation) is { } landmarks) return everything with { Heads = landmarks, NeedsAllHeads = fate == CopyFate.Gone };
+
+        // The store has never had this generation, or an earlier release has dropped it.
+        var record = generation == 0 ? null : await socket.Questions.AskForRecordAsync(name, generation).ConfigureAwait(false);
+        if (fate != CopyFate.Gone) return record is null ? null : everything;
+        bool hasErasedItems = (generation > 0 && record is null) || _former.LandmarksOf(name, record?.State.Origin ?? 0) is not null;
+        return hasErasedItems ? everything with { Heads = Position.Of(GenerationStore.HashOf(name)), NeedsAllHeads = true } : everything;
+    }
+
+    // Another generation shares no entries with the server's, so its items are compared instead.
+    private List<ListedWrite> WithoutKnown(List<ListedWrite> writes, ContentHash id, bool isSameObject)
+    {
+        if (writes.Count == 0 || !new StoredObjects(host.Journal).TryGet(id, out var present)) return writes;
+        if (isSameObject)
+        {
+            // An entry that has arrived after the end of its author's right is stored, but does not count.
+            var isIgnored = WriteListing.RulesFor(present).FindIgnored(present);
+            return writes.FindAll(write => !present.Scope.Log.TryIndex(write.Entry, out int entry) || isIgnored(entry));
+        }
+        var counts = WriteListing.ItemsOf(present).CountBy(item => item).ToDictionary();
+        return writes.FindAll(write => !TryTake((write.Key, write.Json)));
+
+        bool TryTake((string, string) item) => counts.GetValueOrDefault(item) > 0 && counts[item]-- > 0;
+    }
+
+    private bool Report(string name, IReadOnlyList<ListedWrite> writes, string reason)
+    {
+        if (writes.Count > 0) LogListed(host.Log, socket.User, writes.Count, name);
+        return LostWriteFindings.Report(host.Recovery, name, writes, reason);
+    }
+
+    private static string ReasonFor(CopyFate fate) => fate switch
+    {
+        CopyFate.Gone => "the collection was deleted before the device returned",
+        CopyFate.Moved => "the history was forgotten before the device returned. An author's own device repeats its writes if it returns too",
+        _ => "the device's user has no access any more",
+    };
+
+    [LoggerMessage(60, LogLevel.Information, "A device of the user {User} has listed {Count} lost writes of '{Name}' for the recovery's report")]
+    private static partial void LogListed(ILogger log, ContentHash user, int count, string name);
+}

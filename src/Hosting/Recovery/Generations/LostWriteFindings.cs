@@ -1,0 +1,29 @@
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Adds saved writes that no collection has any more to the report of a recovery.</summary>
+internal static class LostWriteFindings
+{
+    /// <summary>Reports each write by itself, so that the lists of several devices merge. Many writes share findings, because those are limited.</summary>
+    /// <returns>False if the report is full.</returns>
+    public static bool Report(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes, string reason)
+    {
+        var groups = ListedWrite.InGroups(writes);
+        if (writes.Count <= SingleWritesMax) groups = groups.SelectMany(group => group).Select(write => new List<ListedWrite> { write });
+        return groups.All(group =>
+        {
+            string subject = group is [var only] ? $"The saved write {only.Entry} was" : $"{group.Count} saved writes were";
+            string contents = string.Join('\n', group.Select(LineOf));
+            return recovery.Report(RecoveryFindingKind.WriteNotApplied, name, $"{subject} not applied, because {reason}.", contents);
+        });
+    }
+
+    /// <summary>Reports the writes for which a returning generation or a repeated deletion has no place.</summary>
+    public static void ReportLate(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes) =>
+        Report(recovery, name, writes, "the restored server did not yet know that the data had been erased");
+
+    private static string LineOf(ListedWrite write) => (write.Key.Length == 0 ? "" : $"{write.Key}: ") + (write.Json.Length == 0 ? "(removed)" : write.Json);
+
+    private const int SingleWritesMax = 50;
+}

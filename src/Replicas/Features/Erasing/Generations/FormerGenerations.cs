@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Stores the facts by which a restored server compares a device's generation with its own. They contain only hashes and numbers.</summary>
+internal sealed class FormerGenerations(IJournal journal)
+{
+    /// <summary>Returns entries that a dropped generation had, or null if this store never had that generation. See <see cref="Objects.Landmarks"/>.</summary>
+    public Position? LandmarksOf(string name, long generation) => journal.TryGetSetting($"{LandmarksPrefix(name)}{generation}", out var value)
+        ? Position.Of([.. Split(value).Skip(1).Select(hash => ContentHash.Parse(hash))])
+        : null;
+
+    // The first word keeps the value from being empty.
+    public void PutLandmarks(string name, long generation, Position entries) =>
+        journal.PutSetting($"{LandmarksPrefix(name)}{generation}", Encoding.UTF8.GetBytes($"{entries.Count} {string.Join(' ', entries)}"));
+
+    /// <summary>Returns the generations that have landmarks.</summary>
+    public IEnumerable<long> NumbersOf(string name)
+    {
+        string prefix = LandmarksPrefix(name);
+        return journal.Settings(prefix).Select(setting => ParseNumber(setting.Key[prefix.Length..]));
+    }
+
+    /// <summary>Returns the latest generation that the server has got back after a restore, or 0.</summary>
+    /// <remarks>The server had all saved writes when it first began that generation. So older copies have no lost write, and may have erased data.</remarks>
+    public long SettledOf(string name) => journal.TryGetSetting(SettledKey(GenerationStore.HashOf(name)), out var value) ? ParseNumber(Split(value)[0]) : 0;
+
+    public void SetSettled(ContentHash nameHash, long generation)
+    {
+        if (journal.TryGetSetting(SettledKey(nameHash), out var value) && ParseNumber(Split(value)[0]) >= generation) return;
+        journal.PutSetting(SettledKey(nameHash), Encoding.UTF8.GetBytes($"{generation}"));
+    }
+
+    /// <summary>Returns the generation below which a restore has lost the writers' last entries, and a time after all those entries. Null if none.</summary>
+    public (long Generation, long Time)? GapOf(string name) =>
+        journal.TryGetSetting(GapKey(name), out var value) && Split(value) is [var generation, var time] ? (ParseNumber(generation), ParseNumber(time)) : null;
+
+    public void SetGap(string name, long generation, long time) => journal.PutSetting(GapKey(name), Encoding.UTF8.GetBytes($"{generation} {time}"));
+
+    /// <summary>Returns the generations that devices are bringing back.</summary>
+    public List<GenerationRecord> ReturningOf(string name) =>
+        [.. journal.Settings(ReturningPrefix(name)).Select(setting => GenerationRecord.Read(setting.Value.ToArray()))];
+
+    public void AddReturning(string name, GenerationRecord record) => journal.PutSetting($"{ReturningPrefix(name)}{record.State.Number}", record.ToBytes());
+
+    public void DeleteReturning(string name, long generation) => journal.PutSetting($"{ReturningPrefix(name)}{generation}", null);
+
+    private static string[] Split(ReadOnlyMemory<byte> value) => Encoding.UTF8.GetString(value.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    private static string LandmarksPrefix(string name) => $"{StoreKeys.Login}landmarks/{GenerationStore.HashOf(name)}/";
+
+    private static string ReturningPrefix(string name) => $"{StoreKeys.Login}returning/{GenerationStore.HashOf(name)}/";
+
+    private static string GapKey(string name) => $"{StoreKeys.Login}generation-gap/{GenerationStore.HashOf(name)}";
+
+    private static string SettledKey(ContentHash nameHash) => $"{StoreKeys.Login}settled/{nameHash}";
+}
