@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
@@ -54,6 +55,12 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));
+
+    public void Repair(MergedEntries merged)
+    {
+        var findings = HistoryRepair.Run(merged);
+        if (findings.Count > 0 && services.GetRequiredService<HostedNode>().Running is { } node) RepairReporter.Report(_users.RecoveryOn(node), name, findings);
+    }
 
     private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
     {

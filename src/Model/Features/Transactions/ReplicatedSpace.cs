@@ -230,6 +230,6 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <summary>The key of the index tag on an entry that dismisses (gives up) a rolled-back transaction. Its value is the transaction's hash.</summary>
     internal const string DismissesKey = "dismisses";
 
-    // The key of the index tag on a transaction that was signed again. Its value is the hash of the transaction's first entry.
-    private const string ReplacesKey = "replaces";
+    /// <summary>The key of the index tag on a transaction that was signed again. Its value is the hash of the transaction's first entry.</summary>
+    internal const string ReplacesKey = "replaces";
 }

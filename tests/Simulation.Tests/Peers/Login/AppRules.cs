@@ -1,6 +1,8 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
+using Hhs.Hosting;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -56,6 +58,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         if (world.Devices.FirstOrDefault(one => one.Key == device) is { } sender) world.Limits.OnRefused(sender, round.Root);
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Refused, round.ToBytes()));
     }
+
+    public void Repair(MergedEntries merged) => RepairReporter.Report(world.Server.Host.Recovery, ServerWorld.CollectionName, HistoryRepair.Run(merged));
 
     private ItemRefusal? Judge(ItemChange change)
     {

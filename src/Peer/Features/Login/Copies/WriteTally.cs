@@ -13,6 +13,7 @@ namespace Hhs.Peer.Login;
 internal sealed class WriteTally(ServerCollection collection)
 {
     private readonly Dictionary<int, int> _itemCounts = [];   // By the index of an unsaved entry.
+    private readonly ReappliedWrites _reapplied = new();
     private object? _cacheKey;
     private int[] _rejected = [];   // The rejected entries that are still in the log, and that are not dismissed.
     private IReadOnlyList<(Position Before, Position Version)> _ranges = [];
@@ -106,10 +107,14 @@ internal sealed class WriteTally(ServerCollection collection)
         var advances = authority is null ? null : log.PositionOf([.. authority.Advances(log.FrontierVersion)]);
         var savedWithoutAccess = collection.Access == Access.None ? collection.Saved : null;
         var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided, savedWithoutAccess);
-        if (cacheKey.Equals(_cacheKey)) return;
+        int reapplied = _reapplied.Count;
+        if (_rejected is [var listed, ..]) _reapplied.SearchAfter(target, listed);
+        if (cacheKey.Equals(_cacheKey) && _reapplied.Count == reapplied) return;
 
         var entries = Enumerable.Range(0, log.Count).ToLookup(isRejected);
         _rejected = [.. entries[true].Where(entry => entry >= collection.DismissedUpTo).Concat(voided).Order()];
+        if (_rejected is [var first, ..]) _reapplied.SearchAfter(target, first);
+        _rejected = Array.FindAll(_rejected, entry => !_reapplied.Contains(target, entry));
         (_cacheKey, _ranges) = (cacheKey, ToRanges(log, _rejected));
         var files = FilesIn(entries[true]).ToHashSet();
         if (files.Count > 0) files.ExceptWith(FilesIn(entries[false]));

@@ -50,7 +50,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
         foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
         {
-            if (IsOwnAndCounts(entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
+            if (IsOwnAndCounts(entry) || IsAppliedByServer(entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
         }
     }
 
@@ -92,6 +92,9 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         KeyRole.Former => plan.IsAccepted(entry) && !IsIgnored(entry),
         _ => true,
     };
+
+    // A restored server applies a saved write again if the permissions ignore it. Only such an original stays in the log.
+    private bool IsAppliedByServer(int entry) => plan.Originals.Count > plan.Removed.Count && Corrections.IsCorrection(plan.Source, entry);
 
     private void Replay(int entry)
     {

@@ -21,6 +21,7 @@ internal sealed class AcceptedHistory
     private readonly HashSet<ContentHash> _missingHeaders = [];   // The accepted entries whose predecessors are not known yet.
     private readonly Dictionary<KeyId, ContentHash[]> _requests = [];
     private readonly Dictionary<KeyId, HashSet<ContentHash>> _lackedByDevice = [];
+    private Position? _merged;   // The heads after lost history last merged with newer entries; null if that has never happened.
 
     public AcceptedHistory(LocalObject local)
     {
@@ -28,12 +29,29 @@ internal sealed class AcceptedHistory
         foreach (var (key, value) in local.Journal.Settings(Prefix))
         {
             ContentHash[] heads = [.. value.ToArray().Chunk(ContentHash.SizeBytes).Select(digest => ContentHash.FromDigest(digest))];
-            if (heads.All(local.Durable.Contains)) local.Journal.PutSetting(key, null);
-            foreach (var head in heads) Add(head);
+            if (key == MergedKey) _merged = Position.Of(heads);
+            else if (heads.All(local.Durable.Contains)) local.Journal.PutSetting(key, null);
+            else Array.ForEach(heads, Add);
         }
     }
 
     private string Prefix => CheckKeys.Receipts(_local.Replica.Id);
+
+    private string MergedKey => Prefix + "merged";
+
+    /// <summary>Records that lost history has merged with newer entries. Call it before those entries are stored.</summary>
+    public void OnMerged()
+    {
+        _merged = _local.Replica.Log.Frontier;
+        _local.Journal.PutSetting(MergedKey, _merged.SelectMany(head => head.ToBytes()).ToArray());
+    }
+
+    /// <summary>Returns true if an entry's device had not seen that merge, so that the entry can conflict with an original or a correction.</summary>
+    public bool IsConcurrentWithMerge(int entry)
+    {
+        var log = _local.Replica.Log;
+        return _merged?.All(head => log.TryIndex(head, out int earlier) && log.Precedes(earlier, entry)) == false;
+    }
 
     public bool Contains(ContentHash entry) => _accepted.Contains(entry);
 

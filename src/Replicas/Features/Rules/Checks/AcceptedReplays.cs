@@ -34,6 +34,13 @@ internal sealed class AcceptedReplays(ReplicatedObject target)
         return null;
     }
 
+    /// <summary>Returns the entries that have the same write id as an entry of the log, including that entry, but none of its ancestors.</summary>
+    public IEnumerable<int> EntriesOfWrite(int entry)
+    {
+        IndexEntriesAfter(Log.VersionOf(Log.PrevOf(entry)));
+        return [.. _byWriteId.GetValueOrDefault(WriteIds.Of(target, entry), []).Where(other => other == entry || !Log.Precedes(other, entry))];
+    }
+
     private bool Counts(int entry) => ((GuardedObject)target).Counts(Log.FrontierVersion)?.Invoke(entry) != false;
 
     private void IndexEntriesAfter(DagVersion version)

@@ -25,6 +25,9 @@ internal sealed class EarlierVerdicts(LocalObject local)
     // For each device, the reasons by write id and item key.
     private readonly Dictionary<KeyId, Dictionary<(string WriteId, string Key), string>> _reasons = [];
 
+    /// <summary>The index of the log by write id.</summary>
+    public AcceptedReplays Accepted => field ??= new(local.Replica.Object!);
+
     /// <summary>Returns the proposal with the refusals that follow from earlier verdicts, or unchanged if there are none.</summary>
     /// <exception cref="InvalidOperationException">The entry repeats a write that is admitted, but not stored yet.</exception>
     public ProposedWrite ApplyTo(ProposedWrite proposal, Entry entry, KeyId device)
@@ -59,6 +62,16 @@ internal sealed class EarlierVerdicts(LocalObject local)
         local.Journal.PutSettings(settings);
     }
 
+    /// <summary>Returns those entries of the log whose writes the server has refused to any device.</summary>
+    public IEnumerable<int> FindRefused(IEnumerable<int> entries)
+    {
+        var reasons = new Dictionary<(string WriteId, string Key), string>();
+        foreach (var (_, stored) in local.Journal.Settings(CheckKeys.RefusedWrites(local.Replica.Id))) ReadInto(reasons, stored.ToArray());
+        var ids = reasons.Where(refusal => AlreadySaved.EntryIn(refusal.Value) is null).Select(refusal => refusal.Key.WriteId).ToHashSet();
+        var scope = local.Replica.Object!.Scope;
+        return ids.Count == 0 ? [] : entries.Where(entry => ids.Contains(WriteIdOf(scope.PayloadOf(entry), scope.Log.HashOf(entry))));
+    }
+
     private byte[] ToBytes(RefusalRound part, IReadOnlyDictionary<ContentHash, Entry> entries)
     {
         using var bytes = new MemoryStream();
@@ -75,8 +88,6 @@ internal sealed class EarlierVerdicts(LocalObject local)
     // In a map or list, the other items of a partly refused write come again under the same id. Any other write is refused whole.
     private bool HasItemKeys => local.Replica.Object is ReplicatedRecord;
 
-    private AcceptedReplays Accepted => field ??= new(local.Replica.Object!);
-
     private ContentHash? FindSaved(Entry entry)
     {
         if (Accepted.Find(entry) is not { } saved) return null;
@@ -84,9 +95,10 @@ internal sealed class EarlierVerdicts(LocalObject local)
         return local.Durable.Contains(saved) ? saved : throw new InvalidOperationException("another copy of the write is being stored");
     }
 
-    private string WriteIdOf(Entry entry) => local.Replica.Object is ReplicatedSpace
-        ? WriteIds.OfTransaction((Literal.Map)entry.Payload, entry.Hash)
-        : WriteIds.Of((Literal.Map)entry.Payload, entry.Hash);
+    private string WriteIdOf(Entry entry) => WriteIdOf((Literal.Map)entry.Payload, entry.Hash);
+
+    private string WriteIdOf(Literal.Map payload, ContentHash entry) =>
+        local.Replica.Object is ReplicatedSpace ? WriteIds.OfTransaction(payload, entry) : WriteIds.Of(payload, entry);
 
     private Dictionary<(string, string), string> ReasonsOf(KeyId device)
     {

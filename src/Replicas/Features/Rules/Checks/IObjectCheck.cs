@@ -49,4 +49,9 @@ internal interface IObjectCheck
 
     /// <summary>Sends a stored part of a round to the device that offered the entries. The call is repeated if a device offers them again.</summary>
     void OnRefused(KeyId device, RefusalRound round);
+
+    /// <summary>Makes each write count once after a restore, and reports the others. Entries that it appends go into the same commit.</summary>
+    void Repair(MergedEntries merged)
+    {
+    }
 }

@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
@@ -52,7 +53,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private (KeyId Author, int LogLength) _lastApproved;
     private object? _sync;   // The sender of the entries, which gets the results.
     private Phase _phase;
-    private bool _hasUnreportedHistory;   // Entries were admitted without a check, and the preview has not been told yet.
+    private List<int> _returned = [];   // The entries that were admitted without a check, and that have not been repaired yet.
 
     private enum Phase
     {
@@ -271,22 +272,30 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         Finish(offer, offer.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
         offer.Quota?.Add(local.Unstored.Skip(unstored));
+        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && _history.IsConcurrentWithMerge(entry)) Repair([entry], isHistory: false);
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 
     private void AdmitHistory(OfferedEntry offer)
     {
-        _hasUnreportedHistory = true;
         Finish(offer, offer.Admit);
+        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry)) _returned.Add(entry);
     }
 
     private void EndHistory()
     {
-        if (!_hasUnreportedHistory) return;
+        if (_returned.Count == 0) return;
+        var returned = _returned;
+        _returned = [];
+        // A space orders each new transaction after all others, so only a map or list must remember the merge.
+        bool hasMerged = Target is ReplicatedRecord && local.Replica.Log.FrontierVersion.Tips.Length > 1;
         check.Preview.AfterHistory(local, setup.Identity);
-        _hasUnreportedHistory = false;
+        Repair(returned, isHistory: true);
+        if (hasMerged) _history.OnMerged();
         check.OnHistoryAdmitted();
     }
+
+    private void Repair(List<int> entries, bool isHistory) => check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory));
 
     // Takes an entry out of the queue, and passes it to the object like an entry that needs no check.
     private void Finish(OfferedEntry offer, Func<Entry, Judgement>? admit)

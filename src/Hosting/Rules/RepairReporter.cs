@@ -1,0 +1,28 @@
+using Hhs.Actors.Replay;
+
+namespace Hhs.Hosting;
+
+/// <summary>Adds the findings of a <see cref="HistoryRepair"/> to the report of the recovery.</summary>
+internal static class RepairReporter
+{
+    public static void Report(ServerRecovery recovery, string collection, IEnumerable<RepairFinding> findings)
+    {
+        foreach (var finding in findings)
+        {
+            var (kind, description) = Describe(finding.Outcome, entries: string.Join(" and ", finding.Entries));
+            // Contents that are too long for the report can still be read from the log, by the entry's hash.
+            if (!recovery.Report(kind, collection, description, finding.Contents)) recovery.Report(kind, collection, description);
+        }
+    }
+
+    private static (RecoveryFindingKind, string) Describe(RepairOutcome outcome, string entries) => outcome switch
+    {
+        RepairOutcome.Corrected => (RecoveryFindingKind.WritesReturned, "The server has written corrections, so that the writes which came back count once."),
+        RepairOutcome.CountsTwice => (RecoveryFindingKind.CountedTwice,
+            $"A write was saved more than once, as {entries}. Counters, maps and lists are corrected, but a log keeps each copy of its item."),
+        RepairOutcome.NotApplied => (RecoveryFindingKind.WriteNotApplied,
+            $"The saved write {entries} came back, but conflicts with newer data, and does not count."),
+        _ => (RecoveryFindingKind.Other,
+            $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it."),
+    };
+}

@@ -1,0 +1,30 @@
+using Hhs.Actors.Replay;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>The ignored writes that a restored server has applied again. They count, so they must not be listed as rejected.</summary>
+internal sealed class ReappliedWrites
+{
+    private readonly HashSet<string> _ids = new(StringComparer.Ordinal);
+    private (int From, int To) _searched = (int.MaxValue, 0);
+
+    public int Count => _ids.Count;
+
+    /// <summary>Finds the corrections that follow an entry. Each later entry is read once, and only if the server has signed it.</summary>
+    public void SearchAfter(ReplicatedObject target, int ignored)
+    {
+        if (target is not GuardedObject guarded) return;
+        if (ignored < _searched.From) _searched = (ignored, ignored);
+        for (; _searched.To < target.Scope.Log.Count; _searched.To++)
+        {
+            int entry = _searched.To;
+            bool isByServer = KeyId.TryParse(guarded.AuthorOf(entry) ?? "", out var author) && target.IsAdministeredBy(author);
+            if (isByServer && Corrections.IsCorrection(target, entry)) _ids.Add(WriteIds.Of(target, entry));
+        }
+    }
+
+    public bool Contains(ReplicatedObject target, int entry) => _ids.Count > 0 && _ids.Contains(WriteIds.Of(target, entry));
+}

@@ -1,0 +1,100 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>The <see cref="HistoryRepair"/> of a map, list or log.</summary>
+internal sealed class CollectionRepair(GuardedObject target, MergedEntries merged, RepairWriter writer)
+{
+    private readonly DagLog _log = target.Scope.Log;
+    private readonly Func<int, bool> _counts = target.Counts(target.Scope.Log.FrontierVersion) ?? (_ => true);
+
+    public void Run()
+    {
+        var ignored = FindIgnored();
+        if (target is ReplicatedRecord record) RepairItems(record, ignored);
+        else RepairLog(ignored);
+    }
+
+    private void RepairLog(SortedSet<int> ignored)
+    {
+        foreach (int entry in ignored)
+        {
+            if (!writer.TryRepeat(entry)) writer.Report(RepairOutcome.NotApplied, entry);
+        }
+        // A log has no operation that removes a record.
+        foreach (int entry in merged.Entries.Where(_counts))
+        {
+            if (CountingCopiesOf(entry) is { Length: > 1 } copies) writer.Report(RepairOutcome.CountsTwice, copies);
+        }
+    }
+
+    private void RepairItems(ReplicatedRecord record, SortedSet<int> ignored)
+    {
+        var items = new ItemRepair(record, new(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry)), writer);
+        foreach (int entry in ignored)
+        {
+            bool isApplied = target.Scope.PayloadOf(entry).Text("action") is "set" or "remove" ? items.TryApply(entry) : TryApplyToOrder(entry);
+            if (!isApplied) writer.Report(RepairOutcome.NotApplied, entry);
+        }
+        foreach (int entry in merged.Entries)
+        {
+            if (!items.TryCorrect(entry)) writer.Report(RepairOutcome.CountsTwice, entry);
+        }
+        RemoveRepeatedKeys(record);
+    }
+
+    // Returns the writes that counted in the lost history, and that count neither now nor in another entry.
+    private SortedSet<int> FindIgnored()
+    {
+        var ignored = new SortedSet<int>();
+        if (!merged.IsHistory || target.Authority is not { } authority) return ignored;
+        foreach (int head in _log.MinimalVersionOf(merged.Entries).Tips.ToArray())
+        {
+            var lost = _log.VersionOf(head);
+            var advances = _log.EntriesBetween(lost, _log.FrontierVersion, authority.AdvanceFilter);
+            if (advances.Count == 0) continue;
+            // A change of the permissions that comes back can also affect the writes that came back before it.
+            bool hasChangedPermissions = authority.Advances(lost).Any(advance => advance >= merged.Entries[0]);
+            var affected = hasChangedPermissions ? _log.EntriesBetween(_log.VersionOf(advances.Min()), lost) : merged.Entries;
+            var counted = authority.Counts(lost);
+            ignored.UnionWith(affected.Where(entry => _log.Includes(lost, entry) && !_counts(entry) && counted(entry)));
+        }
+        ignored.RemoveWhere(entry => CountingCopiesOf(entry).Length > 0);
+        return new(ignored.DistinctBy(entry => WriteIds.Of(target, entry)));
+    }
+
+    private bool IsAppliedAgain(int entry) => merged.Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(target, other));
+
+    private int[] CountingCopiesOf(int entry) =>
+        [.. merged.Replays.EntriesOfWrite(entry).Where(other => Corrections.IsCorrection(target, other) || _counts(other))];
+
+    private bool TryApplyToOrder(int entry)
+    {
+        var (rules, replay) = (new CollectionReplayRules(), new ReplayWriter(merged.Local, merged.Server));
+        replay.Begin(_log.HashOf(entry), Corrections.NonceFor(target, entry), _log.FrontierVersion, isUndo: false);
+        if (rules.Read(target, entry) is [_, ..] intents) rules.Write(intents, replay);
+        return replay.Rejected.Count == 0;
+    }
+
+    // A list shows an item at the first place of its key. The original's key goes, because later moves have moved the replay's key.
+    private void RemoveRepeatedKeys(ReplicatedRecord record)
+    {
+        if (record.View(_log.FrontierVersion).Child(ItemLayout.Order) is not ReplicatedSequence order) return;
+        var originals = merged.Entries
+            .Where(entry => target.Scope.PayloadOf(entry).Text("action") == "update")
+            .SelectMany(entry => CountingCopiesOf(entry) is { Length: > 1 } copies ? copies : [])
+            .Where(copy => WriteIds.InReplay(target.Scope.PayloadOf(copy)) is null)
+            .Select(_log.HashOf)
+            .ToHashSet();
+        if (originals.Count == 0) return;
+        var view = order.View(_log.FrontierVersion);
+        ElementId[] repeated = [.. view.Items().Index()
+            .GroupBy(place => place.Item, place => view.ElementAt(place.Index))
+            .SelectMany(elements => elements.Where(element => originals.Contains(element.Entry)).Take(elements.Count() - 1))];
+        foreach (var delete in SequencePayloads.Delete(repeated)) writer.TryWrite(RecordPayloads.Update(order.Id, delete), Corrections.Nonce);
+    }
+}

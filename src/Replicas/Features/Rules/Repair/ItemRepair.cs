@@ -1,0 +1,66 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Writes the <see cref="SavedValues"/> of a map's or list's items where the present values differ. Real conflicts stay.</summary>
+internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, RepairWriter writer)
+{
+    private readonly DagLog _log = record.Scope.Log;
+    private readonly HashSet<string> _corrected = new(StringComparer.Ordinal);
+
+    /// <summary>Applies an ignored write again. It always writes an entry with that write's id, which records that the write counts.</summary>
+    public bool TryApply(int ignored) => TryWrite(FieldsOf(ignored), Corrections.NonceFor(record, ignored), isForced: true);
+
+    /// <summary>Corrects those fields of an entry that have concurrent writes.</summary>
+    public bool TryCorrect(int entry) => TryWrite(FieldsOf(entry).Where(HasConcurrentWrites), Corrections.Nonce, isForced: false);
+
+    private IEnumerable<string> FieldsOf(int entry) =>
+        record.FieldsOf([entry]).Where(field => !record.IsAmountField(field) && ItemLayout.ParseField(field).Key is not null);
+
+    private bool HasConcurrentWrites(string field) =>
+        !_corrected.Contains(field) && _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field))).Count > 1;
+
+    private bool TryWrite(IEnumerable<string> fields, string nonce, bool isForced)
+    {
+        var writes = new FieldWrites();
+        foreach (var item in fields.ToList().GroupBy(field => ItemLayout.ParseField(field).Key!)) Plan(item.Key, item, writes, isForced);
+        return writes.Operations().All(operation => writer.TryWrite(operation, nonce));
+    }
+
+    private void Plan(string key, IEnumerable<string> fields, FieldWrites writes, bool isForced)
+    {
+        var (view, main) = (record.View(_log.FrontierVersion), ItemLayout.Field(key, ""));
+        Literal[] present = ValuesIn(view.Candidates(main)), values = ValuesIn(saved.CandidatesOf(main));
+        var shown = present.LastOrDefault();
+        var added = shown is not null && values.Contains(shown) ? shown : values.LastOrDefault();
+        if (added is null)
+        {
+            if (shown is not null || isForced) writes.Remove(main);
+            return;
+        }
+        var changes = fields.Where(field => field != main && _corrected.Add(field)).SelectMany(field => PlanProperty(view, added, field)).ToList();
+        if (changes.Count > 0 || !IsRight(present, values) || isForced) writes.Set([.. changes, (main, added)]);
+
+        // A removal loses against each concurrent write of the item.
+        static Literal[] ValuesIn(IEnumerable<ConflictCandidate> candidates) => [.. candidates.Select(candidate => candidate.Value).OfType<Literal>()];
+    }
+
+    private (string Field, Literal Value)[] PlanProperty(RecordView view, Literal added, string field)
+    {
+        if (saved.ValuesOf(field) is not [.., var winner] values) return [];
+        var candidates = view.SummedCandidates(field);
+        var shown = ItemLayout.ValueOf(added, ItemLayout.ParseField(field).Property, candidates);
+        if (IsRight([.. candidates.Select(candidate => candidate.Value ?? ItemLayout.Absent), shown], values)) return [];
+        // An addition merges correctly with the counts that devices have not sent yet.
+        if (record.HasAmounts(field) && ItemNumber.TryRead(shown, out decimal wrong) && ItemNumber.TryRead(winner, out decimal right) && wrong != right)
+            return new ItemAddition(right - wrong, IsExact: true).FieldsFor(field, right);
+        return [(field, winner)];
+    }
+
+    // Both lists have the winner last. A write would resolve a real conflict, so any of its values may win.
+    private static bool IsRight(Literal[] present, Literal[] values) =>
+        present is [.., var shown] && values.Contains(shown) && (values.Distinct().Count() > 1 || present.All(shown.Equals));
+}

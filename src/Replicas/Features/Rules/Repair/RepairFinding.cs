@@ -1,0 +1,23 @@
+namespace Hhs.Actors.Replay;
+
+/// <summary>The state of a saved write after a <see cref="HistoryRepair"/>.</summary>
+internal enum RepairOutcome
+{
+    /// <summary>The server has written corrections, so that writes count once.</summary>
+    Corrected,
+
+    /// <summary>The write, or a part of it, counts twice, because its data type cannot take it back.</summary>
+    CountsTwice,
+
+    /// <summary>The write does not count.</summary>
+    NotApplied,
+
+    /// <summary>The write counts, although the restored server had refused it, so its author sees it as rejected.</summary>
+    CountsThoughRefused,
+}
+
+/// <summary>A line for the report of a recovery.</summary>
+/// <param name="Outcome">The state of the write.</param>
+/// <param name="Entries">The entries of the write; none for <see cref="RepairOutcome.Corrected"/>.</param>
+/// <param name="Contents">The write's operation as JSON; null for <see cref="RepairOutcome.Corrected"/>.</param>
+internal sealed record RepairFinding(RepairOutcome Outcome, IReadOnlyList<ContentHash> Entries, string? Contents);

@@ -1,0 +1,74 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Computes the values that the fields of a map or list would have if each saved write had exactly one entry, and no correction existed.</summary>
+/// <param name="record">The map or list.</param>
+/// <param name="replays">The index of the log by write id.</param>
+/// <param name="isSaved">Returns true for an entry that counts, or that is ignored although it was saved.</param>
+internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays replays, Func<int, bool> isSaved)
+{
+    private readonly DagLog _log = record.Scope.Log;
+
+    /// <summary>Returns the concurrent writes of a field, with the winner last. It does not sum a counter.</summary>
+    public ConflictCandidate[] CandidatesOf(string field) => [.. LatestOf(field).Select(entry => record.CandidateOf(entry, field))];
+
+    /// <summary>Returns the values of a property, with the winner last. The list is empty if the property's field needs no correction.</summary>
+    public Literal[] ValuesOf(string field)
+    {
+        if (!record.HasAmounts(field)) return [.. CandidatesOf(field).Select(candidate => candidate.Value ?? ItemLayout.Absent)];
+        // The totals that additions have stored are useless here, because they can include an amount twice.
+        int[] all = [.. _log.EntriesWith(record.FieldTag(field)).Order().Where(entry => !Corrections.IsCorrection(record, entry))];
+        int[] additions = [.. all.Where(entry => record.AdditionIn(entry, field) is not null)];
+        var writes = GroupByWrite(additions).Where(copies => copies.Any(isSaved)).ToList();
+        if (LatestOf(field) is [_, ..] counts) return [.. counts.Select(SumAfter)];
+        if (additions is not [var first, ..] || !ItemNumber.TryRead(record.CandidateOf(first, field).Value, out decimal total)) return [];
+        return [ItemNumber.ToLiteral(total - AmountOf(first) + writes.Sum(copies => AmountOf(copies.First())))];
+
+        Literal SumAfter(int count)
+        {
+            var value = record.CandidateOf(count, field).Value ?? ItemLayout.Absent;
+            var counted = _log.VersionOf([.. CopiesOf(count)]);
+            int[] later = [.. writes.Where(copies => !copies.Any(copy => _log.Includes(counted, copy))).Select(copies => copies.First())];
+            if (later.Length == 0) return value;
+            if (ItemNumber.TryRead(value, out decimal start)) return ItemNumber.ToLiteral(start + later.Sum(AmountOf));
+            // An addition to a missing property starts from the default of the writer's class.
+            if (!_log.Precedes(count, later[0]) || !ItemNumber.TryRead(record.CandidateOf(later[0], field).Value, out start)) return value;
+            return ItemNumber.ToLiteral(start + later.Skip(1).Sum(AmountOf));
+        }
+
+        decimal AmountOf(int entry) => record.AdditionIn(entry, field)!.Value.Amount;
+    }
+
+    // A modified client can reuse an id for its next additions. The check has approved each of those, so they are separate writes.
+    private IEnumerable<IEnumerable<int>> GroupByWrite(int[] additions) => additions
+        .GroupBy(entry => WriteIds.Of(record, entry))
+        .SelectMany(sameId => sameId.GroupBy(entry => sameId.Count(other => other != entry && _log.Precedes(other, entry) && isSaved(other))));
+
+    // Returns the writes that have set a field and that no later write has replaced, sorted by hash.
+    private int[] LatestOf(string field)
+    {
+        bool isCounter = record.HasAmounts(field);
+        var latest = _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field)), IsSavedValue);
+        int[] current = [.. latest.Where(entry => !latest.Any(other => other != entry && Replaces(other, entry)))];
+        return current.Length > 0 ? current : [.. latest];
+
+        bool IsSavedValue(int entry) => !Corrections.IsCorrection(record, entry) && isSaved(entry) && (!isCounter || record.AdditionIn(entry, field) is null);
+    }
+
+    private bool Replaces(int later, int earlier)
+    {
+        // A replay differs from its original if it was written without a refused write. Its device has gone on from the replay.
+        if (WriteIds.Of(record, later) == WriteIds.Of(record, earlier)) return WriteIds.InReplay(record.Scope.PayloadOf(earlier)) is null;
+        if (CopiesOf(earlier).Any(copy => _log.Precedes(copy, later))) return true;
+        // A refused write has no replay. But the next write of the same key was made after it, although it does not follow it in the log.
+        var (laterStamp, earlierStamp) = (record.Scope.StampOf(later), record.Scope.StampOf(earlier));
+        return record.AuthorOf(later) == record.AuthorOf(earlier) && laterStamp?.Time > earlierStamp?.Time;
+    }
+
+    private IEnumerable<int> CopiesOf(int entry) => replays.EntriesOfWrite(entry).Where(copy => !Corrections.IsCorrection(record, copy));
+}
