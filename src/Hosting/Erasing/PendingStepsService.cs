@@ -19,7 +19,7 @@ internal sealed partial class PendingStepsService(HostedNode host, ServedObjects
     private async Task FinishAllAsync(CancellationToken stop)
     {
         var node = await host.NodeAsync(stop).ConfigureAwait(false);
-        await host.Users.FinishPendingRightsAsync(node).WaitAsync(stop).ConfigureAwait(false);
+        await host.Users.FinishRecoveryAsync(node).WaitAsync(stop).ConfigureAwait(false);
         var names = await node.Scheduler.CallAsync(() => new GenerationStore(node.Journal).PendingNames, stop).WaitAsync(stop).ConfigureAwait(false);
         foreach (string name in names) await LogFailureAsync(served.FindAsync(name).WaitAsync(stop), stop).ConfigureAwait(false);
     }

@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -26,6 +27,8 @@ internal sealed class LoginServer
         Marks = new(host);
         PendingRights = new(this);
         OldData = new(host);
+        Decisions = new(host, _sockets);
+        Repeater = new(this);
         host.Recovery.Started += OldData.OnRecoveryStarted;
         host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);
     }
@@ -35,6 +38,10 @@ internal sealed class LoginServer
     public PendingRights PendingRights { get; }
 
     public OldDataReporter OldData { get; }
+
+    public DecisionPublisher Decisions { get; }
+
+    public DecisionRepeater Repeater { get; }
 
     public MarkIssuer Marks { get; }
 
@@ -63,10 +70,10 @@ internal sealed class LoginServer
     public Task RefreshAsync(ContentHash user) => ChangeAsync(user, rights => rights.RefreshAsync());
 
     /// <summary>Revokes all rights and logins of a user.</summary>
-    public Task RevokeAsync(ContentHash user) => RevokeAsync(user, rights => rights.RevokeAllAsync());
+    public Task RevokeAsync(ContentHash user) => RevokeAsync(user, DecisionKind.Revocation, rights => rights.RevokeAllAsync());
 
     /// <summary>Revokes a user, and deletes the records of the user's devices.</summary>
-    public Task DeleteAsync(ContentHash user) => RevokeAsync(user, rights => rights.DeleteAsync());
+    public Task DeleteAsync(ContentHash user) => RevokeAsync(user, DecisionKind.UserDeletion, rights => rights.DeleteAsync());
 
     /// <summary>Repeats a revocation that a restore has lost. Later logins keep their rights. It waits for no socket, so queued work may call it.</summary>
     public Task RepeatRevocationAsync(ContentHash user, DateTimeOffset at, bool isDeletion) => WithUserLockAsync(user, rights =>
@@ -102,6 +109,7 @@ internal sealed class LoginServer
     public void OnReplaced(string name)
     {
         OldData.OnErased(name);
+        _ = Decisions.OnReplacedAsync(name);
         foreach (var socket in _sockets.All) socket.Session.OnReplaced(name);
     }
 
@@ -116,14 +124,16 @@ internal sealed class LoginServer
     {
         await PendingRights.FinishAsync().ConfigureAwait(false);
         foreach (var socket in _sockets.All) _ = Host.RunAsync(() => socket.Session.RecheckAsync(haveRightsChanged: false));
+        await Repeater.ForgetDueAsync().ConfigureAwait(false);
     }
 
     // Cookies and tokens record their time only in whole seconds, so the revocation covers all logins until the current second ends.
     // The method returns only after that second, so that the user can then log in again.
-    private async Task RevokeAsync(ContentHash user, Func<UserRights, Task> revoke)
+    private async Task RevokeAsync(ContentHash user, DecisionKind kind, Func<UserRights, Task> revoke)
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Host.Time.GetUtcNow().ToUnixTimeSeconds() + 1);
-        new LoginRecords(Host.Journal).Revoke(user, end);
+        new DecisionRecords(Host.Journal).Revoke(new(kind, user, end.ToUnixTimeMilliseconds()), Host.Time.GetUtcNow());
+        _ = Decisions.OnUserChangedAsync();
         var remaining = end - Host.Time.GetUtcNow();
         var secondOver = Host.DelayAsync(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
         await ChangeAsync(user, revoke).ConfigureAwait(false);

@@ -84,6 +84,7 @@ internal static partial class Parsers
         },
         new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
         new LoginMessage.StoreMark("AAAA"),
+        new LoginMessage.DecisionDigest(2, "AAAA", IsNew: false), new LoginMessage.DecisionRequest(), new LoginMessage.Decisions(2, ["BBBB"], "AAAA", More: true),
         new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
         new LoginMessage.Held("boards/a", Bob.KeyId.Hash), new LoginMessage.Recheck("boards/a", Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),

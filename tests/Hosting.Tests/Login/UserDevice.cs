@@ -39,6 +39,9 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>The marks that have come. They arrive at any time, so <see cref="Heard"/> lacks them.</summary>
     public ConcurrentQueue<LoginMessage.StoreMark> Marks { get; } = [];
 
+    /// <summary>The messages about decisions, which can come at any time, and so are not in <see cref="Heard"/>.</summary>
+    public ConcurrentQueue<LoginMessage> HeardOfDecisions { get; } = [];
+
     /// <summary>The batches that have come. <see cref="Heard"/> has their messages too.</summary>
     public ConcurrentQueue<LoginMessage.Batch> Batches { get; } = [];
 
@@ -219,6 +222,7 @@ internal sealed class UserDevice : IAsyncDisposable
         private LoginMessage? Hear(LoginMessage message)
         {
             if (message is LoginMessage.StoreMark mark) device.Marks.Enqueue(mark);
+            else if (message is LoginMessage.Decisions or LoginMessage.DecisionRequest) device.HeardOfDecisions.Enqueue(message);
             else device.Heard.Enqueue(message);
             return device.Incoming(message);
         }

@@ -49,7 +49,11 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
         await Ended.WaitAsync(EndTimeout, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _node.Scheduler.CallAsync(_login.OnEnded, CancellationToken.None).ConfigureAwait(false);
 
-        Task CheckAsync() => _login.Session.RecheckAsync(haveRightsChanged: false);
+        Task CheckAsync()
+        {
+            _login.Decisions.Poll();
+            return _login.Session.RecheckAsync(haveRightsChanged: false);
+        }
     }
 
     public void Identified(PublicKey key, IActorRef session)

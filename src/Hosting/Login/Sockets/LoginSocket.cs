@@ -38,6 +38,7 @@ internal sealed class LoginSocket
         Marks = new(this, server);
         CatchUp = new(this, host);
         Upload = new(this, host);
+        Decisions = new(this, server);
         Session = new(this, login, server);
     }
 
@@ -65,6 +66,8 @@ internal sealed class LoginSocket
     public LostAccessReporter LostAccess { get; }
 
     public RevokedLoginCloser Revocation { get; }
+
+    public DecisionExchange Decisions { get; }
 
     public SocketMarks Marks { get; }
 
@@ -130,6 +133,12 @@ internal sealed class LoginSocket
             case LoginMessage.Restored:
                 LostWrites.OnCompared();
                 break;
+            case LoginMessage.DecisionDigest digest:
+                Decisions.OnDigest(digest);
+                break;
+            case LoginMessage.Decisions records:
+                Decisions.OnRecords(records);
+                break;
             case LoginMessage.Recheck recheck:
                 Checks.Recheck(recheck);
                 break;
@@ -182,9 +191,11 @@ internal sealed class LoginSocket
     /// <summary>Sends a login message, and closes the socket if that times out. Otherwise a device that stops reading could delay its revocation.</summary>
     public async Task SendAsync(LoginMessage message)
     {
+        // A device that erases its copy may never connect again. A stolen one locks itself out of a restored server with its own record.
+        if (message is LoginMessage.Gone or LoginMessage.Ended) await Decisions.SendNewAsync().ConfigureAwait(false);
         // A request that was running during a revocation must not report access afterwards.
         bool isQuestion = message is LoginMessage.ListWrites or LoginMessage.ShowGeneration;
-        if (_isClosed && !isQuestion && message is not (LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
+        if (_isClosed && !isQuestion && message is not (LoginMessage.Decisions or LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
         if (!await _transport.TrySendAsync(message).ConfigureAwait(false)) End("the device does not read");
     }
 

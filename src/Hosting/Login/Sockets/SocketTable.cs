@@ -17,6 +17,14 @@ internal sealed class SocketTable
         }
     }
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_lock) return _byUser.Count == 0;
+        }
+    }
+
     public IReadOnlyList<LoginSocket> OfUser(ContentHash user)
     {
         lock (_lock) return _byUser.GetValueOrDefault(user, []);

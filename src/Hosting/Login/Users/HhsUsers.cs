@@ -119,8 +119,12 @@ public sealed class HhsUsers
         _host.Running?.NotifyOtherNodes(report);
     }
 
-    /// <summary>Ends the rights that a recovery has left in place, if a crash or a failure has interrupted that.</summary>
-    internal Task FinishPendingRightsAsync(HhsNode node) => node.Scheduler.RunAsync(() => ServerOn(node).PendingRights.FinishAsync());
+    /// <summary>Ends the rights and forgets the histories that a recovery has left in place, if a crash or a failure has interrupted that.</summary>
+    internal Task FinishRecoveryAsync(HhsNode node) => node.Scheduler.RunAsync(async () =>
+    {
+        await ServerOn(node).PendingRights.FinishAsync().ConfigureAwait(false);
+        await ServerOn(node).Repeater.ForgetDueAsync().ConfigureAwait(false);
+    });
 
     private LoginServer ServerOn(HhsNode node)
     {
@@ -150,7 +154,11 @@ public sealed class HhsUsers
         public NewsActor(LoginServer server)
         {
             ActorNote.Begin(Context, "hears from other nodes of changed rights, refused writes and replaced collections");
-            Receive<UserChanged>(changed => { _ = server.RecheckAsync(changed.User); });
+            Receive<UserChanged>(changed =>
+            {
+                _ = server.Decisions.OnUserChangedAsync();
+                _ = server.RecheckAsync(changed.User);
+            });
             Receive<CheckReported>(server.Report);
             Receive<CollectionReplaced>(replaced => server.OnReplaced(replaced.Name));
         }

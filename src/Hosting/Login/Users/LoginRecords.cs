@@ -42,9 +42,9 @@ internal sealed record ReplayPermit(KeyId Device, string Name, KeyId Writer);
 
 /// <summary>Stores devices and their rights. Each record is a separate setting in the store, so cluster nodes never overwrite each other's records.</summary>
 /// <remarks>Any thread may call this class, except between <see cref="StartBuffering"/> and <see cref="StopBuffering"/>.</remarks>
-internal sealed class LoginRecords(IJournal journal)
+internal sealed class LoginRecords(IJournal journal, SettingsBuffer? settings = null)
 {
-    private readonly SettingsBuffer _settings = new(journal);
+    private readonly SettingsBuffer _settings = settings ?? new(journal);
     private bool _hasSnapshot;   // True if the user's rights before the next commit are saved.
 
     private RecordsByName ByName => field ??= new(_settings);

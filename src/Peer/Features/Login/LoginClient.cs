@@ -51,6 +51,7 @@ internal sealed class LoginClient
     private readonly SyncStateTracker _states;
     private readonly DownloadTracker _downloads;
     private readonly DataLossCheck _lossCheck;
+    private readonly StoredDecisions _decisions;
     private PeerAddress? _address;
 
     public LoginClient(OpenObjects objects, Connections connections, Device device, Action<string, bool> onErasing)
@@ -73,6 +74,7 @@ internal sealed class LoginClient
         StoreStates = new(_collections, _states, Kept, _downloads);
         Order = new(_link, new(_collections, _states, objects), Loop);
         Schemas = new(objects.Journal);
+        _decisions = new(objects, _link);
         Subscribe();
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
         Loop.Post(Copies.Start);
@@ -314,6 +316,12 @@ internal sealed class LoginClient
             case LoginMessage.StoreMark mark:
                 _mark.Set(mark);
                 return;
+            case LoginMessage.Decisions decisions:
+                _decisions.OnReceived(decisions);
+                return;
+            case LoginMessage.DecisionRequest:
+                _decisions.OnRequested();
+                return;
             case LoginMessage.Schema schema:
                 Schemas.Add(schema);
                 return;
@@ -424,6 +432,7 @@ internal sealed class LoginClient
         _link.OnConnected(socket, welcome);
         _link.Send(new LoginMessage.Hello(LoginMessage.CurrentVersion) { WantsSchemas = Schemas.AreWanted });
         if (welcome.Version >= LoginMessage.RecoveryVersion && _mark.Newest is { } mark) _link.Send(mark);
+        _decisions.OnConnected(isNew: Collections.Count == 0);
         _scrubber.StartAll();
         foreach (var collection in _collections.All) collection.OnConnected();
         // If the store is full, the checkpoints stay in memory, so that the sync can continue.

@@ -244,6 +244,32 @@ internal abstract record LoginMessage
     /// <summary>Says how far the server's store has come. Only the server can read it. A device shows its newest one after <see cref="Hello"/>.</summary>
     public sealed record StoreMark(string Text) : LoginMessage;
 
+    /// <summary>The device's summary of the <see cref="Decisions"/> that it keeps. It follows <see cref="Hello"/>.</summary>
+    /// <param name="Count">The number of records.</param>
+    /// <param name="Digest">The digest that came with the last records, or empty.</param>
+    /// <param name="IsNew">True if the device has never had a collection of the server. It then gets only the newest records.</param>
+    public sealed record DecisionDigest(int Count, string Digest, bool IsNew) : LoginMessage;
+
+    /// <summary>The server asks for all the device's <see cref="Decisions"/>, because it may have lost some.</summary>
+    public sealed record DecisionRequest : LoginMessage;
+
+    /// <summary>Records of the server's revocations and erasures. Only the server can read them. Source: docs/protocol/recovery.md#decisions.</summary>
+    /// <param name="Start">The number of records that the device has already, or 0 if these replace them.</param>
+    /// <param name="Records">The encrypted records.</param>
+    /// <param name="Digest">The encrypted digest that the device shows on its next connection.</param>
+    /// <param name="More">True if further records with the same start follow.</param>
+    public sealed record Decisions(int Start, IReadOnlyList<string> Records, string Digest, bool More) : LoginMessage
+    {
+        /// <summary>Splits records into messages that fit the size limit. An empty list takes one message.</summary>
+        public static IEnumerable<Decisions> Split(int start, IReadOnlyCollection<string> records, string digest) =>
+            records.Chunk(PartMax).DefaultIfEmpty([]).Select((part, index) => new Decisions(start, part, digest, (index + 1) * PartMax < records.Count));
+
+        /// <summary>The maximum number of records on a device, and the maximum length of a record or digest.</summary>
+        public const int CountMax = 2048, UnitsMax = 128;
+
+        private const int PartMax = 256;
+    }
+
     /// <summary>Several messages in one WebSocket message. A batch contains no batch.</summary>
     public sealed record Batch(IReadOnlyList<LoginMessage> Messages) : LoginMessage
     {

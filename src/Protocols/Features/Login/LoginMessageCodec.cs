@@ -135,11 +135,15 @@ internal static class LoginMessageCodec
             ["gone", var name, var why, ..] => new Gone(name, why),
             ["close", var name, ..] => new Close(name),
             ["keep", var family, ("0" or "1") and var more, .. var names] => new Keep(family, names, more == "1"),
+            ["decision-digest", var text, var digest, var isNew, ..] when ReadCount(text) is { } count => new DecisionDigest(count, digest, isNew == "1"),
+            ["decision-request", ..] => new DecisionRequest(),
+            ["decisions", var text, ("0" or "1") and var more, var digest, .. var records]
+                when ReadCount(text) is { } start && records.Append(digest).All(IsShortBase64) => new Decisions(start, records, digest, more == "1"),
             ["trouble", var name, var why, ..] => new Trouble(name, why),
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Receipt or Recheck or Moved or Saved or Keep or Schema or GenerationRecord or ListWrites or LostWrites)) message = null;
+        if (json.Length > BytesMax && message is not (Decisions or Receipt or Recheck or Moved or Saved or Keep or Schema or GenerationRecord or ListWrites or LostWrites)) message = null;
         return message;
     }
 
@@ -147,6 +151,11 @@ internal static class LoginMessageCodec
         parts is [var text, ..] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : null;
 
     private static long? ReadNumber(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private static int? ReadCount(string text) => ReadNumber(text) is long count and <= Decisions.CountMax ? (int)count : null;
+
+    private static bool IsShortBase64(string text) =>
+        text.Length is > 0 and <= Decisions.UnitsMax && text.All(unit => char.IsAsciiLetterOrDigit(unit) || unit is '+' or '/' or '=');
 
     private static HeldCopy? ReadCopy(string[] parts)
     {
@@ -244,6 +253,9 @@ internal static class LoginMessageCodec
         Gone(var name, var why) => ["gone", name, Shorten(why)],
         Close(var name) => ["close", name],
         Keep(var family, var names, var more) => ["keep", family, more ? "1" : "0", .. names],
+        DecisionDigest(var count, var digest, var isNew) => ["decision-digest", $"{count}", digest, isNew ? "1" : "0"],
+        DecisionRequest => ["decision-request"],
+        Decisions(var start, var records, var digest, var more) => ["decisions", $"{start}", more ? "1" : "0", digest, .. records],
         Trouble(var name, var why) => ["trouble", name, Shorten(why)],
         _ => ["ended"],
     };

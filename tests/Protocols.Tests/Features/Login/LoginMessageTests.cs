@@ -53,6 +53,9 @@ public sealed class LoginMessageTests
             (new LoginMessage.Gone("boards/a", "deleted"), """["gone","boards/a","deleted"]"""),
             (new LoginMessage.Close("boards/a"), """["close","boards/a"]"""),
             (LoginMessage.Keep.Split("jobs", []).Single(), """["keep","jobs","0"]"""),
+            (new LoginMessage.DecisionDigest(2, "AAAA", IsNew: false), """["decision-digest","2","AAAA","0"]"""),
+            (new LoginMessage.DecisionRequest(), """["decision-request"]"""),
+            (LoginMessage.Decisions.Split(2, ["BBBB"], "AAAA").Single(), """["decisions","2","0","AAAA","BBBB"]"""),
             (new LoginMessage.Ended(), """["ended"]"""),
         ];
         foreach (var (message, json) in all)

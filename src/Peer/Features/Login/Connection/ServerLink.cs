@@ -76,6 +76,9 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
         Flush();
     }
 
+    /// <summary>Lets a message travel with the next requests.</summary>
+    public void Enqueue(LoginMessage message) => _outbox.Add(message);
+
     /// <summary>Asks the server for the access to a collection, if there is a connection. The requests of one moment travel together.</summary>
     public void RequestOpen(ServerCollection collection)
     {

@@ -80,6 +80,19 @@ internal sealed class GenerationSteps(IGenerationHost host)
         return found;
     });
 
+    /// <summary>Repeats the deletion of a name that the store does not have. The name's first use finishes it.</summary>
+    /// <remarks>The step stays pending, because a device that has missed the deletion may be creating the collection at this moment.</remarks>
+    public Task RepeatDeletionAsync(ContentHash nameHash, long number) => host.WithStoreAsync(() =>
+    {
+        _former.SetSettled(nameHash, number);
+        for (var state = _store.Read(nameHash); state.Origin < number; state = _store.Read(nameHash))
+        {
+            long next = number > state.Number ? number : NextNumber(state);
+            var step = new PendingStep(state.Pending?.Name ?? "", CopyTo: 0, state.Pending?.Obsolete ?? []);
+            _store.TryReplace(nameHash, state, new() { Number = next, Origin = next, IsDeleted = true, Pending = step });
+        }
+    });
+
     /// <summary>Makes a returning generation the name's own, unless the name has moved past it. Its copied items must have arrived.</summary>
     public Task AdoptAsync(string name, GenerationRecord record) => InOrderAsync(name, async () =>
     {
@@ -140,6 +153,11 @@ internal sealed class GenerationSteps(IGenerationHost host)
             // Read the name first. A step changes the state before the name, so the name is then never newer than the state.
             ContentHash? id = _names.TryFind(name, out var named) ? named : null;
             var state = _store.Read(name);
+            if (state.Pending is { Name: "" })
+            {
+                await TryReplaceAsync(name, state, state with { Pending = new(name, CopyTo: 0, AllObjectsOf(name, new())) }).ConfigureAwait(false);
+                continue;
+            }
             if (state.Pending is { } step)
             {
                 await RunStageAsync(name, state, () => step.CopyTo > 0 ? FillAsync(state, step) : CleanUpAsync(state, step)).ConfigureAwait(false);
@@ -163,7 +181,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
         {
             await stage().ConfigureAwait(false);
         }
-        catch (HhsException) when (!_store.Holds(name, state))
+        catch (HhsException) when (!_store.Holds(GenerationStore.HashOf(name), state))
         {
             // Another instance is ahead, and has frozen or dropped an object of this stage. The caller goes on from the new state.
         }
@@ -254,6 +272,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
         {
             _store.DeleteLastEntriesBefore(step.Name, state.Origin);
             if (state.IsDeleted) _store.DeleteSqlNonces(step.Name);
+            DecisionList.Add(new(host.Journal), Decision.Of(step.Name, state), host.Time.GetUtcNow());
         }).ConfigureAwait(false);
         await TryReplaceAsync(step.Name, state, done).ConfigureAwait(false);
         host.OnChanged(step.Name, step.Obsolete);

@@ -12,9 +12,12 @@ namespace Hhs.Actors.Collections;
 internal sealed class GenerationStore(IJournal journal)
 {
     /// <summary>The names that have a pending step.</summary>
-    public IReadOnlyList<string> PendingNames => [.. journal.Settings(Prefix).Select(setting => Decode(setting.Value).Pending?.Name).OfType<string>()];
+    public IReadOnlyList<string> PendingNames =>
+        [.. journal.Settings(Prefix).Select(setting => Decode(setting.Value).Pending?.Name).OfType<string>().Where(name => name is not "")];
 
-    public NameGeneration Read(string name) => journal.TryGetSetting(Prefix + HashOf(name), out var value) ? Decode(value) : First;
+    public NameGeneration Read(string name) => Read(HashOf(name));
+
+    public NameGeneration Read(ContentHash nameHash) => journal.TryGetSetting(Prefix + nameHash, out var value) ? Decode(value) : First;
 
     /// <summary>Reads the states of many names in one call of the store.</summary>
     public Dictionary<string, NameGeneration> Read(IEnumerable<string> names)
@@ -25,14 +28,17 @@ internal sealed class GenerationStore(IJournal journal)
     }
 
     /// <summary>Returns true if the name still has the given state.</summary>
-    public bool Holds(string name, NameGeneration state) => Encode(Read(name)).AsSpan().SequenceEqual(Encode(state));
+    public bool Holds(ContentHash nameHash, NameGeneration state) => Encode(Read(nameHash)).AsSpan().SequenceEqual(Encode(state));
+
+    /// <inheritdoc cref="TryReplace(ContentHash, NameGeneration, NameGeneration)"/>
+    public bool TryReplace(string name, NameGeneration expected, NameGeneration next) => TryReplace(HashOf(name), expected, next);
 
     /// <summary>Replaces a name's state, unless another instance has changed it. Calls for one name must not overlap within a process.</summary>
     /// <returns>False if the state was not <paramref name="expected"/>, or if the store's response was lost.</returns>
-    public bool TryReplace(string name, NameGeneration expected, NameGeneration next)
+    public bool TryReplace(ContentHash nameHash, NameGeneration expected, NameGeneration next)
     {
-        if (!Holds(name, expected)) return false;
-        string key = Prefix + HashOf(name);
+        if (!Holds(nameHash, expected)) return false;
+        string key = Prefix + nameHash;
         if (journal is IRecoveryPhraseStore atomic) return atomic.TryReplaceSetting(key, expected == First ? null : Encode(expected), Encode(next));
         journal.PutSetting(key, Encode(next));
         return true;

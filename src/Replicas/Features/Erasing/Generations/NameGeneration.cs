@@ -33,7 +33,7 @@ internal sealed record NameGeneration
 }
 
 /// <summary>The unfinished part of a deletion or forgetting, which any instance can finish.</summary>
-/// <param name="Name">The collection's name.</param>
+/// <param name="Name">The collection's name. It is empty in a repeated deletion of which the server has only the name's hash.</param>
 /// <param name="CopyTo">The generation that must still be filled, by a copy or as a returning one; 0 if only the cleanup is left.</param>
 /// <param name="Obsolete">The objects to drop. The collection's former object comes first, and permissions after the objects that use them.</param>
 internal sealed record PendingStep(string Name, long CopyTo, IReadOnlyList<ContentHash> Obsolete);

@@ -1,0 +1,135 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Transport;
+using Hhs.Model;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Keeps one device's records of decisions up to date, and asks for them if the device has got some that this store has lost.</summary>
+/// <remarks>
+/// <para>The device's digest is judged in its request queue. So its collections open only after its decisions have been repeated.</para>
+/// <para>Invariant: a device gets no record before the server has all of its records, because new ones can replace them.</para>
+/// <para>Any thread may call this class. Source: docs/protocol/recovery.md#decisions.</para>
+/// </remarks>
+internal sealed class DecisionExchange(LoginSocket socket, LoginServer server)
+{
+    private readonly Lock _lock = new();
+    private readonly List<string> _returned = [];
+    private volatile LoginMessage.DecisionDigest? _shown;
+    private volatile TaskCompletionSource? _returning;
+    private Task _lastSend = Task.CompletedTask;
+    private bool _isSendWaiting;
+    private RecentDecisions? _sent;   // The device is up to date with this snapshot. It is null until the digest is judged.
+    private int _count;               // The number of records on the device.
+
+    private ILoginHost Host => server.Host;
+
+    /// <exception cref="FrameFaultException">The device has shown a digest before.</exception>
+    public void OnDigest(LoginMessage.DecisionDigest shown)
+    {
+        if (_shown is not null) throw new FrameFaultException(RejectCode.UnexpectedMessage, "the device has shown its digest already");
+        _shown = shown;
+        _ = socket.Session.EnqueueAsync("", ExchangeAsync);
+    }
+
+    /// <exception cref="FrameFaultException">The server has not asked for these records, or they are too many.</exception>
+    public void OnRecords(LoginMessage.Decisions part)
+    {
+        if (_returning is not { Task.IsCompleted: false } returning || _returned.Count + part.Records.Count > LoginMessage.Decisions.CountMax)
+            throw new FrameFaultException(RejectCode.UnexpectedMessage, "the server has not asked for these records");
+        _returned.AddRange(part.Records);
+        if (!part.More) returning.SetResult();
+    }
+
+    /// <summary>Sends the records that the device lacks. Calls that arrive during a send share the next one.</summary>
+    public async Task SendNewAsync()
+    {
+        try
+        {
+            await SendInTurnAsync(hasReturnedAll: false).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            // A failing store must not keep a revoked socket open. The device gets these records with the next ones.
+        }
+    }
+
+    /// <inheritdoc cref="DecisionPublisher.Poll"/>
+    public void Poll() => server.Decisions.Poll();
+
+    private async Task ExchangeAsync()
+    {
+        if (MayLackRecords(server.Decisions.Read()) && Host.IsShared) server.Decisions.Invalidate();
+        bool asks = MayLackRecords(server.Decisions.Read());
+        if (asks && !await TryRepeatAsync().ConfigureAwait(false)) socket.End("the device has not returned its records");
+        else await SendInTurnAsync(hasReturnedAll: asks).ConfigureAwait(false);
+    }
+
+    private bool MayLackRecords(RecentDecisions recent) =>
+        _shown is { Count: > 0 } && (ShownDigest is not { } digest || !recent.Covers(digest, trustsPruned: !Host.Recovery.IsRunning));
+
+    private DecisionDigest? ShownDigest => field ??= _shown!.Digest is "" ? null : server.Decisions.Cipher.DecryptDigest(_shown.Digest);
+
+    private async Task<bool> TryRepeatAsync()
+    {
+        // The wait holds up the checks of access, so no collection may be open.
+        if (socket.Collections.ByName.Count > 0) return false;
+        var returned = (_returning = new()).Task;
+        await socket.SendAsync(new LoginMessage.DecisionRequest()).ConfigureAwait(false);
+        if (await Task.WhenAny(returned, Host.DelayAsync(ReturnTimeout)).ConfigureAwait(false) != returned) return false;
+        await Host.RunAsync(() =>
+        {
+            List<Decision> decisions = [.. _returned.Select(server.Decisions.Cipher.DecryptRecord).OfType<Decision>()];
+            _returned.Clear();
+            return server.Repeater.RepeatAsync(decisions);
+        }).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task SendInTurnAsync(bool hasReturnedAll)
+    {
+        var done = new TaskCompletionSource();
+        Task earlier;
+        lock (_lock)
+        {
+            if (_shown is null || (_isSendWaiting && !hasReturnedAll)) return;
+            (earlier, _lastSend, _isSendWaiting) = (_lastSend, done.Task, true);
+        }
+        try
+        {
+            await earlier.ConfigureAwait(false);
+            lock (_lock) _isSendWaiting = false;
+            foreach (var part in NextMessages(hasReturnedAll)) await socket.SendAsync(part).ConfigureAwait(false);
+        }
+        finally
+        {
+            done.SetResult();
+        }
+    }
+
+    private IEnumerable<LoginMessage.Decisions> NextMessages(bool hasReturnedAll)
+    {
+        var recent = server.Decisions.Read();
+        if (recent == _sent || (_sent is null && !hasReturnedAll && (_returning is not null || MayLackRecords(recent)))) return [];
+        List<ListedDecision> missing = [.. FindMissing(recent)];
+        int start = _sent is null ? _shown!.Count : _count;
+        // The device cannot tell the kinds apart. So when it is full, the server's lists replace its records.
+        bool replaces = hasReturnedAll || missing.Count > LoginMessage.Decisions.CountMax - start;
+        if (replaces) (start, missing) = (0, [.. recent.All]);
+        (_sent, _count) = (recent, start + missing.Count);
+        return replaces || missing.Count > 0 ? LoginMessage.Decisions.Split(start, recent.RecordsOf(missing), recent.Digest) : [];
+    }
+
+    private IEnumerable<ListedDecision> FindMissing(RecentDecisions recent)
+    {
+        // Concurrent decisions can be stored out of order, which a comparison of snapshots notices.
+        if (_sent is { } sent) return recent.All.Where(listed => !sent.Contains(listed.Decision));
+        if (ShownDigest is { } digest) return recent.After(digest);
+        return _shown!.IsNew ? recent.Newest(NewDeviceRecordsPerList) : recent.All;
+    }
+
+    // The devices that were there before carry the earlier decisions, and a rush of new devices must stay cheap.
+    private const int NewDeviceRecordsPerList = 32;
+    private static readonly TimeSpan ReturnTimeout = TimeSpan.FromMinutes(1);
+}

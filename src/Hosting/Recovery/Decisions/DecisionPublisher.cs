@@ -1,0 +1,86 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+
+namespace Hhs.Hosting;
+
+/// <summary>Passes the records of new decisions to the devices that are connected to this instance. Any thread may call this class.</summary>
+/// <remarks>
+/// Each list has its own rate limit. So a job that forgets many collections costs each device few messages, and delays no revocation or deletion.
+/// Other instances call this class when they hear of a changed user or collection. Source: docs/protocol/recovery.md#decisions.
+/// </remarks>
+internal sealed class DecisionPublisher
+{
+    private readonly Lock _loadLock = new();
+    private readonly ILoginHost _host;
+    private readonly SocketTable _sockets;
+    private readonly Throttle _users, _deletions, _forgettings, _polls;
+    private volatile RecentDecisions? _recent;
+    private int _isOutdated;
+
+    public DecisionPublisher(ILoginHost host, SocketTable sockets)
+    {
+        (_host, _sockets) = (host, sockets);
+        _users = new(host, burst: 256, TimeSpan.FromSeconds(1), SendAsync);
+        _deletions = new(host, burst: 256, TimeSpan.FromSeconds(5), SendAsync);
+        _forgettings = new(host, burst: 64, TimeSpan.FromMinutes(5), SendAsync);
+        _polls = new(host, burst: 1, TimeSpan.FromMinutes(5), () => PublishAsync(_users));
+    }
+
+    public DecisionCipher Cipher => field ??= new(_host.Identity);
+
+    /// <summary>Returns the decisions, which are read from the store only after a change.</summary>
+    public RecentDecisions Read()
+    {
+        lock (_loadLock)
+        {
+            if (Interlocked.Exchange(ref _isOutdated, 0) == 1) _recent = null;
+            return _recent ??= new(_host.Journal, Cipher);
+        }
+    }
+
+    /// <summary>Makes the next <see cref="Read"/> use the store.</summary>
+    public void Invalidate() => Volatile.Write(ref _isOutdated, 1);
+
+    /// <summary>Publishes after a user may have been revoked or deleted.</summary>
+    public Task OnUserChangedAsync() => PublishAsync(_users);
+
+    /// <summary>Publishes after a collection may have been deleted, or its history forgotten.</summary>
+    public Task OnReplacedAsync(string name)
+    {
+        Invalidate();
+        return _sockets.IsEmpty ? Task.CompletedTask : _host.RunAsync(() => ThrottleFor(name).RequestAsync());
+    }
+
+    /// <summary>Looks for the decisions of other instances now and then, because their news can be lost.</summary>
+    public void Poll()
+    {
+        if (_host.IsShared) _ = _polls.RequestAsync();
+    }
+
+    private Task PublishAsync(Throttle throttle)
+    {
+        Invalidate();
+        return _sockets.IsEmpty ? Task.CompletedTask : throttle.RequestAsync();
+    }
+
+    // It does not wait for the devices, because one of them may have stopped reading.
+    private Task SendAsync()
+    {
+        foreach (var socket in _sockets.All) _ = socket.Decisions.SendNewAsync();
+        return Task.CompletedTask;
+    }
+
+    private Throttle ThrottleFor(string name)
+    {
+        try
+        {
+            // The name may be in use again already, so IsDeleted cannot tell.
+            var state = new GenerationStore(_host.Journal).Read(name);
+            return state.Number == state.Origin ? _deletions : _forgettings;
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            return _deletions;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Globalization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Repeats the decisions that devices bring back to a restored server. Any thread may call this class.</summary>
+/// <remarks>
+/// Revocations and deletions take effect at once. A forgetting waits for the recovery's end, because a device may bring the newer generation back.
+/// Every step can run twice, also on two instances at once. Source: docs/protocol/recovery.md#decisions.
+/// </remarks>
+internal sealed partial class DecisionRepeater(LoginServer server)
+{
+    private readonly SerialQueue _queue = new(server.Host), _forgetting = new(server.Host);
+    private readonly DecisionRecords _records = new(server.Host.Journal);
+    private readonly GenerationStore _generations = new(server.Host.Journal);
+
+    private ILoginHost Host => server.Host;
+
+    /// <summary>Repeats those of a device's decisions that the store lacks.</summary>
+    public Task RepeatAsync(IReadOnlyList<Decision> decisions) => _queue.RunAsync(async () =>
+    {
+        var recent = server.Decisions.Read();
+        var lost = decisions.Distinct().Where(decision => !recent.Contains(decision) && _records.Lacks(decision)).OrderBy(decision => decision.Time).ToList();
+        if (lost.Count == 0) return;
+        Host.Recovery.Start("a device has a revocation or an erasure that the store lacks", TimeOf(lost[^1]));
+        using var delay = Host.Recovery.DelayEnd();
+        var visits = await RevokeAsync(lost.FindAll(decision => decision.IsAboutUser)).ConfigureAwait(false);
+        await DeleteAsync(lost.FindAll(decision => decision.Kind == DecisionKind.Deletion)).ConfigureAwait(false);
+        foreach (var forgetting in lost.Where(decision => decision.Kind == DecisionKind.Forgetting)) _records.AddRepeated(forgetting, Host.Time.GetUtcNow());
+        foreach (var visit in visits) await visit.ReportAsync().ConfigureAwait(false);
+        Report(lost);
+        await server.Decisions.OnUserChangedAsync().ConfigureAwait(false);
+        if (!Host.Recovery.IsRunning && lost.Exists(decision => decision.Kind == DecisionKind.Forgetting)) _ = ForgetLaterAsync();
+    });
+
+    /// <summary>Forgets the histories again whose newer generation no device has brought back. Call it when a recovery ends, and regularly.</summary>
+    public Task ForgetDueAsync() => _forgetting.RunAsync(() => TryAsync(async () =>
+    {
+        var due = _records.DueForgettings;
+        var names = FindNames(due);
+        foreach (var forgetting in due.TakeWhile(_ => !Host.Recovery.ReadIsRunning()))
+        {
+            string? name = names.GetValueOrDefault(forgetting.Subject);
+            if (name is not null && IsReturning(name)) continue;
+            if (name is not null) await ForgetAsync(name, forgetting).ConfigureAwait(false);
+            _records.RemoveDue(forgetting);
+        }
+    }));
+
+    private async Task<List<RevokedVisits>> RevokeAsync(List<Decision> revocations)
+    {
+        var visits = new List<RevokedVisits>();
+        foreach (var revocation in revocations)
+        {
+            visits.Add(new(server, revocation));
+            visits[^1].Find();
+            await server.RepeatRevocationAsync(revocation.Subject, TimeOf(revocation), revocation.Kind == DecisionKind.UserDeletion).ConfigureAwait(false);
+            _records.AddRepeated(revocation, Host.Time.GetUtcNow());
+        }
+        return visits;
+    }
+
+    // The names are deleted concurrently, so that none is served while the others are cleaned up.
+    private Task DeleteAsync(List<Decision> deletions)
+    {
+        var names = FindNames(deletions);
+        return Task.WhenAll(deletions.GroupBy(deletion => deletion.Subject).Select(async ofName =>
+        {
+            foreach (var deletion in ofName)
+            {
+                await Host.WithStepsAsync(steps => names.TryGetValue(deletion.Subject, out string? name)
+                    ? steps.RepeatDeletionAsync(name, deletion.Time)
+                    : steps.RepeatDeletionAsync(deletion.Subject, deletion.Time)).ConfigureAwait(false);
+                _records.AddRepeated(deletion, Host.Time.GetUtcNow());
+            }
+        }));
+    }
+
+    // The device that has brought the record may have the newer generation too, and needs a moment to bring that back.
+    private async Task ForgetLaterAsync()
+    {
+        await Host.DelayAsync(LateForgettingDelay).ConfigureAwait(false);
+        await ForgetDueAsync().ConfigureAwait(false);
+    }
+
+    private bool IsReturning(string name) =>
+        new FormerGenerations(Host.Journal).ReturningOf(name).Count > 0 && server.Sockets.Any(socket => socket.Collections.ByName.ContainsKey(name));
+
+    private async Task ForgetAsync(string name, Decision forgetting)
+    {
+        try
+        {
+            if (_generations.Read(name).Number < forgetting.Time) await Host.WithStepsAsync(steps => steps.ForgetAsync(name)).ConfigureAwait(false);
+        }
+        catch (HhsException refused)
+        {
+            Host.Recovery.Report(RecoveryFindingKind.Other, name, "The forgotten history is back. Call ForgetHistoryAsync again", refused.Message);
+        }
+    }
+
+    private Dictionary<ContentHash, string> FindNames(List<Decision> decisions)
+    {
+        if (decisions.Count == 0) return [];
+        var hashes = decisions.Select(decision => decision.Subject).ToHashSet();
+        var names = new LocalNames(Host.Journal).All.Select(named => named.Name);
+        return names.Where(name => hashes.Contains(GenerationStore.HashOf(name)) && Host.RegistrationOf(name) is not null).ToDictionary(GenerationStore.HashOf);
+    }
+
+    // One finding covers a kind, because the report is bounded, and the name of a deleted collection must not stay.
+    private void Report(List<Decision> repeated)
+    {
+        foreach (var same in repeated.GroupBy(decision => decision.Kind))
+        {
+            string calls = same.Key switch
+            {
+                DecisionKind.Revocation => "Revocations",
+                DecisionKind.UserDeletion => "Deletions of users",
+                DecisionKind.Deletion => "Deletions of collections",
+                _ => "Forgettings",
+            };
+            string times = string.Create(CultureInfo.InvariantCulture, $"from {TimeOf(same.First()):O} to {TimeOf(same.Last()):O}");
+            Host.Recovery.Report(RecoveryFindingKind.DecisionRepeated, "", $"{calls} {times} have come back: {same.Count()}");
+        }
+    }
+
+    // The unfinished work is stored, so it is tried again later.
+    private async Task TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            LogFailure(Host.Log, failure);
+        }
+    }
+
+    private static DateTimeOffset TimeOf(Decision decision) => DateTimeOffset.FromUnixTimeMilliseconds(decision.Time);
+
+    [LoggerMessage(50, LogLevel.Warning, "An erasure that was lost with the restore cannot be repeated now, and is tried again later")]
+    private static partial void LogFailure(ILogger log, Exception failure);
+
+    private static readonly TimeSpan LateForgettingDelay = TimeSpan.FromSeconds(10);
+}

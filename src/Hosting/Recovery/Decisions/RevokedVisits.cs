@@ -1,0 +1,69 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Identity;
+
+namespace Hhs.Hosting;
+
+/// <summary>Reports the devices that a restored server has let in, because it did not know yet that their login was revoked.</summary>
+internal sealed class RevokedVisits(LoginServer server, Decision revocation)
+{
+    private readonly LoginRecords _records = new(server.Host.Journal);
+    private readonly DateTimeOffset _revokedAt = DateTimeOffset.FromUnixTimeMilliseconds(revocation.Time);
+    private List<(KeyId Device, List<DeviceRight> Rights)> _visits = [];
+
+    private ILoginHost Host => server.Host;
+
+    /// <summary>Finds the devices and their rights. Call it before the revocation, which removes both.</summary>
+    public void Find()
+    {
+        var rights = _records.RightsOf(revocation.Subject).ToLookup(right => right.Device);
+        var revoked = _records.DevicesOf(revocation.Subject).Where(device => RightsRules.IsLoginRevoked(device.Issued, _revokedAt));
+        _visits = [.. revoked.Where(HasComeIn).Select(device => (device.Key, rights[device.Key].ToList()))];
+    }
+
+    /// <summary>Adds the findings to the report. Call it after the revocation, so that no write follows.</summary>
+    public async Task ReportAsync()
+    {
+        foreach (var (device, rights) in _visits)
+        {
+            string visitor = $"The device {device} of the user {revocation.Subject} has come in with a revoked login";
+            string names = Shorten(string.Join('\n', rights.Select(right => right.Name)));
+            Host.Recovery.Report(RecoveryFindingKind.Other, "", $"{visitor}, before the revocation was back. It could read the listed collections", names);
+            foreach (var right in rights.Where(right => right.Writer is not null))
+            {
+                string[] writes = await FindWritesAsync(right).ConfigureAwait(false);
+                if (writes.Length == 0) continue;
+                string description = $"{visitor}. Its writes since the revocation count, unless you undo them: {writes.Length}";
+                Host.Recovery.Report(RecoveryFindingKind.Other, right.Name, description, Shorten(string.Join('\n', writes)));
+            }
+        }
+    }
+
+    // The backup is older than the revocation, so a later time is that of a connection to the restored server.
+    private bool HasComeIn(LoginDevice device)
+    {
+        if (_records.ProgressOf(device) is { Versions.Count: > 0 } progress && progress.LastSeen >= _revokedAt) return true;
+        var sockets = server.SocketsOf(device.User).Where(socket => socket.Session.Key == device.Key).ToList();
+        // Another instance stores the progress of a connected device only at its regular check.
+        return sockets.Count > 0 ? sockets.Exists(socket => socket.Progress.Read() is { Versions.Count: > 0 }) : Host.IsShared && device.Used >= _revokedAt;
+    }
+
+    private async Task<string[]> FindWritesAsync(DeviceRight right)
+    {
+        try
+        {
+            // The revocation's time is rounded up to a whole second.
+            var query = new WritesSince(right.Writers.ToArray(), revocation.Time - 1000, Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            return await (await Host.OpenAsync(right.Object).ConfigureAwait(false)).AskAsync<string[]>(query).ConfigureAwait(false);
+        }
+        catch (HhsException)
+        {
+            return [];   // The collection has been deleted meanwhile.
+        }
+    }
+
+    private static string Shorten(string contents) => contents.Length <= ContentsUnitsMax ? contents : $"{contents[..ContentsUnitsMax]}...";
+
+    private const int ContentsUnitsMax = 20_000;
+}
