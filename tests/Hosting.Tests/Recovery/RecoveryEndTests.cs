@@ -82,6 +82,7 @@ public sealed class RecoveryEndTests
         Assert.True(Report("boards/b", "two\nlines") && Report("boards/b", "two\nlines"));
         Assert.All(Enumerable.Range(1, FindingStore.CountMax - 1), number => Assert.True(Report("boards/a", $"{number}")));
         Assert.False(Report("boards/b", "one too many"));
+        Assert.True(recovery.Report(RecoveryFindingKind.WritesReturned, "boards/a", "Back."));
         await server.Boards.DeleteAsync("a");
 
         var findings = (await storage.RecoveryReportAsync()).Findings;

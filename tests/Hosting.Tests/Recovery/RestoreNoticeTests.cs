@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.ManyCollections;
@@ -152,6 +153,39 @@ public sealed class RestoreNoticeTests
         Assert.Contains("receipt", (await server.WhenCompletedAsync()).Cause);
         Assert.Equal(["new"], await server.App.TitlesAsync());
         Assert.Empty(ann.Marks);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_receipt_of_a_denied_user_starts_a_recovery_before_her_right_ends()
+    {
+        await using var server = await new RestorableServer(isChecked: true).StartAsync();
+        var eve = await server.LogInAsync("eve");
+        var backup = server.BackUpRunning();
+        await eve.SaveAsync("report");
+        await server.RestoreAsync(backup);
+        server.App.Rights[("eve", "boards/a")] = Access.None;
+        eve.Outgoing = message => message is LoginMessage.StoreMark ? null : message;
+        eve.Heard.Clear();
+
+        await eve.ComeBackAsync(server.App);
+
+        await Eventually.Holds(() => eve.Heard.Any(message => message is LoginMessage.Opened or LoginMessage.Retired), "her right has ended");
+        Assert.Equal(["report"], await server.App.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_receipt_for_an_object_that_is_erased_during_the_opening_starts_no_recovery()
+    {
+        await using var server = await new RestorableServer(isChecked: true).StartAsync();
+        var ann = await server.LogInAsync("ann");
+        await ann.SaveAsync("card");
+        var (id, receipts) = (ann.IdOf("boards/a"), ann.Heard.OfType<LoginMessage.Receipt>().ToList());
+        await server.App.Boards.DeleteAsync("a");
+
+        server.App.Users.SocketsOf(HhsUsers.HashOf("ann"))[0].Receipts.NoticeRestore(id, receipts);
+
+        Assert.NotEmpty(receipts);
+        Assert.Equal(RecoveryStatus.None, await server.StatusAsync());
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -122,6 +122,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     {
         if (opening.Type is not { } type) return;
         opening.Collection = settled.GetValueOrDefault(opening.Request.Name) ?? await host.FindAsync(opening.Request.Name).ConfigureAwait(false);
+        if (opening is { Allowed: not Access.Write, Collection.Id: { } id }) socket.Receipts.NoticeRestore(id, socket.ShownReceipts.Peek(opening.Request.Name));
         if (opening.Allowed != Access.None && opening.Collection.Generation.FateOf(opening.Request.Copy?.Generation) == CopyFate.Ahead)
         {
             var found = await _return.BeginAsync(opening.Decision, type, opening.Collection).ConfigureAwait(false);

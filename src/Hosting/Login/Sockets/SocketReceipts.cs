@@ -27,16 +27,16 @@ internal sealed class SocketReceipts(LoginSocket socket, ILoginHost host)
         if (_topicsByName.GetValueOrDefault(name) != topic) Close(name);
         _topicsByName[name] = topic;
         var valid = shown.Where(receipt => _issuer.Verify(id, receipt)).ToList();
-        var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
-        // The store lacks accepted entries only after a restore.
-        bool isLost = !heads.All(head => host.Journal.Contains(id, head));
-        _byTopic[topic] = new(name, id, valid.LastOrDefault(), isLost ? heads : LostHeadsOf(id) ?? Position.Empty);
-        if (!isLost) return;
-        socket.CatchUp.OnProvedAhead();
-        host.Recovery.Start($"a device has a receipt for writes to '{name}' that the store lacks");
+        var heads = FindLostHeads(id, valid);
+        _byTopic[topic] = new(name, id, valid.LastOrDefault(), heads ?? LostHeadsOf(id) ?? Position.Empty);
+        if (heads is null) return;
         var handle = await host.OpenAsync(id).ConfigureAwait(false);
         await handle.SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShowReceipt(device, heads), CancellationToken.None).ConfigureAwait(false);
     }
+
+    /// <summary>Starts a recovery if the device's receipts prove a restore. Call it before a right ends.</summary>
+    public void NoticeRestore(ContentHash id, IEnumerable<LoginMessage.Receipt> shown) =>
+        FindLostHeads(id, shown.Where(receipt => _issuer.Verify(id, receipt)));
 
     /// <summary>Returns the heads of the device's receipts if the store lacked some, or else none. Returns null for an object without a check.</summary>
     public Position? LostHeadsOf(ContentHash id) => _byTopic.GetValueOrDefault($"{id}")?.LostHeads;
@@ -72,6 +72,18 @@ internal sealed class SocketReceipts(LoginSocket socket, ILoginHost host)
         }
         _writtenFrames++;
         return receipts;
+    }
+
+    // Returns the receipts' heads if the store lacks some of them, and starts a recovery. Otherwise returns null.
+    private Position? FindLostHeads(ContentHash id, IEnumerable<LoginMessage.Receipt> valid)
+    {
+        var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
+        if (heads.All(head => host.Journal.Contains(id, head))) return null;
+        // The store lacks accepted entries only after a restore, or if a deletion or a forgetting has just dropped the whole object.
+        if (!host.Journal.Contains(id, id)) return null;
+        socket.CatchUp.OnProvedAhead();
+        host.Recovery.Start("a device has a receipt for writes that the store lacks");
+        return heads;
     }
 
     private sealed record Collection(string Name, ContentHash Id, LoginMessage.Receipt? Shown, Position LostHeads)

@@ -82,7 +82,7 @@ internal sealed class LoginRecords(IJournal journal, SettingsBuffer? settings = 
     /// <summary>Returns the devices of all users, without reading their claims.</summary>
     public IEnumerable<(ContentHash User, KeyId Key, DateTimeOffset Used)> AllDevices() => ReadAll("device/").Select(found => (
         ContentHash.Parse(found.Name.AsSpan(0, ContentHash.TextLength)),
-        KeyId.Parse(found.Name[(ContentHash.TextLength + 1)..]),
+        KeyId.Parse(found.Name.AsSpan(ContentHash.TextLength + 1)),
         ParseTime(found.Text.Split(' ')[1])!.Value));
 
     public LoginDevice? FindDevice(ContentHash user, KeyId key) => Get($"device/{user}/{key}") is { } text ? ReadDevice(user, $"{key}", text) : null;

@@ -18,9 +18,12 @@ internal sealed class FindingStore(IJournal journal)
     private readonly Lock _lock = new();
     private readonly SettingsBuffer _settings = new(journal);
 
-    /// <summary>Deletes the findings about a deleted collection, because they can have its data.</summary>
-    public static void DeleteAbout(IJournal journal, string collection) =>
-        new FindingStore(journal).Delete([.. journal.Settings(PrefixOf(needsReview: true, collection)).Select(found => found.Key)], needsReview: true);
+    /// <summary>Deletes the findings about a deleted collection, because they have its name, and can have its data.</summary>
+    public static void DeleteAbout(IJournal journal, string collection)
+    {
+        var stored = journal.Settings(PrefixOf(needsReview: true, collection)).Concat(journal.Settings(PrefixOf(needsReview: false, collection)));
+        new FindingStore(journal).Delete(stored.Select(found => Parse(found.Value)));
+    }
 
     public FindingOutcome Add(RecoveryFinding finding)
     {
@@ -44,7 +47,6 @@ internal sealed class FindingStore(IJournal journal)
 
     private void Delete(HashSet<string> keys, bool needsReview)
     {
-        if (keys.Count == 0) return;
         lock (_lock)
         {
             int remaining = journal.Settings(PrefixOf(needsReview)).Count(found => !keys.Contains(found.Key));
