@@ -31,6 +31,7 @@ public sealed class RestoredGenerationTests
         await server.HasAsync("after", "before");
         if (first != "ann") await ann.ComeBackAsync(server.App);
         await ann.SavedAsync();
+        await server.Storage.EndRecoveryAsync();
         await ann.SaveAsync("later");
         Assert.Equal(id, ann.IdOf(Board));
         Assert.Equal(["after", "before", "later"], await server.App.TitlesAsync());

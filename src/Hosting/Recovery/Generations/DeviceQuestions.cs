@@ -16,7 +16,7 @@ internal sealed class DeviceQuestions(LoginSocket socket, ILoginHost host)
 
     /// <summary>Returns the record that the device keeps for a generation, or null if it has no genuine one.</summary>
     /// <exception cref="HhsException">The device does not reply.</exception>
-    public async Task<GenerationRecord?> AskForRecordAsync(string name, long generation)
+    public async Task<GenerationHistory?> AskForRecordAsync(string name, long generation)
     {
         if (await AskAsync(name, new LoginMessage.ShowGeneration(name)).ConfigureAwait(false) is not [LoginMessage.GenerationRecord shown]) return null;
         return new GenerationCipher(host.Identity, name).Decrypt(shown.Record) is { } record && record.State.Number == generation ? record : null;

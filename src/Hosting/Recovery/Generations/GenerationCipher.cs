@@ -6,11 +6,11 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Hosting;
 
-/// <summary>Encrypts and authenticates the <see cref="GenerationRecord"/> of one name, with keys that are derived from the server's identity.</summary>
+/// <summary>Encrypts and authenticates the <see cref="GenerationHistory"/> of one name, with keys that are derived from the server's identity.</summary>
 /// <remarks>The nonce is an HMAC of the record, so no state is needed, and only equal records share a nonce.</remarks>
 internal sealed class GenerationCipher(SecretKey server, string name)
 {
-    public string Encrypt(GenerationRecord record)
+    public string Encrypt(GenerationHistory record)
     {
         byte[] message = record.ToBytes(), bytes = new byte[NonceBytes + message.Length + SealedBox.Overhead];
         HMACSHA256.HashData(KeyFor("generation nonce"), message).AsSpan(0, NonceBytes).CopyTo(bytes);
@@ -20,13 +20,13 @@ internal sealed class GenerationCipher(SecretKey server, string name)
     }
 
     /// <summary>Returns null if this server has not made the record for this name.</summary>
-    public GenerationRecord? Decrypt(string text)
+    public GenerationHistory? Decrypt(string text)
     {
         byte[] bytes = new byte[text.Length];
         if (!Convert.TryFromBase64String(text, bytes, out int length) || length <= NonceBytes + SealedBox.Overhead) return null;
         byte[] message = new byte[length - NonceBytes - SealedBox.Overhead];
         using var cipher = SealedBox.Create(KeyFor("generation"));
-        return cipher.TryOpen(bytes.AsSpan(0, NonceBytes), bytes.AsSpan(NonceBytes..length), message) ? GenerationRecord.Read(message) : null;
+        return cipher.TryOpen(bytes.AsSpan(0, NonceBytes), bytes.AsSpan(NonceBytes..length), message) ? GenerationHistory.Read(message) : null;
     }
 
     private byte[] KeyFor(string purpose) => new MemberSecret(server).Derive(purpose, Encoding.UTF8.GetBytes(name));

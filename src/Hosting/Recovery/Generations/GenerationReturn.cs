@@ -43,7 +43,7 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
         return null;
     }
 
-    private async Task AllowUploadAsync(AccessDecision decision, ServedName type, ServedCollection returning, GenerationRecord record, NameGeneration old)
+    private async Task AllowUploadAsync(AccessDecision decision, ServedName type, ServedCollection returning, GenerationHistory record, NameGeneration old)
     {
         var (name, id) = (decision.Request.Name, returning.Id!.Value);
         bool isWatched = IsUploading(name, id);
@@ -57,7 +57,7 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
         if (!isWatched) _ = AdoptAfterUploadAsync(name, id, record, old);
     }
 
-    private async Task AdoptAfterUploadAsync(string name, ContentHash id, GenerationRecord record, NameGeneration old)
+    private async Task AdoptAfterUploadAsync(string name, ContentHash id, GenerationHistory record, NameGeneration old)
     {
         using var unsynced = socket.CatchUp.Delay();
         try

@@ -40,7 +40,7 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
     }
 
     /// <summary>Returns true while a restored server may lack other users' writes of a copy. The copy then counts as unsaved, so that it stays.</summary>
-    public bool MayServerLackWrites(ServerCollection collection, SyncStateTracker states)
+    public bool MayServerLackWrites(ServerCollection collection, ISyncStates states)
     {
         if (!_uncompared.TryGetValue(collection, out var savedBefore)) return false;
         if (!states.HasServerAnnounced(collection)) return true;

@@ -41,10 +41,10 @@ internal sealed class FormerGenerations(IJournal journal)
     public void SetGap(string name, long generation, long time) => journal.PutSetting(GapKey(name), Encoding.UTF8.GetBytes($"{generation} {time}"));
 
     /// <summary>Returns the generations that devices are bringing back.</summary>
-    public List<GenerationRecord> ReturningOf(string name) =>
-        [.. journal.Settings(ReturningPrefix(name)).Select(setting => GenerationRecord.Read(setting.Value.ToArray()))];
+    public List<GenerationHistory> ReturningOf(string name) =>
+        [.. journal.Settings(ReturningPrefix(name)).Select(setting => GenerationHistory.Read(setting.Value.ToArray()))];
 
-    public void AddReturning(string name, GenerationRecord record) => journal.PutSetting($"{ReturningPrefix(name)}{record.State.Number}", record.ToBytes());
+    public void AddReturning(string name, GenerationHistory record) => journal.PutSetting($"{ReturningPrefix(name)}{record.State.Number}", record.ToBytes());
 
     public void DeleteReturning(string name, long generation) => journal.PutSetting($"{ReturningPrefix(name)}{generation}", null);
 

@@ -94,7 +94,7 @@ internal sealed class GenerationSteps(IGenerationHost host)
     });
 
     /// <summary>Makes a returning generation the name's own, unless the name has moved past it. Its copied items must have arrived.</summary>
-    public Task AdoptAsync(string name, GenerationRecord record) => InOrderAsync(name, async () =>
+    public Task AdoptAsync(string name, GenerationHistory record) => InOrderAsync(name, async () =>
     {
         while (true)
         {

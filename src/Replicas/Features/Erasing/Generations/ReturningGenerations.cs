@@ -16,16 +16,16 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     private readonly FormerGenerations _former = new(host.Journal);
 
     /// <summary>Describes a name's generation, for a device to keep.</summary>
-    public static GenerationRecord RecordOf(IJournal journal, string name, NameGeneration state, DateTimeOffset now)
+    public static GenerationHistory RecordOf(IJournal journal, string name, NameGeneration state, DateTimeOffset now)
     {
         var (former, writers) = (new FormerGenerations(journal), new GenerationStore(journal).WritersOf(name));
         var numbers = former.NumbersOf(name).Union(writers.Keys).Where(number => number >= state.Origin && number < state.Number).OrderDescending();
         var forgotten = numbers.Select(number => new ForgottenGeneration(number, writers.GetValueOrDefault(number) ?? []));
-        return GenerationRecord.Of(state, Math.Max(now.ToUnixTimeMilliseconds(), state.Number), former.GapOf(name)?.Generation ?? 0, forgotten);
+        return GenerationHistory.Of(state, Math.Max(now.ToUnixTimeMilliseconds(), state.Number), former.GapOf(name)?.Generation ?? 0, forgotten);
     }
 
     /// <summary>Creates the objects of a returning generation, and returns them.</summary>
-    public async Task<ServedCollection> BeginAsync(string name, GenerationRecord record)
+    public async Task<ServedCollection> BeginAsync(string name, GenerationHistory record)
     {
         var payloads = host.PayloadsOf(name, record.State.Origin, record.State.Number);
         // The record comes first, because a deletion finds the object by it.
@@ -35,7 +35,7 @@ internal sealed class ReturningGenerations(IGenerationHost host)
     }
 
     /// <summary>Freezes the old object, and moves its late writes and its files to the returning one. Returns the name's next state.</summary>
-    public async Task<NameGeneration> CompleteAsync(NameGeneration state, PendingStep step, GenerationRecord record)
+    public async Task<NameGeneration> CompleteAsync(NameGeneration state, PendingStep step, GenerationHistory record)
     {
         var (name, formerId) = (step.Name, step.Obsolete[0]);
         var next = new ObjectHandle(host.Objects, GenerationSteps.IdOf(host.PayloadsOf(name, state.Origin, step.CopyTo)[^1]));
@@ -60,7 +60,7 @@ internal sealed class ReturningGenerations(IGenerationHost host)
         return record.State;
     }
 
-    private void StoreRecord(string name, NameGeneration state, GenerationRecord record)
+    private void StoreRecord(string name, NameGeneration state, GenerationHistory record)
     {
         var lost = record.Forgotten.Where(generation => generation.Number >= state.Number).ToList();
         _store.AddWriters(name, lost);

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="Time">The time when the server made this record, in Unix milliseconds.</param>
 /// <param name="CompleteFrom">The oldest generation that <paramref name="Forgotten"/> describes. Older ones are left out, to bound the size.</param>
 /// <param name="Forgotten">The generations whose items were copied into this one, the newest first.</param>
-internal sealed record GenerationRecord(NameGeneration State, long Time, long CompleteFrom, IReadOnlyList<ForgottenGeneration> Forgotten)
+internal sealed record GenerationHistory(NameGeneration State, long Time, long CompleteFrom, IReadOnlyList<ForgottenGeneration> Forgotten)
 {
     /// <summary>The last entry of the copied items, or null if the generation began empty.</summary>
     public ContentHash? LastCopied => FeedCursor.Parse(State.CopyEnd)?.Last;
@@ -18,7 +18,7 @@ internal sealed record GenerationRecord(NameGeneration State, long Time, long Co
     /// <param name="time">The present time.</param>
     /// <param name="completeFrom">The oldest generation whose writers the server knows.</param>
     /// <param name="forgotten">The generations since the name's origin, the newest first.</param>
-    public static GenerationRecord Of(NameGeneration state, long time, long completeFrom, IEnumerable<ForgottenGeneration> forgotten)
+    public static GenerationHistory Of(NameGeneration state, long time, long completeFrom, IEnumerable<ForgottenGeneration> forgotten)
     {
         var (kept, bytes) = (new List<ForgottenGeneration>(), 0);
         foreach (var generation in forgotten)
@@ -59,7 +59,7 @@ internal sealed record GenerationRecord(NameGeneration State, long Time, long Co
     }
 
     /// <summary>Reads bytes that this server has written.</summary>
-    public static GenerationRecord Read(byte[] bytes)
+    public static GenerationHistory Read(byte[] bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes));
         var (number, origin, time, completeFrom) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());

@@ -29,7 +29,7 @@ internal sealed record LateWrites(
     /// <param name="record">The returning generation.</param>
     /// <param name="server">The server's key.</param>
     /// <exception cref="HhsException">Another instance has dropped an object meanwhile.</exception>
-    public static LateWrites Of(IJournal journal, (ContentHash Id, long Generation) former, ContentHash next, GenerationRecord record, SecretKey server)
+    public static LateWrites Of(IJournal journal, (ContentHash Id, long Generation) former, ContentHash next, GenerationHistory record, SecretKey server)
     {
         try
         {
@@ -60,7 +60,7 @@ internal sealed record LateWrites(
         return [.. WriteListing.Describe(source, Enumerable.Range(0, source.Scope.Log.Count).Where(entry => source.Scope.StampOf(entry)?.Time > time))];
     }
 
-    private static LocalObject OpenCopiedItems(ReplicatedObject returning, GenerationRecord record, PayloadStore payloads, StoredObjects stored)
+    private static LocalObject OpenCopiedItems(ReplicatedObject returning, GenerationHistory record, PayloadStore payloads, StoredObjects stored)
     {
         var log = returning.Scope.Log;
         if (!log.TryIndex(record.LastCopied ?? returning.Id, out int last)) throw new HhsException(FrozenObjects.Refusal);
@@ -68,7 +68,7 @@ internal sealed record LateWrites(
         return new(Replica.Reopen(returning.Id, index, payloads, TypeRegistry.BuiltIn, stored), payloads) { ReadsUnstored = true };
     }
 
-    private static List<int> FindLate(GuardedObject source, long generation, GenerationRecord record, KeyId server)
+    private static List<int> FindLate(GuardedObject source, long generation, GenerationHistory record, KeyId server)
     {
         var log = source.Scope.Log;
         var counts = source.Counts(log.FrontierVersion);
