@@ -143,7 +143,8 @@ internal static class LoginMessageCodec
             ["ended", ..] => new Ended(),
             _ => null,
         };
-        if (json.Length > BytesMax && message is not (Decisions or Receipt or Recheck or Moved or Saved or Keep or Schema or GenerationRecord or ListWrites or LostWrites)) message = null;
+        bool mayBeLong = message is Decisions or GenerationRecord or Keep or ListWrites or LostWrites or Moved or Receipt or Recheck or Saved or Schema;
+        if (json.Length > BytesMax && !mayBeLong) message = null;
         return message;
     }
 
