@@ -109,7 +109,7 @@ internal sealed class LoginServer
     public void OnReplaced(string name)
     {
         OldData.OnErased(name);
-        _ = Decisions.OnReplacedAsync(name);
+        Decisions.OnReplaced(name);
         foreach (var socket in _sockets.All) socket.Session.OnReplaced(name);
     }
 
@@ -133,11 +133,11 @@ internal sealed class LoginServer
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Host.Time.GetUtcNow().ToUnixTimeSeconds() + 1);
         new DecisionRecords(Host.Journal).Revoke(new(kind, user, end.ToUnixTimeMilliseconds()), Host.Time.GetUtcNow());
-        _ = Decisions.OnUserChangedAsync();
+        var published = Decisions.OnUserChangedAsync();
         var remaining = end - Host.Time.GetUtcNow();
         var secondOver = Host.DelayAsync(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
         await ChangeAsync(user, revoke).ConfigureAwait(false);
-        await secondOver.ConfigureAwait(false);
+        await Task.WhenAll(published, secondOver).ConfigureAwait(false);
     }
 
     // The user's open sockets recheck their access first, so that a user who loses access receives no more data while the change is being stored.

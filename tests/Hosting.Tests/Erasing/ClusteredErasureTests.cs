@@ -6,6 +6,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Hosting.Tests.Login;
+using Hhs.Hosting.Tests.Recovery;
 using Hhs.Model.Identity;
 using Hhs.Node.Demo.Clusters;
 using Microsoft.Extensions.Configuration;
@@ -40,6 +41,23 @@ public sealed class ClusteredErasureTests
         ServerErasureTests.AssertNothingLeft(first);
         await Task.WhenAll(families.Select(family => family["a"].AddAsync(new(1))));
         foreach (var family in families) Assert.Equal(families.Length, await family["a"].CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_records_of_one_instances_decisions_reach_the_devices_of_the_other()
+    {
+        Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
+        using var database = PostgresServer.Start();
+        await using var first = await StartAsync(database, seed: null);
+        await using var second = await StartAsync(database, first);
+        await using var ann = await UserDevice.LogInAsync(second, "ann");
+        await ann.MapAsync<Tally>("boards/a");
+        await Eventually.Holds(() => MemberOf(first).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up) == 2, "both are up");
+
+        await first.Services.GetRequiredService<IReplicatedMaps<Tally>>().DeleteAsync("b");
+        await RepeatedDecisionTests.HasRecordsAsync(ann, 1);
+        await first.Users.RevokeAsync("eve");
+        await RepeatedDecisionTests.HasRecordsAsync(ann, 2);
     }
 
     private static async Task AddAsync(IReplicatedMap<Tally> map)

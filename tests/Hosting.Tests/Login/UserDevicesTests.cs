@@ -67,7 +67,7 @@ public sealed class UserDevicesTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Deleting_a_user_keeps_her_writes_and_removes_all_her_records_except_the_revocation()
+    public async Task Deleting_a_user_keeps_her_writes_and_removes_all_her_records_except_its_time()
     {
         await using var server = await new TeamServer().StartAsync((builder, _) =>
         {
@@ -88,7 +88,7 @@ public sealed class UserDevicesTests
         Assert.Empty(await users.DevicesAsync("eve"));
         string hash = $"{HhsUsers.HashOf("eve")}";
         var left = server.Node.Journal.Settings("").Where(setting => (setting.Key + Encoding.UTF8.GetString(setting.Value.Span)).Contains(hash));
-        Assert.Equal($"{StoreKeys.Login}revoked/{hash}", Assert.Single(left).Key);
+        Assert.Equal([$"{StoreKeys.Login}decided/2/{hash}", $"{StoreKeys.Login}revoked/{hash}"], left.Select(setting => setting.Key));
         await ann.SaveAsync("by ann");
         Assert.Equal(["by ann", "by eve"], await server.TitlesAsync());
     }

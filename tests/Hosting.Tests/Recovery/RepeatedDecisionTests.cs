@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Hosting.Tests.Login;
@@ -129,6 +130,7 @@ public sealed class RepeatedDecisionTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_history_that_no_device_has_is_forgotten_again_when_the_recovery_ends()
     {
         var ann = await StartWithAsync("ann");
@@ -207,10 +209,10 @@ public sealed class RepeatedDecisionTests : IAsyncDisposable
 
     private static string[] RecordsOf(UserDevice device) =>
     [
-        .. device.Peer.Journal.Settings($"{StoreKeys.Login}decision-records/").SelectMany(block => System.Text.Encoding.ASCII.GetString(block.Value.Span).Split(' ')),
+        .. device.Peer.Journal.Settings($"{StoreKeys.Login}decision-records/").SelectMany(block => Encoding.ASCII.GetString(block.Value.Span).Split(' ')),
     ];
 
-    private static Task HasRecordsAsync(UserDevice device, int count) => Eventually.Holds(() => RecordsOf(device).Length == count, $"{count} records");
+    internal static Task HasRecordsAsync(UserDevice device, int count) => Eventually.Holds(() => RecordsOf(device).Length == count, $"{count} records");
 
     private NameGeneration GenerationOf(string key) => new GenerationStore(Server.Node.Journal).Read($"boards/{key}");
 

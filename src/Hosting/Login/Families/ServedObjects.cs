@@ -105,6 +105,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
             await StoreScheduler.ResumeAsync(recovery.WaitForEndAsync(end.Token)).ConfigureAwait(false);
         }
         await erase().ConfigureAwait(false);
+        await host.Users.LastErasurePublished.ConfigureAwait(false);
     });
 
     private Task<NameBinding> OpenForAppAsync(HhsNode node, string name, ServedName served) => node.Scheduler.EnterAsync(async () =>

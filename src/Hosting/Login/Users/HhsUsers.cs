@@ -36,6 +36,9 @@ public sealed class HhsUsers
 
     internal TimeProvider Time { get; }
 
+    /// <inheritdoc cref="DecisionPublisher.LastErasure"/>
+    internal Task LastErasurePublished => _server?.Decisions.LastErasure ?? Task.CompletedTask;
+
     /// <inheritdoc cref="LoginServer.ChangeCount"/>
     internal long ChangeCount => _server?.ChangeCount ?? 0;
 

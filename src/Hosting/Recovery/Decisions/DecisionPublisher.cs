@@ -28,6 +28,9 @@ internal sealed class DecisionPublisher
 
     public DecisionCipher Cipher => field ??= new(_host.Identity);
 
+    /// <summary>Completes when the sockets have begun to send the latest erasure, or when the rate limit has postponed that.</summary>
+    public Task LastErasure { get; private set; } = Task.CompletedTask;
+
     /// <summary>Returns the decisions, which are read from the store only after a change.</summary>
     public RecentDecisions Read()
     {
@@ -44,11 +47,11 @@ internal sealed class DecisionPublisher
     /// <summary>Publishes after a user may have been revoked or deleted.</summary>
     public Task OnUserChangedAsync() => PublishAsync(_users);
 
-    /// <summary>Publishes after a collection may have been deleted, or its history forgotten.</summary>
-    public Task OnReplacedAsync(string name)
+    /// <summary>Publishes after a collection may have been deleted, or its history forgotten. It does not block.</summary>
+    public void OnReplaced(string name)
     {
         Invalidate();
-        return _sockets.IsEmpty ? Task.CompletedTask : _host.RunAsync(() => ThrottleFor(name).RequestAsync());
+        if (!_sockets.IsEmpty) LastErasure = _host.RunAsync(() => ThrottleFor(name).RequestAsync());
     }
 
     /// <summary>Looks for the decisions of other instances now and then, because their news can be lost.</summary>

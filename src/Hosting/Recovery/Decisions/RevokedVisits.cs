@@ -54,7 +54,7 @@ internal sealed class RevokedVisits(LoginServer server, Decision revocation)
         try
         {
             // The revocation's time is rounded up to a whole second.
-            var query = new WritesSince(right.Writers.ToArray(), revocation.Time - 1000, Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            var query = new WritesOfKeys(right.Writers.ToArray(), revocation.Time - 1000, Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
             return await (await Host.OpenAsync(right.Object).ConfigureAwait(false)).AskAsync<string[]>(query).ConfigureAwait(false);
         }
         catch (HhsException)

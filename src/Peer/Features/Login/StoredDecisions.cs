@@ -52,7 +52,9 @@ internal sealed class StoredDecisions(OpenObjects objects, ServerLink link)
     }
 
     private (int Count, string Digest) ReadState() =>
-        objects.Settings.Get(StateKey) is { } state && Split(state) is [var count, var digest] ? (int.Parse(count, CultureInfo.InvariantCulture), digest) : (0, "");
+        objects.Settings.Get(StateKey) is { } state && Split(state) is [var count, var digest]
+            ? (int.Parse(count, CultureInfo.InvariantCulture), digest)
+            : (0, "");
 
     private static string[] Split(ReadOnlyMemory<byte> value) => Encoding.UTF8.GetString(value.Span).Split(' ');
 

@@ -10,7 +10,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="Keys">The signing keys.</param>
 /// <param name="Since">The earliest time that a write may claim, in Unix milliseconds. Writes without a time are listed too.</param>
 /// <param name="Now">The caller's time.</param>
-internal sealed record WritesSince(IReadOnlyList<KeyId> Keys, long Since, long Now) : IObjectQuery
+internal sealed record WritesOfKeys(IReadOnlyList<KeyId> Keys, long Since, long Now) : IObjectQuery
 {
     public object Answer(ReplicatedObject target, DagVersion at)
     {
