@@ -40,10 +40,10 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
     }
 
     /// <summary>Returns true while a restored server may lack other users' writes of a copy. The copy then counts as unsaved, so that it stays.</summary>
-    public bool MayServerLackWrites(ServerCollection collection, ISyncStates states)
+    public bool MayServerLackWrites(ServerCollection collection, Predicate<ServerCollection> hasServerAnnounced)
     {
         if (!_uncompared.TryGetValue(collection, out var savedBefore)) return false;
-        if (!states.HasServerAnnounced(collection)) return true;
+        if (!hasServerAnnounced(collection)) return true;
         if (collection is { Access: not Access.None, IsUnloadedAndClean: false } && SourceOf(collection) is { } source)
         {
             if (objects.ProgressOf(source.Id) is not { Behind: 0 } || HasUnsavedForeignWrites(collection, source)) return true;

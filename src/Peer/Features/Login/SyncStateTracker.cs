@@ -117,7 +117,7 @@ internal sealed class SyncStateTracker(
     public CopyState? ComputeState(ServerCollection collection)
     {
         var state = ComputeOwnState(collection);
-        return LostWrites.MayServerLackWrites(collection, this) ? state?.WithDoubt() : state;
+        return LostWrites.MayServerLackWrites(collection, HasServerAnnounced) ? state?.WithDoubt() : state;
     }
 
     /// <summary>Returns the progress of a collection's download, or null if it has not begun.</summary>
