@@ -49,7 +49,7 @@ public sealed class FeedCursorTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(0), InlineData(1), InlineData(2)]
-    public async Task After_a_server_backup_is_restored_the_change_feed_resets_a_collection_however_many_new_writes_it_has(int writesAfterRestore)
+    public async Task The_change_feed_resets_a_collection_whose_lost_writes_do_not_come_back_however_many_new_writes_it_has(int writesAfterRestore)
     {
         await using (var first = await StartAsync(_folder)) await first.Boards["a"].PutAsync("kept", new("kept"));
         BackUp();
@@ -62,7 +62,11 @@ public sealed class FeedCursorTests : IDisposable
 
         await using var restored = await StartAsync(_backup);
         for (int i = 0; i < writesAfterRestore; i++) await restored.Boards["a"].AddAsync(new("new"));
-        await _copy.ReadAsync(restored.Boards.FeedAsync, () => _copy.Batches.Count(batch => batch.IsReset) == 2 && _copy.Items.Count > writesAfterRestore);
+        var reading = _copy.ReadAsync(restored.Boards.FeedAsync, () =>
+            _copy.Batches.Count(batch => batch.IsReset) == 2 && _copy.Items.Count > writesAfterRestore);
+        await Eventually.Holds(() => restored.Users.IsRecovering, "the cursors have started a recovery");
+        await restored.EndRecoveryAsync();
+        await reading;
         Assert.Equal(await restored.TitlesAsync(), _copy.Items.Values.Select(card => card.Title).Order());
         Assert.Equal("", _copy.Cursors["boards/b"]);
         Assert.Equal(["a"], await restored.Boards.NamesAsync());
@@ -85,6 +89,7 @@ public sealed class FeedCursorTests : IDisposable
         await using var restored = await StartAsync(_backup, isLog);
         await WriteAsync(restored, "eve", ofEve, "late");
         await WriteAsync(restored, "ann", ofAnn, "last");
+        await restored.EndRecoveryAsync();
         if (isLog) await _copy.ReadAsync(restored.Services.GetRequiredService<IReplicatedLogs<Card>>().FeedAsync, Last);
         else await _copy.ReadAsync(restored.Boards.FeedAsync, Last);
         Assert.Equal(["eve:  > early", "eve:  > late", ": late > ", "ann:  > by ann", "ann:  > last"],

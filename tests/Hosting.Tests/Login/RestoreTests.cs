@@ -16,7 +16,6 @@ public sealed class RestoreTests : IDisposable
         _backup.Dispose();
     }
 
-    // The order of docs/server/restore.md.
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
     public async Task After_a_restore_a_removed_users_saved_write_stays_if_a_teammate_syncs_it_before_the_removal(bool wasRemoved)
@@ -41,7 +40,7 @@ public sealed class RestoreTests : IDisposable
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("ann", false), InlineData("ann", true), InlineData("vic", true)]
-    public async Task After_a_restore_a_teammate_sees_a_users_saved_write_as_rejected_if_that_user_is_removed_before_the_sync(string user, bool wasRemoved)
+    public async Task A_teammate_sees_a_users_saved_write_as_rejected_if_that_user_is_removed_before_a_restore_is_noticed(string user, bool wasRemoved)
     {
         await WriteAfterBackupAsync(wasRemoved);
         await using var server = await StartAsync(_backup);
@@ -76,6 +75,7 @@ public sealed class RestoreTests : IDisposable
     // A teammate's device takes Eve's late write directly, as a changed client could, and sends it to the server.
     private async Task PassOnLateWriteAsync(UserDevice teammate, TeamServer server)
     {
+        await server.EndRecoveryAsync();
         await using var eve = await UserDevice.LogInAsync(server, "eve", _ofEve);
         await eve.WhenAsync(state => state is { Access: Access.None, Rejected.Count: > 0 });
         var id = eve.IdOf("boards/a");

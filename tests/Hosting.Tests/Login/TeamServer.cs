@@ -99,6 +99,9 @@ internal sealed class TeamServer : IAsyncDisposable
         return Users.RefreshAsync(user);
     }
 
+    /// <summary>Ends a recovery without waiting for the missing devices.</summary>
+    public Task EndRecoveryAsync() => Services.GetRequiredService<HhsStorage>().EndRecoveryAsync();
+
     public Task AllGoneAsync(string user) => Eventually.Holds(() => Users.SocketsOf(HhsUsers.HashOf(user)).Count == 0, "the user's sockets have ended");
 
     public async Task<string[]> TitlesAsync(string team = "a") => [.. (await Boards[team].ToDictionaryAsync()).Values.Select(card => card.Title).Order()];

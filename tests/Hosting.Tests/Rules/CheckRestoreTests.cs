@@ -42,6 +42,7 @@ public sealed class CheckRestoreTests : IDisposable
         await using var server = await StartAsync(_backup, "Frozen.");
         await using (await UserDevice.LogInAsync(server, first, first == "ann" ? _ofAnn : _ofVic))
             await Eventually.Holds(async () => await server.TitlesAsync() is ["by ann", "by eve"], "the accepted writes are back");
+        await server.EndRecoveryAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann", _ofAnn);
         var refused = Assert.Single((await ann.SavedAsync()).Refused);
         Assert.Equal(("unsaved", "Frozen."), (refused.Key, refused.Reason));
