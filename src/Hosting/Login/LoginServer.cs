@@ -24,11 +24,11 @@ internal sealed class LoginServer
     {
         Host = host;
         _userQueues = [.. Enumerable.Range(0, 1024).Select(_ => new SerialQueue(host))];
-        Marks = new(host);
         PendingRights = new(this);
         OldData = new(host);
         Decisions = new(host, _sockets);
         Repeater = new(this);
+        Marks = new(host, OldData);
         host.Recovery.Started += OldData.OnRecoveryStarted;
         host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);
     }

@@ -51,7 +51,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public void OnPaused(KeyId device) => _users.Report(new(device, name, CheckOutcome.Paused, []));
 
-    public void OnHistoryAdmitted() => _users.OldData?.OnHistoryAdmitted(name, id);
+    public void OnHistoryStored() => _users.OldData?.OnHistoryStored(name, id);
 
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));

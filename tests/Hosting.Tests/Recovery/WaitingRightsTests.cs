@@ -59,7 +59,8 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
 
         await _app.Storage.EndRecoveryAsync();
-        var permissions = WritePermissions.Find(Server.Users.ListenOn(Server.Node).Host, Board, await Server.Users.ListenOn(Server.Node).Host.FindAsync(Board))!;
+        var host = Server.Users.ListenOn(Server.Node).Host;
+        var permissions = WritePermissions.Find(host, Board, await host.FindAsync(Board))!;
         await Eventually.Holds(() => PendingRecords.ReadUsers(Server.Node.Journal).Count == 0, "the changes are carried out");
         Assert.True(await permissions.IsRetiredAsync(eve.Peer.Identity.KeyId));
         Assert.Equal(["report"], await Server.TitlesAsync());
@@ -80,8 +81,9 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await Eventually.Holds(() => bob.Heard.Any(message => message is LoginMessage.Opened { Access: Access.Write }), "granted");
     }
 
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_denied_device_cannot_close_its_copy_during_a_recovery_and_gets_no_list_that_lacks_it()
+    // The sign-out waits three seconds before it refuses.
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_denied_device_cannot_sign_out_during_a_recovery_and_gets_no_list_that_lacks_its_copy()
     {
         _app.Kept = ["a"];
         var (_, eve) = await SaveReportAfterBackupAsync(reachesAnn: false);
@@ -91,6 +93,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         eve.Heard.Clear();
         await _app.ConnectAsync(eve);
         await eve.WhenAsync(state => state.Trouble == RecoveryTrouble.Access);
+        await Eventually.Holds(() => eve.Heard.Contains(new LoginMessage.Trouble("boards/", RecoveryTrouble.List)), "the list waits");
         Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Keep);
         Assert.Contains("restored", (await Assert.ThrowsAsync<HhsException>(() => eve.Peer.Login.CheckSignOutAsync())).Message);
 

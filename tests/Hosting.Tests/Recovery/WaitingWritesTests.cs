@@ -45,9 +45,19 @@ public sealed class WaitingWritesTests : IAsyncLifetime
         await _app.ConnectAsync(ann);
         await ReportedAsync(finding => finding.Collection == "boards/a" && finding.Contents!.EndsWith("user 'bob', item '1'", StringComparison.Ordinal));
         await ReportedAsync(finding => finding.Collection == Shops.Name && finding.Description.Contains("rolled back", StringComparison.Ordinal));
+    }
 
-        Task ReportedAsync(Func<RecoveryFinding, bool> isMatch) => Eventually.Holds(async () =>
-            (await _app.Storage.RecoveryReportAsync()).Findings.Where(finding => finding.Kind == RecoveryFindingKind.CheckedAgainstOldData).Any(isMatch), "named");
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_report_says_that_it_lacks_the_writes_which_a_restored_server_checked_before_a_restart()
+    {
+        var (ann, bob) = await SellAndFinishAfterBackupAsync();
+        await _app.RestoreAsync(isDeclared: false);
+        await SellAndRenameAsync(bob);
+        await bob.SavedAsync();
+        await _app.RestartAsync();
+
+        await _app.ConnectAsync(ann);
+        await ReportedAsync(finding => finding.Description.Contains("has run before", StringComparison.Ordinal));
     }
 
     [Theory(Timeout = Hang.Test)]
@@ -91,7 +101,8 @@ public sealed class WaitingWritesTests : IAsyncLifetime
 
         using var cancel = new CancellationTokenSource();
         string cursor = await Server.Boards.CursorAsync("a");
-        var (cancelled, deletion, forgetting) = (Server.Boards.DeleteAsync("b", cancel.Token), Server.Boards.DeleteAsync("c"), Server.Boards.ForgetHistoryAsync("a"));
+        var cancelled = Server.Boards.DeleteAsync("b", cancel.Token);
+        var (deletion, forgetting) = (Server.Boards.DeleteAsync("c"), Server.Boards.ForgetHistoryAsync("a"));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
         Assert.Equal(["c"], await Server.TitlesAsync("c"));
@@ -102,6 +113,9 @@ public sealed class WaitingWritesTests : IAsyncLifetime
         Assert.Equal(["a", "b"], (await Server.Boards.NamesAsync()).Order());
         Assert.NotEqual(cursor, await Server.Boards.CursorAsync("a"));
     }
+
+    private Task ReportedAsync(Func<RecoveryFinding, bool> isMatch) => Eventually.Holds(async () =>
+        (await _app.Storage.RecoveryReportAsync()).Findings.Where(finding => finding.Kind == RecoveryFindingKind.CheckedAgainstOldData).Any(isMatch), "named");
 
     private async Task<(UserDevice Ann, UserDevice Bob)> SellAndFinishAfterBackupAsync()
     {

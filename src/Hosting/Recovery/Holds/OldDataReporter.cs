@@ -56,12 +56,16 @@ internal sealed partial class OldDataReporter(ILoginHost host)
             Report(writes.Key, $"Writes {Checked}", contents.Length > ContentsLengthMax ? $"{contents[..ContentsLengthMax]}..." : contents);
         }
         otherCount += byName.Skip(CollectionsMax).Sum(writes => writes.Count());
-        if (otherCount > 0) Report("", $"About {otherCount} more writes {Checked}. The collections' histories list them");
+        if (otherCount > 0) Report("", $"About {otherCount} more writes {Checked}. {SeeHistories}");
         return Task.CompletedTask;
     });
 
+    /// <summary>Reports that the restored store was in use before this instance started, so that some of its approvals are unknown here.</summary>
+    public void OnEarlierRun(DateTimeOffset lastKnown) =>
+        Report("", $"The restored server has run before, so more writes since {lastKnown:u} may have been checked against the backup's data. {SeeHistories}");
+
     /// <summary>Reports the final transactions that returning ones have rolled back, also after the recovery. It does not block.</summary>
-    public void OnHistoryAdmitted(string name, ContentHash id)
+    public void OnHistoryStored(string name, ContentHash id)
     {
         if (host.RegistrationOf(name)?.Kind != ServedSpace.Kind || !_dueSpaces.TryAdd(id, true)) return;
         Run(async () =>
@@ -104,5 +108,6 @@ internal sealed partial class OldDataReporter(ILoginHost host)
     private static partial void LogFailure(ILogger log, Exception failure);
 
     private const string Checked = "were checked against the backup's data before the server noticed the restore";
+    private const string SeeHistories = "The collections' histories list them";
     private const int ApprovalsMax = 10_000, CollectionsMax = 100, TransactionsMax = 100, ContentsLengthMax = 16_000;
 }

@@ -10,7 +10,7 @@ namespace Hhs.Hosting;
 /// Each mark is stored before any device gets it, so a crash is no restore. All sockets share the marks, and their rate is limited.
 /// Any thread may call this class. Source: docs/protocol/recovery.md.
 /// </remarks>
-internal sealed class MarkIssuer(ILoginHost host)
+internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
 {
     private readonly Lock _lock = new();
     private readonly SerialQueue _commits = new(host);
@@ -52,7 +52,9 @@ internal sealed class MarkIssuer(ILoginHost host)
     {
         if (Cipher.Decrypt(shown.Text) is not { } mark || _lines.Has(mark)) return false;
         using var delay = host.Recovery.DelayEnd();   // The recovery must not end before it has the mark's devices.
+        var before = host.Recovery.State;
         host.Recovery.Start("a device has synced with a later state of this store", mark.Time);
+        if (host.Recovery.State != before && _lines.HasLater(mark.Time, except: _newest?.Mark.Line)) oldData.OnEarlierRun(mark.Time);
         if (host.Recovery.ReadIsRunning()) host.Recovery.Devices.Merge(mark.Devices);
         return true;
     }

@@ -18,6 +18,9 @@ internal sealed class MarkLines(IJournal journal)
         return mark.Time <= Read(ForgottenKey);
     }
 
+    /// <summary>Returns true if a line other than the given one has a mark that is later than a time.</summary>
+    public bool HasLater(DateTimeOffset time, string? except) => journal.Settings(Prefix).Any(line => line.Key != Prefix + except && Parse(line.Value) > time);
+
     public void Put(StoreMark mark) => _settings.Write(ToSetting(Prefix + mark.Line, mark.Time));
 
     /// <summary>Deletes the oldest lines beyond the limit. All marks up to their time then count as known.</summary>

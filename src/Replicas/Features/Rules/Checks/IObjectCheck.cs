@@ -44,8 +44,8 @@ internal interface IObjectCheck
     /// <summary>Tells a device that its writes wait, because of <see cref="IsPaused"/>. An <see cref="ObjectProtocol.Recheck"/> fetches them again.</summary>
     void OnPaused(KeyId device) { }
 
-    /// <summary>Called after entries were admitted without a check.</summary>
-    void OnHistoryAdmitted() { }
+    /// <summary>Called when entries that were admitted without a check are stored.</summary>
+    void OnHistoryStored() { }
 
     /// <summary>Sends a stored part of a round to the device that offered the entries. The call is repeated if a device offers them again.</summary>
     void OnRefused(KeyId device, RefusalRound round);

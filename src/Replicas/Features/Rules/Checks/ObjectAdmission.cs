@@ -84,7 +84,11 @@ internal sealed class ObjectAdmission(
     }
 
     /// <summary>Handles a finished commit.</summary>
-    public void OnStored() => ConfirmFreezes();
+    public void OnStored()
+    {
+        ConfirmFreezes();
+        Gate?.OnStored();
+    }
 
     public void Close()
     {

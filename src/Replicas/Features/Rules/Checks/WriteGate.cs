@@ -54,6 +54,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private object? _sync;   // The sender of the entries, which gets the results.
     private Phase _phase;
     private List<int> _returned = [];   // The entries that were admitted without a check, and that have not been repaired yet.
+    private int _historyEnd;   // The length of the log after the last entries without a check, or 0 once they are stored.
 
     private enum Phase
     {
@@ -119,6 +120,13 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         foreach (var device in _held.FindExpired()) Postpone(device);
         if (_held.IsWaiting || _backlogs.Count > 0) _holdTimer.Arm();
         RunIfIdle();
+    }
+
+    public void OnStored()
+    {
+        if (_historyEnd == 0 || local.Durable.Count < _historyEnd) return;
+        _historyEnd = 0;
+        check.OnHistoryStored();
     }
 
     public void OnCommitTimer()
@@ -292,7 +300,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         check.Preview.AfterHistory(local, setup.Identity);
         Repair(returned, isHistory: true);
         if (hasMerged) _history.OnMerged();
-        check.OnHistoryAdmitted();
+        _historyEnd = local.Replica.Log.Count;
     }
 
     private void Repair(List<int> entries, bool isHistory) => check.Repair(new(local, setup.Identity, _verdicts, entries, isHistory));
