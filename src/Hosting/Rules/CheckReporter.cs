@@ -31,8 +31,12 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
     public void Recheck(LoginMessage.Recheck answer) => _ = socket.Session.EnqueueAsync(answer.Name, () => RecheckAsync(answer.Name, answer));
 
     /// <summary>Repeats a recent failure, because a device forgets it when the server answers its next request.</summary>
-    public Task RepeatFailureAsync(string name) =>
-        FindFailure(name) is { } why ? socket.SendAsync(new LoginMessage.Trouble(name, why)) : Task.CompletedTask;
+    public Task RepeatFailureAsync(string name)
+    {
+        // A waiting answer's own reason makes the device keep its copy, so it must not be replaced.
+        bool isWaiting = socket.Collections.ByName.GetValueOrDefault(name) is { IsWaiting: true };
+        return !isWaiting && FindFailure(name) is { } why ? socket.SendAsync(new LoginMessage.Trouble(name, why)) : Task.CompletedTask;
+    }
 
     /// <summary>Has the writes judged that have waited for the end of a recovery.</summary>
     public async Task ResumeAsync()

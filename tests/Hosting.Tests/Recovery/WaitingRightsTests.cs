@@ -32,7 +32,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await Eventually.Holds(async () => await Server.TitlesAsync() is ["report", "secret"], "the report is back");
         await eve.WhenAsync(state => isRevoked ? state.Status == SyncStatus.Expired : state.Trouble == RecoveryTrouble.Access);
         Assert.Equal(["report", "unsaved"], await eve.TitlesAsync());
-        Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Gone or LoginMessage.Saved);
+        Assert.DoesNotContain(eve.Heard, message => message is LoginMessage.Gone or LoginMessage.Saved or LoginMessage.Trouble(_, RecoveryTrouble.Writes));
 
         await _app.ConnectAsync(ann);
         await Eventually.Holds(() => eve.Heard.Any(message => message is LoginMessage.Gone), "wiped");
