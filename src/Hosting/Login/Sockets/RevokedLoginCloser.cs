@@ -27,13 +27,19 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
     public void Start()
     {
         socket.WithdrawAccess();
-        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = server.Host.RunAsync(server.Host.Recovery.IsRunning ? WaitAsync : RunAsync);
+        if (Interlocked.Exchange(ref _isStarted, 1) == 0) _ = server.Host.RunAsync(WaitOrRunAsync);
     }
 
     /// <summary>Goes on if the socket has waited for a recovery that has ended. It does not block.</summary>
     public void Resume()
     {
         if (!server.Host.Recovery.IsRunning && Interlocked.Exchange(ref _isWaiting, 0) == 1) _ = server.Host.RunAsync(RunAsync);
+    }
+
+    private async Task WaitOrRunAsync()
+    {
+        await TryAsync(() => socket.Marks.Judged).ConfigureAwait(false);   // This device's own mark can start a recovery.
+        await (server.Host.Recovery.IsRunning ? WaitAsync() : RunAsync()).ConfigureAwait(false);
     }
 
     // The report and the wipe wait for the end of the recovery, because the device may have the only copy of saved writes.

@@ -14,7 +14,10 @@ public interface IReplicatedFamily
     /// A missing collection is no error. Source: docs/server/erasing.md.
     /// </remarks>
     /// <param name="key">The collection's key in this family.</param>
-    /// <param name="cancel">Cancels the wait, but the work continues, also after a restart.</param>
+    /// <param name="cancel">
+    /// Cancels the wait, but the work continues, also after a restart.
+    /// While the server recovers from a restore, the work has not begun yet, so the token or a shutdown cancels it too.
+    /// </param>
     Task DeleteAsync(string key, CancellationToken cancel = default) => throw new NotSupportedException("this family does not implement DeleteAsync");
 
     /// <summary>Erases a collection's history on the server and on devices, so that only its present items stay. Unsaved writes of devices are kept.</summary>
