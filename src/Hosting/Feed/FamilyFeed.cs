@@ -104,7 +104,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
         if (page.IsBehindCursor && node.Journal.Contains(id, cursor!.Last))
             throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
-        bool isAhead = page.IsBehindCursor && cursor!.ObjectId == id;
+        bool isAhead = page.IsBehindCursor && (cursor!.ObjectId == id || IsLostGeneration(node.Journal, cursor.ObjectId));
         if (isAhead && await TryStartRecoveryAsync(node).ConfigureAwait(false)) return (new(name, from, from, []), true);
 
         var users = handle.UserIds();
@@ -113,6 +113,10 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         if (!node.Journal.Contains(id, id)) throw new HhsException(FrozenObjects.Refusal);
         return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset || hasMissed, MayHaveMissedChanges = hasMissed }, page.HasMore);
     }
+
+    // An erased object stays marked as frozen. A store without devices may instead be a new one beside the app's old cursors.
+    private static bool IsLostGeneration(IJournal journal, ContentHash id) =>
+        !journal.Contains(id, id) && !FrozenObjects.Contains(journal, id) && new LoginRecords(journal).AllDevices().Any();
 
     // A worker can be first to show that the store was restored. Its cursor fits again when the devices have brought the lost entries back.
     private Task<bool> TryStartRecoveryAsync(HhsNode node) => node.Scheduler.CallAsync(() =>

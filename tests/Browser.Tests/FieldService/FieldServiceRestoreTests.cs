@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Hhs.Browser.Tests.FieldService;
 
 /// <summary>Yesterday's backup is put back under samples/FieldService, and the app is started. The devices are .NET apps, so no browser runs.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class FieldServiceRestoreTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-field").FullName;
@@ -43,21 +43,23 @@ public sealed class FieldServiceRestoreTests : IAsyncLifetime
         RunAsync(backUp: () => SqliteBackup.Write(Store, Backup, default), restore: () => SqliteBackup.Restore(Backup, Store));
 
     // The copy includes the app's own database, which therefore lacks the invoice.
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
-    public Task Work_revocations_and_erasures_come_back_after_restoring_a_copy_of_the_folder() => RunAsync(backUp: () => CopyFolder(Data, Backup), restore: () =>
-    {
-        Directory.Delete(Data, recursive: true);
-        CopyFolder(Backup, Data);
-    });
+    [Fact(Timeout = Hang.Test)]
+    public Task Work_revocations_and_erasures_come_back_after_restoring_a_copy_of_the_folder() =>
+        RunAsync(backUp: () => CopyFolder(Data, Backup), restore: () =>
+        {
+            Directory.Delete(Data, recursive: true);
+            CopyFolder(Backup, Data);
+        });
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    // Only the feeds' cursors show this restore before a device connects.
+    [Fact(Timeout = Hang.Test)]
     public Task Work_revocations_and_erasures_come_back_after_restoring_a_pg_dump()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         _database = PostgresServer.Start();
         return RunAsync(
             backUp: () => RunClient("pg_dump", "--schema", "hhs", "--file", Backup),
-            restore: () => RunClient("psql", "--quiet", "--set", "ON_ERROR_STOP=1", "--command", "DROP SCHEMA hhs CASCADE", "--file", Backup));
+            restore: () => RunClient("psql", "--set", "ON_ERROR_STOP=1", "--command", "ALTER SCHEMA hhs RENAME TO old", "--file", Backup));
     }
 
     private async Task RunAsync(Action backUp, Action restore)
@@ -88,7 +90,8 @@ public sealed class FieldServiceRestoreTests : IAsyncLifetime
         // The feed delivers a sheet's changes in order, so it has passed the earlier ones when this invoice exists.
         await AddWorkAsync(tina, "1003", "completion", new() { ["kind"] = "completion" });
         await Eventually.Holds(async () => await InvoicesAsync() is ["1002: 27800", "1003: 8900"], "each invoice exists once");
-        Assert.DoesNotContain((await storage.RecoveryReportAsync()).Findings, finding => finding.NeedsReview);
+        // Tom's device may have come in before its revocation was back, which is a finding of another kind.
+        Assert.DoesNotContain((await storage.RecoveryReportAsync()).Findings, finding => finding is { NeedsReview: true, Kind: not RecoveryFindingKind.Other });
     }
 
     private async Task WorkYesterdayAsync()

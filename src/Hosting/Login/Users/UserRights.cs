@@ -5,7 +5,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Authority;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;

@@ -45,7 +45,8 @@ internal sealed record FeedCursor(ContentHash ObjectId, int Entries, int ItemsOf
         var prefix = log.VersionWithout([], Math.Max(Entries, last + 1));
         for (int count = prefix.Tips[^1] + 1, end = Math.Min(stored, count + SearchEntriesMax); ; count++)
         {
-            var candidates = SubsetsOf([.. prefix.Tips.ToArray().Where(tip => tip != last).TakeLast(SearchHeadsMax)]).Select(others => (int[])[.. others, last]);
+            int[] otherHeads = [.. prefix.Tips.ToArray().Where(tip => tip != last).TakeLast(SearchHeadsMax)];
+            var candidates = SubsetsOf(otherHeads).Select(others => (int[])[.. others, last]);
             if (candidates.FirstOrDefault(tips => HashOf(Position.Of([.. tips.Select(log.HashOf)])) == Heads) is { } found) return log.MinimalVersionOf(found);
             if (count == end) return null;
             prefix = log.MinimalVersionOf([.. prefix.Tips, count]);
