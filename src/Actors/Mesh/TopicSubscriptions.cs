@@ -16,9 +16,11 @@ internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
     public bool IsUploadOnly(string topic) => _uploadOnly.Contains(topic);
 
     /// <summary>Returns false for a sync message that would give the device data of a topic that it may only upload.</summary>
-    public bool MaySend(string topic, ReadOnlySpan<byte> message)
+    public bool MaySend(string topic, ReadOnlySpan<byte> message) => !IsUploadOnly(topic) || IsRequest(message);
+
+    /// <summary>Returns true for a sync message that only asks for data, or cancels such a request.</summary>
+    public static bool IsRequest(ReadOnlySpan<byte> message)
     {
-        if (!IsUploadOnly(topic)) return true;
         if (EntriesMessage.IsEntriesMessage(message) || !SyncMessage.TryDecode(message, out var decoded, out _)) return false;
         return decoded is SyncMessage.HeaderRequest or SyncMessage.PayloadRequest or SyncMessage.CancelRequest;
     }

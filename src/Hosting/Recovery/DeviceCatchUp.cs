@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Login;
 
@@ -13,6 +12,7 @@ internal sealed class DeviceCatchUp(LoginSocket socket, ILoginHost host)
     private readonly HashSet<string> _requested = new(StringComparer.Ordinal);   // The names of which the device has a copy.
     private readonly PendingWork _work = new();
     private readonly HashSet<string> _synced = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ContentHash[]> _lacked = new(StringComparer.Ordinal);
     private volatile IReadOnlyDictionary<string, OpenCollection>? _lastOpen;
     private volatile bool _isAhead;
 
@@ -45,6 +45,15 @@ internal sealed class DeviceCatchUp(LoginSocket socket, ILoginHost host)
     public void Skip(string name)
     {
         lock (_lock) _requested.Remove(name);
+    }
+
+    /// <summary>Stops waiting for those heads of a collection's receipts that the device has never received.</summary>
+    public void SetLacked(string name, ContentHash[] heads)
+    {
+        lock (_lock)
+        {
+            if (_requested.Contains(name)) _lacked[name] = heads;
+        }
     }
 
     /// <summary>Notes that the device has proved that it has newer data than the store.</summary>
@@ -82,11 +91,17 @@ internal sealed class DeviceCatchUp(LoginSocket socket, ILoginHost host)
         var announced = socket.Progress.HeadsOf(id);
         bool isEqual = announced is not null && summary.Frontier is { } own && DeviceProgress.HashOf(announced) == DeviceProgress.HashOf(own);
         // New checked writes wait for the recovery's end, so there the receipts tell which writes were saved.
-        if (!isEqual && !IsStored(id, announced) && !IsStored(id, socket.Receipts.LostHeadsOf(id))) return false;
+        if (!isEqual && !IsStored(id, announced) && !IsStored(id, AwaitedHeadsOf(open.Request.Name, id))) return false;
         if (_isAhead && host.Journal.TryGetSummary(id, out summary) && summary.EntryCount > open.EntryCount)
             host.Recovery.Report(RecoveryFindingKind.WritesReturned, open.Request.Name, "Devices have sent writes that the restored store lacked.");
         return true;
     }
 
-    private bool IsStored(ContentHash id, Position? heads) => heads is not null && heads.All(head => host.Journal.Contains(id, head));
+    private IEnumerable<ContentHash>? AwaitedHeadsOf(string name, ContentHash id)
+    {
+        var lost = socket.Receipts.LostHeadsOf(id);
+        lock (_lock) return lost?.Except(_lacked.GetValueOrDefault(name, []));
+    }
+
+    private bool IsStored(ContentHash id, IEnumerable<ContentHash>? heads) => heads is not null && heads.All(head => host.Journal.Contains(id, head));
 }

@@ -22,7 +22,7 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
         CheckOutcome.Held => SendHeldAsync(report.Name, ContentHash.FromDigest(report.Round)),
         CheckOutcome.Failed => SendFailureAsync(report.Name, CheckFails, host.Time.GetUtcNow() + FailureLifetime),
         CheckOutcome.OverQuota => SendOverQuotaAsync(ContentHash.FromDigest(report.Round)),
-        CheckOutcome.Paused when host.Recovery.IsRunning => SendFailureAsync(report.Name, RecoveryTrouble.Writes, DateTimeOffset.MaxValue),
+        CheckOutcome.Paused when host.Recovery.IsRunning => SendPausedAsync(report.Name, report.Round),
         CheckOutcome.Paused => FetchPausedAsync(report.Name),
         _ => SendSuccessAsync(report.Name),
     });
@@ -48,6 +48,12 @@ internal sealed class CheckReporter(LoginSocket socket, ILoginHost host)
             await SendSuccessAsync(name).ConfigureAwait(false);
             await FetchPausedAsync(name).ConfigureAwait(false);
         }
+    }
+
+    private Task SendPausedAsync(string name, byte[] lacked)
+    {
+        socket.CatchUp.SetLacked(name, [.. lacked.Chunk(ContentHash.SizeBytes).Select(digest => ContentHash.FromDigest(digest))]);
+        return SendFailureAsync(name, RecoveryTrouble.Writes, DateTimeOffset.MaxValue);
     }
 
     // The list is empty, because the device has not said yet which of its writes may be refused.

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,7 +50,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public void OnHeld(KeyId device, ContentHash entry) => _users.Report(new(device, name, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnPaused(KeyId device) => _users.Report(new(device, name, CheckOutcome.Paused, []));
+    public void OnPaused(KeyId device, Position lacked) => _users.Report(new(device, name, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
 
     public void OnHistoryStored() => _users.OldData?.OnHistoryStored(name, id);
 

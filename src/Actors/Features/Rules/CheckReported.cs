@@ -7,7 +7,7 @@ namespace Hhs.Actors.Mesh;
 /// <param name="Device">The key of the device.</param>
 /// <param name="Name">The collection. It is empty for <see cref="CheckOutcome.OverQuota"/>.</param>
 /// <param name="Outcome">The result.</param>
-/// <param name="Round">The encoded round of refusals, the hash of the held entry, or the id of the object over quota. Otherwise it is empty.</param>
+/// <param name="Round">The encoded round of refusals, the held entry's hash, the id of the object over quota, or the hashes that a paused device lacks.</param>
 internal sealed record CheckReported(KeyId Device, string Name, CheckOutcome Outcome, byte[] Round) : ISingletonMessage;
 
 internal enum CheckOutcome

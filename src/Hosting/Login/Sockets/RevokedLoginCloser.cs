@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Protocols.Login;
 using Microsoft.Extensions.Logging;
 
@@ -72,6 +73,10 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
         try
         {
             await work().ConfigureAwait(false);
+        }
+        catch (HhsException) when (socket.Questions.IsStopped)
+        {
+            // The device has left, and is asked again when it connects.
         }
         catch (Exception failure)
         {

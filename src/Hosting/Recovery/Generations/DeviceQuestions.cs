@@ -14,6 +14,9 @@ internal sealed class DeviceQuestions(LoginSocket socket, ILoginHost host)
     private volatile Question? _open;
     private volatile bool _isStopped;
 
+    /// <summary>True if the device has left, or has failed to reply.</summary>
+    public bool IsStopped => _isStopped;
+
     /// <summary>Returns the record that the device keeps for a generation, or null if it has no genuine one.</summary>
     /// <exception cref="HhsException">The device does not reply.</exception>
     public async Task<GenerationHistory?> AskForRecordAsync(string name, long generation)

@@ -31,7 +31,7 @@ internal sealed partial class OldDataReporter(ILoginHost host)
         }
     }
 
-    /// <summary>Forgets the writes of an erased collection, so that their keys cannot return to the store.</summary>
+    /// <summary>Keeps only the number of an erased collection's writes, so that their keys cannot return to the store.</summary>
     public void OnErased(string name)
     {
         lock (_lock)
@@ -40,6 +40,7 @@ internal sealed partial class OldDataReporter(ILoginHost host)
             {
                 var approval = _approved.Dequeue();
                 if (approval.Name != name) _approved.Enqueue(approval);
+                else _droppedCount++;
             }
         }
     }

@@ -3,6 +3,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Replay;
 using Hhs.Hosting;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -51,7 +52,8 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
     public void OnHeld(KeyId device, ContentHash entry) =>
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnPaused(KeyId device) => world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, []));
+    public void OnPaused(KeyId device, Position lacked) =>
+        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
 
     public void OnRefused(KeyId device, RefusalRound round)
     {

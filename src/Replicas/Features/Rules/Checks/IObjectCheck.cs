@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 
@@ -42,7 +43,9 @@ internal interface IObjectCheck
     void OnHeld(KeyId device, ContentHash entry);
 
     /// <summary>Tells a device that its writes wait, because of <see cref="IsPaused"/>. An <see cref="ObjectProtocol.Recheck"/> fetches them again.</summary>
-    void OnPaused(KeyId device) { }
+    /// <param name="device">The device.</param>
+    /// <param name="lacked">The lost entries that the device cannot bring back, although its receipts may name them.</param>
+    void OnPaused(KeyId device, Position lacked) { }
 
     /// <summary>Called when entries that were admitted without a check are stored.</summary>
     void OnHistoryStored() { }

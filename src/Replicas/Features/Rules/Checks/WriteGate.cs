@@ -270,7 +270,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         RemoveFirst(offer.Device);
         _paused.Add(offer.Device);
         Report(new([], [], []) { Declined = [offer.Entry.Hash] });
-        check.OnPaused(offer.Device);
+        check.OnPaused(offer.Device, _history.LackedBy(offer.Device));
     }
 
     private void AdmitApproved(OfferedEntry offer, KeyId author)

@@ -17,6 +17,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         var ignored = FindIgnored();
         if (target is ReplicatedRecord record) RepairItems(record, ignored);
         else RepairLog(ignored);
+        foreach (int entry in FindVoided()) writer.Report(RepairOutcome.NotApplied, entry);
     }
 
     private void RepairLog(SortedSet<int> ignored)
@@ -65,6 +66,17 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         }
         ignored.RemoveWhere(entry => CountingCopiesOf(entry).Length > 0);
         return new(ignored.DistinctBy(entry => WriteIds.Of(target, entry)));
+    }
+
+    // Returns the writes that the restored server has saved for a key whose revocation has now come back. Their author may have had no right.
+    private List<int> FindVoided()
+    {
+        if (!merged.IsHistory || target.Authority is not { } authority) return [];
+        var lost = _log.MinimalVersionOf(merged.Entries);
+        if (!authority.Advances(lost).Any(advance => advance >= merged.Entries[0])) return [];
+        var before = _log.MinimalVersionOf(Enumerable.Range(0, merged.Entries[0]));
+        var counted = authority.Counts(before);
+        return [.. _log.EntriesBetween(lost, before).Where(entry => !_counts(entry) && counted(entry) && CountingCopiesOf(entry).Length == 0).Order()];
     }
 
     private bool IsAppliedAgain(int entry) => merged.Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(target, other));
