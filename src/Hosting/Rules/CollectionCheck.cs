@@ -50,7 +50,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public void OnHeld(KeyId device, ContentHash entry) => _users.Report(new(device, name, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnPaused(KeyId device, Position lacked) => _users.Report(new(device, name, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
+    public void OnPaused(KeyId device, Position lacked) =>
+        _users.Report(new(device, name, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
 
     public void OnHistoryStored() => _users.OldData?.OnHistoryStored(name, id);
 

@@ -13,8 +13,6 @@ internal sealed class AdmissionCheck(ServerWorld world)
     private readonly HashSet<ContentHash> _checked = [];
     private (DagLog? Log, int Count) _seen;
 
-    public bool WasAdmitted(ContentHash entry) => _checked.Contains(entry);
-
     public void CheckNewEntries()
     {
         if (world.Server.Copy?.Replica.Object is not { } target) return;
@@ -35,8 +33,9 @@ internal sealed class AdmissionCheck(ServerWorld world)
         foreach (string key in before.Keys.Union(after.Keys))
         {
             var change = new ItemChange(key, before.GetValueOrDefault(key), after.GetValueOrDefault(key));
-            if (!Equals(change.Before, change.After) && !world.Rules.Approved.Contains(change))
-                world.Fail("approved", $"the app has not approved the effect of {log.HashOf(entry).Short}: {change}");
+            if (Equals(change.Before, change.After)) continue;
+            world.Recovery.RequireNone($"admits the new write {log.HashOf(entry).Short}");
+            if (!world.Rules.Approved.Contains(change)) world.Fail("approved", $"the app has not approved the effect of {log.HashOf(entry).Short}: {change}");
         }
     }
 

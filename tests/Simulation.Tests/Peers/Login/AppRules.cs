@@ -44,6 +44,7 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
             return result.Task;
         }
         ItemRefusal[] refusals = [.. changes.Select(world.Workload.ToItemChange).Select(Judge).OfType<ItemRefusal>()];
+        if (refusals.Length == 0) OnApproved(changes);
         if (DelayMsMax == 0) result.SetResult(refusals);
         else world.Clock.After(world.Clock.Between(0, DelayMsMax), () => result.SetResult(refusals));
         return result.Task;
@@ -55,13 +56,25 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
     public void OnPaused(KeyId device, Position lacked) =>
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
 
+    public void OnHistoryStored()
+    {
+        if (world.Server.CollectionId is { } id) world.Server.Logins.OldData.OnHistoryStored(ServerWorld.CollectionName, id);
+    }
+
     public void OnRefused(KeyId device, RefusalRound round)
     {
-        if (world.Devices.FirstOrDefault(one => one.Key == device) is { } sender) world.Limits.OnRefused(sender, round.Root);
+        world.Recovery.RequireNone("refuses a write");
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Refused, round.ToBytes()));
     }
 
     public void Repair(MergedEntries merged) => RepairReporter.Report(world.Server.Host.Recovery, ServerWorld.CollectionName, HistoryRepair.Run(merged));
+
+    private void OnApproved(IReadOnlyList<IProposedChange> changes)
+    {
+        if (IsPaused) return;
+        world.Server.Logins.OldData.OnApproved(ServerWorld.CollectionName, "a user", changes);
+        foreach (var change in changes) world.Recovery.OnApproved(change.Key);
+    }
 
     private ItemRefusal? Judge(ItemChange change)
     {

@@ -1,4 +1,3 @@
-using Hhs.Actors.Collections;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Store;
 
@@ -7,9 +6,9 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 /// <summary>Checks that deleted and forgotten values are on no disk. Only a user's own rejected writes may remain, on that user's device.</summary>
 internal sealed class ErasureCheck(ServerWorld world)
 {
-    private readonly HashSet<ContentHash> _served = [], _deleted = [];
+    private readonly Dictionary<ContentHash, long> _origins = [];   // Of each object that was served.
     private readonly List<string> _secrets = [];
-    private readonly HashSet<string> _erased = [];
+    private readonly Dictionary<long, List<string>> _erased = [];   // By the generation that lacks them. A restore can undo a generation.
 
     /// <summary>Returns a unique value that the server is about to write, and will erase later.</summary>
     public string NewSecret()
@@ -19,16 +18,16 @@ internal sealed class ErasureCheck(ServerWorld world)
     }
 
     /// <summary>Returns true if the write was made to a collection that is deleted now.</summary>
-    public bool IsDeleted(TrackedWrite write) => _deleted.Contains(write.ObjectId);
+    public bool IsDeleted(TrackedWrite write) => _origins[write.ObjectId] < world.Server.Generation.Origin;
 
     /// <summary>Records the values that the server's new generation lacks.</summary>
-    public void OnChanged(NameGeneration previous)
+    public void OnChanged()
     {
-        if (world.Server.Generation.Origin != previous.Origin) _deleted.UnionWith(_served);
-        _served.UnionWith(world.Server.ObjectIds);
+        var generation = world.Server.Generation;
+        if (world.Server.CollectionId is { } id) _origins[id] = generation.Origin;
         // A removed item is still present if a concurrent edit has reached the server in time.
-        string present = world.Server.Copy is { } copy ? string.Join(' ', world.Workload.Read(copy).Values) : "";
-        _erased.UnionWith(_secrets.Where(secret => !present.Contains(secret, StringComparison.Ordinal)));
+        bool isNew = _erased.TryAdd(generation.Number, FindAbsent(_secrets));
+        if (isNew && generation.Number > 0) world.Decisions.OnErased(generation);
     }
 
     public void Run()
@@ -36,16 +35,25 @@ internal sealed class ErasureCheck(ServerWorld world)
         if (world.Server.Generation.Number == 0) return;
         world.Pass(ScrubSecondsMax);
         ((FileJournal)world.Server.Peer.Journal).Scrub();
-        foreach (var process in world.Processes.Where(process => process != world.Forger && process != world.Visitor))
+        foreach (var process in world.ReturningDevices.Prepend<SimulatedProcess>(world.Server))
         {
             var writes = world.Writes.Where(write => IsDeleted(write) && !IsListedAsRejected(write, process)).ToList();
-            if (_erased.Concat(writes.Select(write => write.Token)).FirstOrDefault(process.HasOnDisk) is { } value)
+            var values = _erased[world.Server.Generation.Number].Concat(writes.Select(write => write.Token));
+            if (values.FirstOrDefault(value => process.HasOnDisk(value) && !IsInReport(value, process)) is { } value)
                 world.Fail("erased", $"{process.Name} still has {value}");
             // A file that no stored item has ever named belongs to no collection.
             if (writes.Find(write => write is { IsAcknowledged: true, File: { } file } && process.HasFile(file)) is { } attached)
                 world.Fail("erased", $"{process.Name} still has the file of {attached}");
         }
     }
+
+    private List<string> FindAbsent(List<string> values)
+    {
+        string present = world.Server.Copy is { } copy ? string.Join(' ', world.Workload.Read(copy).Values) : "";
+        return values.FindAll(value => !present.Contains(value, StringComparison.Ordinal));
+    }
+
+    private bool IsInReport(string value, SimulatedProcess process) => process == world.Server && world.Recovery.Lists(value);
 
     private static bool IsListedAsRejected(TrackedWrite write, SimulatedProcess process) =>
         process == write.Device && write.Device.State!.Refused.Any(rejected => $"{rejected.Item}".Contains(write.Token, StringComparison.Ordinal));

@@ -12,11 +12,12 @@ internal sealed class OutcomeCheck(ServerWorld world)
 
     public void Run()
     {
-        foreach (var device in world.Devices)
+        foreach (var device in world.ReturningDevices)
         {
             if (!world.Workload.Read(device.Copy!).SequenceEqual(_items)) world.Fail("agreement", $"{device.Name} and the server have different items");
         }
         foreach (var write in world.Writes) Check(write);
+        if (world.Forger is null && world.Workload.FindWrongTotal(_items) is { } total) world.Fail("once", total);
         world.Notes.CheckOutcome();
         if (world.IsChecked && world.Server.HasOnDisk(AppRules.ForbiddenMark + "]")) world.Fail("leak", "the server has stored a forbidden value");
     }
@@ -25,19 +26,32 @@ internal sealed class OutcomeCheck(ServerWorld world)
     {
         int count = write.CountIn(_items);
         var rejected = write.Device.Refused.FirstOrDefault(one => world.Workload.Reports(one, write));
-        if (count > 0 && (world.Limits.WasJudgedTwice(write.Device) || world.Limits.MayStayInTotal(write))) return;
+        if (count > 1 && world.Limits.MayCountTwice(write)) return;
         if (world.Erasure.IsDeleted(write)) CheckDeleted(write, rejected);
         else if (count > 1) world.Fail("once", $"{write} counts {count} times");
-        else if (world.Limits.IsUncertain(write.Device, rejected)) return;
+        else if (RestoreLimits.IsUncertain(write.Device, rejected)) return;
         else if (count == 1) CheckAccepted(write, rejected);
-        else if (!write.IsAcknowledged || IsOverwritten(write)) return;
+        else if (write.IsAcknowledged && !IsOverwritten(write)) CheckMissing(write, rejected);
+    }
+
+    private void CheckMissing(TrackedWrite write, RejectedWrite? rejected)
+    {
+        if (world.Recovery.Names(write) || world.Saved.HadNoCopy(write)) return;
+        if (world.Limits.MayBeVoided(write) && (rejected is not null || world.Devices.Any(device => IsReportedAsIgnored(write, device)))) return;
+        if (world.Saved.MustSurvive(write)) world.Fail("saved", $"{write} was saved, but neither counts nor is in the report. {rejected?.Reason}");
+        else if (write.Device.IsLost) return;
         else if (rejected is not null) CheckRejected(write, rejected);
-        else if (!IsReportedAsIgnored(write)) world.Fail("lost", $"{write} does not count, and is not reported as rejected");
-        else if (!world.Limits.MayHaveLostRight(write)) world.Fail("unjust", $"{write} is ignored, though its user had the right to write");
+        else if (!IsReportedAsIgnored(write, write.Device)) world.Fail("lost", $"{write} does not count, and is not reported as rejected");
+        else if (!world.Limits.MayHaveLostRight(write.Device)) world.Fail("unjust", $"{write} is ignored, though its user had the right to write");
     }
 
     private void CheckDeleted(TrackedWrite write, RejectedWrite? rejected)
     {
+        // Only a restored server can save a write that is newer than the deletion.
+        bool isNewer = write.Time > world.Server.Generation.Origin && !write.IsRemoval && write.OverwrittenBy is null;
+        if (isNewer && world.Saved.MustSurvive(write) && !world.Recovery.Names(write))
+            world.Fail("saved", $"{write} was saved after the deletion, and is not in the report");
+        if (write.Device.IsLost || world.Recovery.Names(write)) return;
         if (!world.IsChecked || rejected is not null || write is not { IsAcknowledged: true, IsRemoval: false, OverwrittenBy: null }) return;
         if (!world.Rules.Approved.Any(write.IsMadeBy)) world.Fail("lost", $"{write} was unsaved at the deletion, and is not reported as rejected");
     }
@@ -47,13 +61,18 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (write.IsRemoval) return;
         if (rejected is not null && !MayCountAndBeRejected(write, rejected))
             world.Fail("once", $"{write} counts, and is reported as rejected: {rejected.Reason}");
-        if (write is { IsAcknowledged: true, File: { } file } && !world.Server.HasFile(file)) world.Fail("lost", $"the server lacks the file of {write}");
+        if (write is { IsAcknowledged: true, File: { } file } && !world.Server.HasFile(file) && !MayLackFile(file))
+            world.Fail("lost", $"the server lacks the file of {write}");
         if (write.ObjectId == world.Server.Id && !world.Server.HasOnDisk(write.Token))
             world.Fail("leak", $"the search of the disks does not even find the accepted {write}");
     }
 
+    private bool MayLackFile(Photo file) => world.Backups.RestoreCount > 0 && !world.ReturningDevices.Any(device => device.HasFile(file));
+
     private bool MayCountAndBeRejected(TrackedWrite write, RejectedWrite rejected)
     {
+        // A teammate has brought back the original of a write that the restored server had refused.
+        if (world.Recovery.Names(write)) return true;
         // A rejected move reports the unchanged item, which looks like the item's last write.
         if (world.Workload is ListWorkload) return true;
         // A device's backup can propose a write again in another generation, where it is judged anew.
@@ -65,10 +84,10 @@ internal sealed class OutcomeCheck(ServerWorld world)
 
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)
     {
-        if (world.Limits.MayHaveLostRight(write) || world.Limits.IsRolledBack(rejected)) return;
+        if (world.Limits.MayHaveLostRight(write.Device)) return;
         if (!HasAppRefused(write) && !world.Workload.IsFailedPrecondition(rejected.Reason))
             world.Fail("unjust", $"{write} is rejected, though the app has not refused it: {rejected.Reason}");
-        if (world.Limits.WasJudgedTwice(write.Device)) return;
+        if (world.Saved.WasSaved(write)) return;
         if (world.Processes.FirstOrDefault(other => other != write.Device && other.HasOnDisk(write.Token)) is { } holder)
             world.Fail("leak", $"{holder.Name} has stored the refused {write}");
     }
@@ -80,11 +99,12 @@ internal sealed class OutcomeCheck(ServerWorld world)
     private bool IsOverwritten(TrackedWrite write) => write.OverwrittenBy is { } next && (next.CountIn(_items) > 0 || IsOverwritten(next));
 
     // The writes of a revoked key can stay in the log without effect. The sync state reports them as ranges of versions.
-    private static bool IsReportedAsIgnored(TrackedWrite write)
+    private static bool IsReportedAsIgnored(TrackedWrite write, SimulatedDevice device)
     {
-        var scope = write.Device.Copy!.Replica.Object!.Scope;
+        if (!device.IsOpen) return false;
+        var scope = device.Copy!.Replica.Object!.Scope;
         string text = write.IsRemoval ? $"[\"{write.Key}/\"]" : write.Token;
-        return write.Device.State!.Rejected.Any(range =>
+        return device.State!.Rejected.Any(range =>
             scope.Log.TryVersion(range.Before, out var before)
             && scope.Log.TryVersion(range.Version, out var after)
             && scope.Log.EntriesBetween(before, after).Any(entry => $"{scope.PayloadOf(entry)}".Contains(text, StringComparison.Ordinal)));

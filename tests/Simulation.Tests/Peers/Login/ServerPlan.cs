@@ -15,7 +15,7 @@ internal static class ServerPlan
         Add(ServerSteps.ServerWrite, random.Next(4));
         if (hasRules && random.Next(4) == 0) Add(ServerSteps.Forge, random.Next(4, 12));
         bool hasSeveralDevices = seed >= Plan.FirstWithSeveralDevices;
-        // Rights are not judged after a restore, so only a few of these plans keep theirs.
+        // A restore excuses some rejected writes, so most of these plans have none.
         if (hasSeveralDevices && random.Next(5) > 0) steps.RemoveAll(RestoresServer);
         // If both sides forget that a write was replayed, nothing can keep it from counting twice.
         bool restoresServer = steps.Exists(RestoresServer);
@@ -23,6 +23,8 @@ internal static class ServerPlan
         if (seed >= Plan.FirstWithGenerations && (!hasSeveralDevices || random.Next(3) == 0)) AddGenerations();
         if (hasSeveralDevices) AddRights();
         int devices = random.Next(2, 4) + (hasSeveralDevices ? 1 : 0);
+        // These steps are drawn last, so that each seed keeps the steps that it had before they existed.
+        if (!steps.Exists(step => step.What == ServerSteps.DeviceRestore) && random.Next(3) < (restoresServer ? 2 : 1)) AddRestores();
         return new(seed, devices, kind, hasRules ? WithRules : "no-rules", [.. steps.OrderBy(step => step.At)]);
 
         void AddRights()
@@ -38,9 +40,21 @@ internal static class ServerPlan
             Add(ServerSteps.MissedGenerations, canForget ? random.Next(2) : 0);
             Add(ServerSteps.Delete, !canForget || random.Next(3) == 0 ? random.Next(1, 3) : 0);
             Add("attach", random.Next(2));
-            // A restored server gets its lost writes back only from devices that still have their copy.
-            Add("close", restoresServer ? 0 : random.Next(3));
-            Add("wipe", restoresServer ? 0 : random.Next(2));
+            if (!restoresServer) AddDroppedCopies();
+        }
+
+        void AddDroppedCopies()
+        {
+            Add("close", random.Next(3));
+            Add("wipe", random.Next(2));
+        }
+
+        void AddRestores()
+        {
+            bool hasGenerations = seed >= Plan.FirstWithGenerations;
+            string[] names = [.. RestoreSteps.All.Where(name => hasGenerations || name != RestoreSteps.AfterErasure)];
+            for (int left = random.Next(1, 3); left > 0; left--) Add(names[random.Next(names.Length)], 1);
+            if (hasGenerations && restoresServer && random.Next(2) == 0) AddDroppedCopies();
         }
 
         void Add(string name, int times)
@@ -49,7 +63,7 @@ internal static class ServerPlan
         }
     }
 
-    public static bool RestoresServer(Step step) => step.What is "restore" or "busy-restore";
+    public static bool RestoresServer(Step step) => step.What is "restore" or "busy-restore" || RestoreSteps.All.Contains(step.What);
 
     public const string WithRules = "with-rules";
 

@@ -38,7 +38,7 @@ internal sealed class ServerRun(Plan plan)
     private void RunSteps()
     {
         // The other runs keep the backup from before the first grant.
-        if (World.Random.Next(4) > 0) World.Server.BackUp();
+        if (World.Random.Next(4) > 0) World.Backups.Add();
         BeforeSteps?.Invoke(World);
         foreach (var step in plan.Steps) World.Clock.After(TimeSpan.FromSeconds(step.At), new ServerSteps(World, step).Run);
         World.Pass(ServerPlan.Seconds + ServerSteps.FaultSecondsMax);
@@ -47,17 +47,24 @@ internal sealed class ServerRun(Plan plan)
 
     private void WriteOnEachDevice()
     {
-        foreach (var device in World.Devices) device.Write(World.Random);
+        foreach (var device in World.ReturningDevices) device.Write(World.Random);
         World.Pass(2);
     }
 
     private bool Settle(string phase)
     {
         if (World.Violation is not null) return false;
-        if (World.RunUntil(SettleSecondsMax, () => World.Server.IsServing && World.App.IsIdle && World.Devices.All(IsSynced))) return true;
-        var stuck = World.Devices.Where(device => !IsSynced(device)).Select(Describe).DefaultIfEmpty("a change of rights never completes");
+        if (World.RunUntil(SettleSecondsMax, () => FindServerWork() is null && World.ReturningDevices.All(IsSynced))) return true;
+        var stuck = World.ReturningDevices.Where(device => !IsSynced(device)).Select(Describe).Prepend(FindServerWork()).OfType<string>();
         World.Fail("progress", $"{phase}, the server has {World.Server.Copy?.Count} entries, but {string.Join("; ", stuck)}");
         return false;
+    }
+
+    private string? FindServerWork()
+    {
+        if (!World.Server.IsServing) return "it does not serve the collection";
+        if (!World.Recovery.IsOver) return "its recovery never ends";
+        return World.App.IsIdle ? World.Decisions.FindMissingErasure() : "a change of rights never completes";
     }
 
     private bool IsSynced(SimulatedDevice device) =>

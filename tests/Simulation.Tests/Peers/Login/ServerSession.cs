@@ -1,5 +1,7 @@
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
+using Hhs.Peer;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols;
 using Hhs.Protocols.Session;
@@ -11,6 +13,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined)
     : SessionDriver(owner, peer, frames, origin, declined), IOpenTopics
 {
+    private readonly EventLoop _loop = owner.Objects.Loop;
     private readonly SmallLogs _logs = new(owner.Objects.Journal);
 
     /// <summary>Called with the topic and the plain bytes of each outgoing sync message. The server issues its receipts here.</summary>
@@ -22,11 +25,19 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     /// <summary>How often the device may still leave a topic without a penalty. The server raises this when it makes the device reopen an object.</summary>
     public int ExpectedLeaves { get; set; }
 
+    /// <inheritdoc cref="AllowList.UploadOnly"/>
+    public Predicate<string> IsUploadOnly { get; set; } = _ => false;
+
     public static ServerSession Create(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined) =>
         new(owner, peer, frames, origin with { RequestedTopics = [] }, declined);   // As a node does, it leaves the requests to the device.
 
     public override void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
     {
+        if (IsUploadOnly(topic) && !TopicSubscriptions.IsRequest(message.Span))
+        {
+            _loop.Post(onSent);
+            return;
+        }
         BeforeSend?.Invoke(topic, message);
         base.Send(topic, message, onSent);
     }
@@ -39,7 +50,7 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
 
     // All simulated logs are small. A quarter of the objects count as large, so that data also arrives before its permissions.
     protected override IReadOnlyList<(string Topic, EncodedLog? Log)> ReadLogs(IReadOnlyList<string> topics) =>
-        [.. _logs.Read(topics).Select(read => (read.Topic, read.Topic[0] % 4 == 0 ? null : read.Log))];
+        [.. _logs.Read(topics).Select(read => (read.Topic, read.Topic[0] % 4 == 0 || IsUploadOnly(read.Topic) ? null : read.Log))];
 
     protected override void OnSendingLog(string topic, Position heads) => BeforeSend?.Invoke(topic, EntriesWriter.EncodeAnnouncement(heads, []));
 

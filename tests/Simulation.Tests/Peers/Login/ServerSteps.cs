@@ -16,6 +16,8 @@ internal sealed class ServerSteps(ServerWorld world, Step step)
 
     private RightsSteps Rights => field ??= new(world, Device, _random, Timer);
 
+    private RestoreSteps Restores => field ??= new(world, Device, _random, Timer);
+
     public void Run()
     {
         world.Clock.Trace($"* {step}");
@@ -32,8 +34,8 @@ internal sealed class ServerSteps(ServerWorld world, Step step)
             case "device-crash": CrashAtStoreCall(Device); break;
             case "device-full": FillDisk(); break;
             case "server-crash": CrashAtStoreCall(Server); break;
-            case "backup": Server.BackUp(); break;
-            case "restore": Server.Restore(); break;
+            case "backup": world.Backups.Add(); break;
+            case "restore": RestoreNewest(); break;
             case "busy-restore": WriteThen(RestoreWithStrictRules); break;
             case DeviceRestore: RestoreDevice(); break;
             case "strict-rules": TightenRules(); break;
@@ -44,9 +46,12 @@ internal sealed class ServerSteps(ServerWorld world, Step step)
             case Delete: WriteThen(() => Timer.Temporarily(Server.SetDeleted)); break;
             case Forget: EraseCustomer(); break;
             case MissedGenerations: MissTwoGenerations(); break;
-            default: WriteThen(Rights.Find(step.What) ?? throw new ArgumentException($"'{step.What}' is not a step of a plan with a server")); break;
+            default: WriteThen(FindFault()); break;
         }
     }
+
+    private Action FindFault() =>
+        Rights.Find(step.What) ?? Restores.Find(step.What) ?? throw new ArgumentException($"'{step.What}' is not a step of a plan with a server");
 
     private void WriteOnServer() => Server.EnqueueWrite(() => world.Workload.NextServerWrite(Server.Copy!.Replica.Object!, _random));
 
@@ -84,9 +89,11 @@ internal sealed class ServerSteps(ServerWorld world, Step step)
 
     private void TightenRules() => Timer.Temporarily(isOn => world.Rules.RefusalRate = isOn ? 0.5 : 0);
 
+    private void RestoreNewest() => world.Backups.Restore(world.Backups.Count - 1, RestoreSign.None);
+
     private void RestoreWithStrictRules()
     {
-        Server.Restore();
+        RestoreNewest();
         TightenRules();
         foreach (var device in world.Devices) GoOffline(device);
     }

@@ -13,12 +13,14 @@ internal sealed class ServerWorld
     {
         Clock = new(plan.Seed) { AfterEach = RunQueuedWork };
         (Kind, IsChecked) = (plan.Guarded, plan.Open == ServerPlan.WithRules);
+        RestoresServer = plan.Steps.Any(ServerPlan.RestoresServer);
         Workload = Workload.Of(Kind);
         Rules = new(this);
         Server = new(this);
         HasSeveralDevices = plan.Seed >= Plan.FirstWithSeveralDevices;
         Devices = [.. UsersOfDevices(plan).Select((user, number) => new SimulatedDevice(this, $"d{number}", user))];
         Forger = plan.Has(ServerSteps.Forge) ? new(this) : null;
+        Options.RecoveryTimeout = plan.Has(RestoreSteps.LateDevice) ? RecoveryCheck.ShortTimeout : RecoveryCheck.LongTimeout;
         if (HasSeveralDevices) SetUpUsers(plan);
         Visitor = plan.Has(RightsSteps.Visit) ? new(this, "visitor", Devices[0].User) { IsOffline = true } : null;
         Processes = [Server, .. Devices, .. new[] { Forger, Visitor }.OfType<SimulatedDevice>()];
@@ -37,6 +39,9 @@ internal sealed class ServerWorld
     /// <summary>True if two users share the devices, and the server also has <see cref="Notes"/>. Otherwise each device has a user of its own.</summary>
     public bool HasSeveralDevices { get; }
 
+    /// <summary>True if the plan restores the server at some time.</summary>
+    public bool RestoresServer { get; }
+
     public HhsLoginOptions Options { get; } = new();
 
     public SimulatedApp App => field ??= new(this);
@@ -52,6 +57,9 @@ internal sealed class ServerWorld
     /// <summary>The honest devices.</summary>
     public IReadOnlyList<SimulatedDevice> Devices { get; }
 
+    /// <summary>The honest devices that are not lost for good.</summary>
+    public IEnumerable<SimulatedDevice> ReturningDevices => Devices.Where(device => !device.IsLost);
+
     public ForgingDevice? Forger { get; }
 
     /// <summary>A device beyond its user's limit, which connects only for a moment and never writes.</summary>
@@ -59,7 +67,15 @@ internal sealed class ServerWorld
 
     public IReadOnlyList<SimulatedProcess> Processes { get; }
 
+    public ServerBackups Backups => field ??= new(this);
+
     public RestoreLimits Limits => field ??= new(this);
+
+    public RecoveryCheck Recovery => field ??= new(this);
+
+    public SavedWriteCheck Saved => field ??= new(this);
+
+    public DecisionCheck Decisions => field ??= new(this);
 
     public ErasureCheck Erasure => field ??= new(this);
 
@@ -76,7 +92,7 @@ internal sealed class ServerWorld
 
     public Task<IFrameTransport> ConnectAsync(SimulatedProcess from)
     {
-        if (from is not SimulatedDevice { IsUp: true, IsOffline: false } device || !Server.IsUp)
+        if (from is not SimulatedDevice { IsUp: true, IsOffline: false, IsLost: false } device || !Server.IsUp)
             return Task.FromException<IFrameTransport>(new IOException("the server cannot be reached"));
         var wire = new Wire(Clock, device.Name, Server.Name);
         _wires.Add(wire);

@@ -29,7 +29,10 @@ internal sealed class SimulatedApp(ServerWorld world)
     {
         int changes = user.Changes;
         await server.RefreshAsync(user.Id).ConfigureAwait(false);
-        if (changes == user.Changes) world.Rights.OnRefreshed(user);
+        world.Recovery.Afterwards(() =>
+        {
+            if (changes == user.Changes) world.Rights.OnRefreshed(user);
+        });
     });
 
     /// <summary>Revokes a user, whose devices log in again after a pause.</summary>
@@ -39,6 +42,7 @@ internal sealed class SimulatedApp(ServerWorld world)
         await server.RevokeAsync(user.Id).ConfigureAwait(false);
         foreach (var login in logins) login.IsRevoked = true;
         world.Rights.Forfeit(grants);
+        world.Decisions.OnRevoked(logins);
         world.Clock.After(pause, () => user.Devices.ForEach(device => device.LogIn()));
     });
 
@@ -48,6 +52,13 @@ internal sealed class SimulatedApp(ServerWorld world)
         var (user, key) = (device.User, device.Key);
         Add(user, server => server.WithUserLockAsync(user.Id, rights =>
             new LoginRecords(server.Host.Journal).FindDevice(user.Id, key) is { } stored ? rights.RetireAsync(stored) : Task.CompletedTask));
+    }
+
+    /// <summary>Call it at the time of a backup, and invoke the result at its restore. The server then forgets the later revocations.</summary>
+    public Action MarkBackup()
+    {
+        var revoked = _logins.FindAll(login => login.IsRevoked);
+        return () => _logins.ForEach(login => login.IsRevoked = revoked.Contains(login));
     }
 
     public void OnServerStarted() => _pending.ForEach(Start);
@@ -64,7 +75,6 @@ internal sealed class SimulatedApp(ServerWorld world)
         var server = world.Server.Logins;
         world.Server.Observe(server.Host.RunAsync(async () =>
         {
-            world.Limits.OnRightsChanged();
             await call.Change(server).ConfigureAwait(false);
             // The event loop applies the last changes of the allow lists meanwhile.
             await server.Host.DelayAsync(TimeSpan.FromMilliseconds(1)).ConfigureAwait(false);

@@ -48,6 +48,9 @@ internal class SimulatedDevice : SimulatedProcess
 
     public bool IsOffline { get; set; }
 
+    /// <summary>True if the device never connects again.</summary>
+    public bool IsLost { get; private set; }
+
     public override ContentHash? CollectionId => Collection?.Id;
 
     /// <summary>The sync state that the app would show, without the connection status.</summary>
@@ -57,13 +60,13 @@ internal class SimulatedDevice : SimulatedProcess
     public bool ShowsSaved => IsUp && !IsSigningOut && Collection is { } open
         && Peer.Login.States.CurrentStateOf(open) is { Status: SyncStatus.Online, Unsaved: 0 } state && state.Access == Access;
 
-    /// <summary>The refused writes that the user was shown, including the dismissed ones.</summary>
-    public IEnumerable<RejectedWrite> Refused => _dismissed.Concat(State!.Refused);
-
-    protected ServerCollection? Collection => Find(ServerWorld.CollectionName);
+    /// <summary>The refused writes that the user was shown, including the dismissed ones. A lost device may have closed its copy for good.</summary>
+    public IEnumerable<RejectedWrite> Refused => IsLost && State is null ? _dismissed : _dismissed.Concat(State!.Refused);
 
     /// <summary>True if the app can show the collection with its items.</summary>
-    protected bool IsOpen => IsShown(Collection) && Copy?.Count > 1;
+    public bool IsOpen => IsShown(Collection) && Copy?.Count > 1;
+
+    protected ServerCollection? Collection => Find(ServerWorld.CollectionName);
 
     /// <summary>Returns the sync state of a collection, or null if the device does not hold it.</summary>
     public SyncState? StateOf(string name) => Find(name)?.State;
@@ -75,6 +78,13 @@ internal class SimulatedDevice : SimulatedProcess
         IsOffline = isOffline;
         if (isOffline) World.Disconnect(this);
         else Post(Peer.DialNow);
+    }
+
+    public void Lose()
+    {
+        World.Clock.Trace($"{Name} is lost");
+        IsLost = true;
+        World.Disconnect(this);
     }
 
     /// <summary>Connects with a new login.</summary>
@@ -226,6 +236,7 @@ internal class SimulatedDevice : SimulatedProcess
         World.Writes.AddRange(call.Writes);
         object response = await RequestAsync(CollectionId!.Value, new ObjectProtocol.ApplyAll(call.Commands)).ConfigureAwait(false);
         Trace(response is ObjectProtocol.Applied(var entry) ? $"has stored {entry.Short}" : $"cannot write: {((ObjectProtocol.Refused)response).Why}");
-        foreach (var write in call.Writes) write.IsAcknowledged = IsUp && response is ObjectProtocol.Applied;
+        if (!IsUp || response is not ObjectProtocol.Applied(var stored)) return;
+        foreach (var write in call.Writes) (write.IsAcknowledged, write.Entry) = (true, stored);
     }
 }

@@ -71,16 +71,7 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
 
     public ContentHash IdOf(string name, NameGeneration generation) => Steps.IdOf(name, generation);
 
-    public Task WithStepsAsync(Func<GenerationSteps, Task> work)
-    {
-        return OffLoopAsync(RunStepsAsync());
-
-        async Task<bool> RunStepsAsync()
-        {
-            await work(Steps).ConfigureAwait(false);
-            return true;
-        }
-    }
+    public Task WithStepsAsync(Func<GenerationSteps, Task> work) => OffLoopAsync(world.Server.ChangeInTurnAsync(work));
 
     public IAppScope CreateScope() => this;
 
@@ -107,6 +98,7 @@ internal sealed class SimulatedHost(ServerWorld world, LoopPeer peer) : ILoginHo
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         world.Server.Trace($"logs: {formatter(state, exception)}");
+        if (IsAlive) world.Recovery.OnLogged();
         if (exception is not null) world.Fail("exception", $"server: {exception}");
     }
 

@@ -3,9 +3,9 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
-using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 using Hhs.Protocols.Mux;
 
@@ -20,9 +20,9 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 {
     private readonly List<SimulatedTransport> _sockets = [];
     private readonly Queue<Action> _waiting = [];
+    private readonly Dictionary<ContentHash, IReadOnlyList<Entry>> _initialEntries = [];
     private ServedCollection _collection = new(new(), null, null);
     private bool _isChanging, _usesName = true;
-    private byte[]? _backup;
 
     public override ContentHash? CollectionId => _collection.Id;
 
@@ -30,8 +30,7 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     public ContentHash Id => _collection.Id!.Value;
 
-    /// <summary>The ids of the collection and its permissions, if they exist. A space holds its own permissions.</summary>
-    public ContentHash[] ObjectIds => [.. new[] { _collection.Id, _collection.Permissions }.OfType<ContentHash>().Distinct()];
+    public IReadOnlyList<SimulatedTransport> Sockets => _sockets;
 
     /// <summary>True if the collection exists, and no step is pending.</summary>
     public bool IsServing => IsUp && !_isChanging && CollectionId is not null;
@@ -62,7 +61,7 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         return served.Task;
     }
 
-    public void Accept(SimulatedDevice device, IFrameTransport wire)
+    public void Accept(SimulatedDevice device, Wire.End wire)
     {
         // A LoopPeer has allow lists by key, and not by session. So a device can have only one socket.
         foreach (var earlier in _sockets.FindAll(socket => socket.Device == device)) earlier.Socket.End("the device has connected again");
@@ -76,15 +75,15 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         socket.Socket.OnEnded();
     }
 
-    /// <summary>Offers each of these objects to exactly the devices whose sockets allow it.</summary>
-    public void UpdateAllowLists(IEnumerable<string> topics) => Post(() =>
+    /// <summary>Offers each of these objects to exactly the devices whose sockets allow it. Call it on the event loop.</summary>
+    public void UpdateAllowLists(IEnumerable<string> topics)
     {
         foreach (var id in topics.Order(StringComparer.Ordinal).Select(topic => ContentHash.Parse(topic)).Where(id => Peer.Journal.Contains(id, id)))
         {
-            var devices = _sockets.Where(socket => socket.Socket.Collections.Topics.Contains($"{id}")).Select(socket => socket.Key);
+            var devices = _sockets.Where(socket => socket.Allows($"{id}")).Select(socket => socket.Key);
             Peer.SetAllowListAsync(id, [Peer.Identity.KeyId, .. devices]).GetAwaiter().GetResult();
         }
-    });
+    }
 
     /// <summary>Queues work that runs on the event loop when no step is pending.</summary>
     public void Enqueue(Action work) => Post(() =>
@@ -99,13 +98,28 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         if (IsServing) _ = RequestAsync(Id, new ObjectProtocol.Apply(command()));
     });
 
-    public void Forget() => Change(steps => steps.ForgetAsync(ServerWorld.CollectionName));
+    public void Forget() => EraseAfterRecovery(steps => steps.ForgetAsync(ServerWorld.CollectionName));
 
     /// <summary>Deletes the collection, or begins a new one under its name.</summary>
     public void SetDeleted(bool isDeleted)
     {
         _usesName = !isDeleted;
-        Change(steps => isDeleted ? steps.DeleteAsync(ServerWorld.CollectionName) : Task.CompletedTask);
+        if (isDeleted) EraseAfterRecovery(steps => steps.DeleteAsync(ServerWorld.CollectionName));
+        else Reopen();
+    }
+
+    /// <summary>Runs steps when no others are pending, and returns the main collection afterwards.</summary>
+    public Task<ServedCollection> ChangeInTurnAsync(Func<GenerationSteps, Task> change)
+    {
+        var served = new TaskCompletionSource<ServedCollection>();
+        Enqueue(() => Observe(RunAsync()));
+        return served.Task;
+
+        async Task RunAsync()
+        {
+            await ChangeAsync(change).ConfigureAwait(false);
+            served.SetResult(_collection);
+        }
     }
 
     public void Write(ContentHash id, params IReadOnlyList<IObjectCommand> commands) => Apply(id, new ObjectProtocol.ApplyAll(commands));
@@ -120,22 +134,12 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
 
     public bool Ask(ContentHash id, IObjectQuery query) => (bool)query.Answer(Driver(id).Object!, Driver(id).Local!.VisibleVersion);
 
-    public void BackUp()
-    {
-        if (!_isChanging) _backup = Disk.Copy();
-    }
-
-    public void Restore()
-    {
-        World.Limits.BeforeRestore();
-        Crash();
-        Disk.PutBack(_backup!);
-    }
-
     public override void CheckAfterStep()
     {
         foreach (var socket in _sockets) socket.PollHandshake();
         if (World.IsChecked) Admissions.CheckNewEntries();
+        if (World.RestoresServer) World.Saved.OnServerStep();
+        World.Recovery.OnServerStep();
     }
 
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
@@ -152,38 +156,73 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
         _isChanging = true;
         Host = new(World, Peer);
         Logins = new(Host);
-        Host.Recovery.Load(label: null, hasEndpoint: true);
+        if (!TryLoadRecovery()) return;
+        World.Recovery.OnServerStarted();
+        Host.Recovery.Ended += Reopen;
         Observe(Logins.Monitor.RunAsync(CancellationToken.None));
-        UpdateAllowLists([.. Peer.Journal.Settings(StoreKeys.Audience).Select(list => list.Key[StoreKeys.Audience.Length..])]);
+        Post(() => UpdateAllowLists([.. Peer.Journal.Settings(StoreKeys.Audience).Select(list => list.Key[StoreKeys.Audience.Length..])]));
         Post(() => Observe(ChangeAsync(_ => Task.CompletedTask)));
+        Observe(Host.RunAsync(Logins.PendingRights.FinishAsync));
+        Observe(Host.RunAsync(Logins.Repeater.ForgetDueAsync));
         World.App.OnServerStarted();
     }
 
-    private void Change(Func<GenerationSteps, Task> change) => Enqueue(() => Observe(ChangeAsync(change)));
+    private bool TryLoadRecovery()
+    {
+        try
+        {
+            Host.Recovery.Load(World.Backups.Label, hasEndpoint: true);
+        }
+        catch (Exception) when (!IsUp)
+        {
+            // The process crashed while it stored the recovery's state.
+        }
+        return IsUp;
+    }
+
+    private void Reopen() => Enqueue(() => Observe(ChangeAsync(_ => Task.CompletedTask)));
+
+    private void EraseAfterRecovery(Func<GenerationSteps, Task> erase) => Enqueue(() =>
+    {
+        if (Host.Recovery.IsRunning) Host.Recovery.WaitForEndAsync().ConfigureAwait(false).GetAwaiter().OnCompleted(() => EraseAfterRecovery(erase));
+        else Observe(ChangeAsync(erase));
+    });
 
     private async Task ChangeAsync(Func<GenerationSteps, Task> change)
     {
         _isChanging = true;
         var (host, steps) = (Host.Generations, Host.Steps);
         await change(steps).ConfigureAwait(false);
-        var collection = await steps.OpenAsync(ServerWorld.CollectionName, mayReuse: _usesName).ConfigureAwait(false);
+        // During a recovery, the app leaves a deleted name to the devices, which may bring its later use back.
+        var collection = await steps.OpenAsync(ServerWorld.CollectionName, mayReuse: _usesName && !Host.Recovery.IsRunning).ConfigureAwait(false);
         await host.WithStoreAsync(() => Serve(collection)).ConfigureAwait(false);
     }
 
     private void Serve(ServedCollection collection)
     {
         bool isEmpty = collection.Id is { } id && Driver(id).Local!.Count == 1;
-        if (isEmpty) Write(collection.Id!.Value, World.Workload.InitialWrites(collection.Id.Value));
+        if (isEmpty) Initialize(collection.Id!.Value);
         var previous = _collection;
         (_collection, _isChanging) = (collection, false);
         if (collection != previous)
         {
             Trace($"serves {collection.Id?.Short ?? "nothing"}");
-            World.Erasure.OnChanged(previous.Generation);
-            World.Limits.OnRightsChanged();
-            BackUp();   // An older backup would leave the devices ahead, where they wait for the operator.
+            World.Erasure.OnChanged();
+            World.Backups.Add();
         }
         RunWaiting();
+    }
+
+    // A restored server writes the same entries again. Otherwise the app itself would write its first items twice.
+    private void Initialize(ContentHash id)
+    {
+        if (_initialEntries.TryGetValue(id, out var entries))
+        {
+            if (entries.Count > 0) Apply(id, new ObjectProtocol.Take(entries));
+            return;
+        }
+        Write(id, World.Workload.InitialWrites(id));
+        _initialEntries[id] = Driver(id).Local!.ReadLog(new(From: 1, int.MaxValue)).Entries;
     }
 
     private void RunWaiting()

@@ -2,24 +2,25 @@ using Hhs.Actors.Mesh;
 using Hhs.Hosting;
 using Hhs.Model.Identity;
 using Hhs.Peer.Login;
-using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
-/// <summary>Carries a real <see cref="LoginSocket"/> over a wire, and shows <see cref="RightsCheck"/> all that the server sends. It decides nothing.</summary>
+/// <summary>Carries a real <see cref="LoginSocket"/> over a wire, and shows the checks all that the server sends. It decides nothing.</summary>
 internal sealed class SimulatedTransport : ILoginTransport
 {
     private readonly ServerWorld _world;
     private readonly SimulatedHost _host;
     private readonly LoginFrames _frames;
+    private readonly Wire.End _wire;
+    private AllowList _allowed = new([], []);
     private ServerSession? _session;
     private bool _hasEnded;
 
-    public SimulatedTransport(ServerWorld world, SimulatedDevice device, IFrameTransport wire)
+    public SimulatedTransport(ServerWorld world, SimulatedDevice device, Wire.End wire)
     {
-        (_world, _host) = (world, world.Server.Host);
+        (_world, _host, _wire) = (world, world.Server.Host, wire);
         (Device, Login, Key) = (device, device.Login, device.Key);
         _frames = new(wire, OnMessageAsync) { RemoteRole = PeerRole.Device };
         var user = Login.User;
@@ -35,6 +36,9 @@ internal sealed class SimulatedTransport : ILoginTransport
 
     public LoginSocket Socket { get; }
 
+    /// <summary>True while the server's messages reach the device.</summary>
+    public bool IsWorking => !_hasEnded && _host.IsAlive && !_wire.IsSilent;
+
     private SimulatedServer Server => _world.Server;
 
     public void Start()
@@ -45,6 +49,7 @@ internal sealed class SimulatedTransport : ILoginTransport
         {
             _session = (ServerSession)Server.Peer.Sessions[^1];
             _session.BeforeSend = OnSending;
+            _session.IsUploadOnly = topic => _allowed.UploadOnly.Contains(topic);
             _session.Received = Socket.OnReceived;
         });
         Server.Observe(CheckRegularlyAsync());
@@ -62,7 +67,7 @@ internal sealed class SimulatedTransport : ILoginTransport
         foreach (var each in (message as LoginMessage.Batch)?.Messages ?? [message])
         {
             Server.Trace($"tells {Device.Name}: {Describe(each)}");
-            _world.Rights.OnSent(this, each);
+            Check(each);
         }
         _frames.Send(message);
         return Task.FromResult(true);
@@ -70,8 +75,15 @@ internal sealed class SimulatedTransport : ILoginTransport
 
     public void Allow(AllowList list)
     {
-        if (_host.IsAlive) Server.UpdateAllowLists(list.Changed);
+        if (!_host.IsAlive) return;
+        Server.Post(() =>
+        {
+            _allowed = list;
+            Server.UpdateAllowLists(list.Changed);
+        });
     }
+
+    public bool Allows(string topic) => _allowed.Topics.Contains(topic);
 
     public void ExpectLeaves(int count) => _session?.ExpectedLeaves += count;
 
@@ -85,6 +97,14 @@ internal sealed class SimulatedTransport : ILoginTransport
         Server.Post(() => Server.OnEnded(this));
     }
 
+    private void Check(LoginMessage message)
+    {
+        _world.Rights.OnSent(this, message);
+        if (message is LoginMessage.Opened) _world.Decisions.OnOpened(this);
+        if (message is LoginMessage.Opened or LoginMessage.Trouble or LoginMessage.Gone) _world.Saved.OnAnswering(Device);
+        if (message is LoginMessage.Gone { Why: not OpenResponder.Deleted }) _world.Recovery.RequireNone($"wipes {Device.Name}");
+    }
+
     private Task OnMessageAsync(LoginFrames frames, LoginMessage? message)
     {
         if (_hasEnded || !_host.IsAlive) return Task.CompletedTask;
@@ -95,7 +115,7 @@ internal sealed class SimulatedTransport : ILoginTransport
 
     private void OnSending(string topic, ReadOnlyMemory<byte> message)
     {
-        if (!_hasEnded) _world.Rights.OnSyncing(this, topic);
+        if (!_hasEnded && !_allowed.UploadOnly.Contains(topic)) _world.Rights.OnSyncing(this, topic);
         Socket.OnSending(topic, message);
         Server.Observe(Socket.Marks.SendIfDueAsync());
         Socket.Receipts.OnFrameQueued();
@@ -116,7 +136,7 @@ internal sealed class SimulatedTransport : ILoginTransport
         LoginMessage.Opened opened => $"{opened.Name} {opened.Access}",
         LoginMessage.Retired retired => $"{retired.Name} has retired {retired.Writer.Hash.Short}, may replay: {retired.MayReplay}",
         LoginMessage.Refused refused => $"{refused.Entry.Short} '{refused.Key}' is refused: {refused.Reason}",
-        LoginMessage.Gone or LoginMessage.Trouble => $"{message}",
+        LoginMessage.Gone or LoginMessage.Trouble or LoginMessage.Moved or LoginMessage.ListWrites => $"{message}",
         _ => message.GetType().Name,
     };
 }

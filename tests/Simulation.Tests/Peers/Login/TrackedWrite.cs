@@ -20,6 +20,12 @@ internal sealed class TrackedWrite(SimulatedDevice device, string token, string 
     /// <summary>The generation's object to which the user wrote.</summary>
     public ContentHash ObjectId { get; } = device.CollectionId!.Value;
 
+    /// <summary>The time of the write, in Unix milliseconds.</summary>
+    public long Time { get; } = device.Peer.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The write's first entry, or null if the device has not acknowledged it. A replay has another hash.</summary>
+    public ContentHash? Entry { get; set; }
+
     /// <summary>The file that the write attaches, or null.</summary>
     public Photo? File { get; init; }
 

@@ -57,6 +57,9 @@ internal abstract class Workload
     /// <summary>Returns true if the library may reject a user's write for this reason without asking the app.</summary>
     public virtual bool IsFailedPrecondition(string reason) => false;
 
+    /// <summary>Describes a total that does not match the writes which count. Returns null if there is none.</summary>
+    public virtual string? FindWrongTotal(OrderedDictionary<string, Literal> items) => null;
+
     public string NewToken(SimulatedDevice device, Random random) => $"[{device.Name}-{++_tokens}{(random.Next(5) == 0 ? AppRules.ForbiddenMark : "")}]";
 
     protected static int Occurrences(Literal? item, string token) => $"{item}".AsSpan().Count(token);

@@ -58,7 +58,7 @@ internal sealed class AcceptedHistory
     /// <summary>Returns true while a request for headers to the device is running.</summary>
     public bool IsWaitingFor(KeyId device) => _requests.ContainsKey(device);
 
-    /// <summary>Returns the accepted entries that a device was asked for and does not have. A receipt precedes its entries, which may never have arrived.</summary>
+    /// <summary>Returns the accepted entries that a device was asked for and does not have. A receipt can arrive without its entries.</summary>
     public Position LackedBy(KeyId device) => Position.Of([.. _lackedByDevice.GetValueOrDefault(device, []).Order().Take(StartHashesMax)]);
 
     /// <summary>Adds the heads of a device's verified receipts.</summary>

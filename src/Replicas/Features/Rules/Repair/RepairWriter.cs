@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;

@@ -7,7 +7,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class KeptNotes(ServerWorld world)
 {
     private readonly List<(SimulatedDevice Device, string Name, string Token)> _acknowledged = [];
-    private readonly HashSet<(AppUser User, string Name)> _denied = [];
+    private readonly HashSet<(AppUser User, string Name)> _denied = [], _closed = [];
     private int _tokens;
 
     public Workload Workload { get; } = new LogWorkload();
@@ -16,6 +16,13 @@ internal sealed class KeptNotes(ServerWorld world)
     {
         user.SetAccess(name, access);
         if (access != Access.Write) _denied.Add((user, name));
+    }
+
+    /// <summary>Removes a name from those that a user keeps, or adds it again.</summary>
+    public void ToggleKept(AppUser user, string name)
+    {
+        if (!user.Kept.Add(name)) user.Kept.Remove(name);
+        _closed.Add((user, name));
     }
 
     public void Write(SimulatedDevice device, string name)
@@ -51,11 +58,14 @@ internal sealed class KeptNotes(ServerWorld world)
         foreach (var (device, name, token) in _acknowledged)
         {
             int count = ServerCopyOf(name) is { } copy ? Workload.Read(copy).Values.Count(note => $"{note}".Contains(token, StringComparison.Ordinal)) : 0;
-            if (count > 1) world.Fail("once", $"{token} of '{name}' counts {count} times");
-            bool mayBeLost = device.WasDemoted || _denied.Contains((device.User, name)) || world.Limits.WasRestored;
+            if (count > 1 && !world.Recovery.Lists(token)) world.Fail("once", $"{token} of '{name}' counts {count} times");
+            bool mayBeLost = world.Limits.MayHaveLostRight(device) || _denied.Contains((device.User, name)) || MayLackCopy(device, name);
             if (count == 0 && !mayBeLost) world.Fail("unjust", $"{token} of {device.Name} is not in '{name}', though its user had the right to write");
         }
     }
+
+    private bool MayLackCopy(SimulatedDevice author, string name) =>
+        author.IsLost || (world.Backups.RestoreCount > 0 && _closed.Contains((author.User, name)));
 
     private LocalObject? ServerCopyOf(string name) => world.Server.Find(name)?.Id is { } id ? world.Server.CopyOf(id) : null;
 

@@ -19,13 +19,23 @@ internal sealed record KeyGrant(SimulatedTransport Socket, string Name, ContentH
 }
 
 /// <summary>Compares the server's messages and permissions with the app's database: reading, writing, replaying and the number of devices.</summary>
-/// <remarks>A change in the database binds the server once the app's call has completed. Nothing is checked after a restore of the server.</remarks>
+/// <remarks>
+/// A change in the database binds the server once the app's call has completed. During a recovery, keys keep their permission until the end.
+/// A restore takes this class back to the backup too, and <see cref="DecisionCheck"/> repeats the revocations.
+/// </remarks>
 internal sealed class RightsCheck(ServerWorld world)
 {
-    private readonly List<KeyGrant> _grants = [];
-    private readonly HashSet<(ContentHash Permissions, KeyId Writer)> _forfeited = [];
-    private readonly Dictionary<(KeyId Device, string Name), (AppLogin Login, KeyGrant? Grant)> _answers = [];
     private readonly Dictionary<string, string> _namesByTopic = [];
+    private List<KeyGrant> _grants = [];
+    private HashSet<(ContentHash Permissions, KeyId Writer)> _forfeited = [];
+    private Dictionary<(KeyId Device, string Name), (AppLogin Login, KeyGrant? Grant)> _answers = [];
+
+    /// <summary>Call it at the time of a backup, and invoke the result at its restore.</summary>
+    public Action MarkBackup()
+    {
+        var (grants, forfeited, answers) = (_grants.ToList(), _forfeited.ToHashSet(), _answers.ToDictionary());
+        return () => (_grants, _forfeited, _answers) = ([.. grants], [.. forfeited], new(answers));
+    }
 
     public List<KeyGrant> GrantsOf(AppUser user) => _grants.FindAll(grant => grant.Socket.Login.User == user);
 
@@ -65,24 +75,24 @@ internal sealed class RightsCheck(ServerWorld world)
         }
     }
 
-    public void OnSignedOut(SimulatedTransport socket)
+    public void OnSignedOut(SimulatedTransport socket) => world.Recovery.Afterwards(() =>
     {
         if (_grants.Exists(grant => grant.Socket.Key == socket.Key && MayWrite(grant))) Fail("write", $"{socket.Device.Name} may write after its sign-out");
-    }
+    });
 
     /// <summary>Checks that keys have lost their permission. From now on, they must neither get it back, nor have their writes repeated.</summary>
-    public void Forfeit(IEnumerable<KeyGrant> grants)
+    public void Forfeit(List<KeyGrant> grants) => world.Recovery.Afterwards(() =>
     {
         foreach (var grant in grants)
         {
             _forfeited.Add((grant.Permissions, grant.Writer));
             if (MayWrite(grant)) Fail("write", $"{grant.Socket.Device.Name} has lost the right, but its key may still write to '{grant.Name}'");
         }
-    }
+    });
 
     public void Fail(string checker, string message)
     {
-        if (world.Server.IsUp && !world.Limits.WasRestored) world.Fail(checker, message);
+        if (world.Server.IsUp) world.Fail(checker, message);
     }
 
     private void OnOpened(SimulatedTransport socket, LoginMessage.Opened opened)
@@ -102,7 +112,9 @@ internal sealed class RightsCheck(ServerWorld world)
 
     private void OnLowered(SimulatedDevice device, KeyId key, string name)
     {
-        Forfeit(_grants.Where(grant => grant.Socket.Key == key && grant.Name == name));
+        // The server asks the callback again after a recovery, so the user may have the right back by then.
+        if (!world.Recovery.IsOver) return;
+        Forfeit(_grants.FindAll(grant => grant.Socket.Key == key && grant.Name == name));
         if (name == ServerWorld.CollectionName) world.Siblings.OnLowered(device);
     }
 

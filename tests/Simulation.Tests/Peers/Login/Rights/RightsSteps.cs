@@ -110,8 +110,7 @@ internal sealed class RightsSteps(ServerWorld world, SimulatedDevice device, Ran
 
     private void ChangeKeptNames()
     {
-        string name = DrawNote();
-        if (!User.Kept.Remove(name)) User.Kept.Add(name);
+        world.Notes.ToggleKept(User, DrawNote());
         world.App.Refresh(User);
     }
 

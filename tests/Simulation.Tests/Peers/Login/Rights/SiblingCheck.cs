@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Hosting;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -14,7 +15,7 @@ internal sealed class SiblingCheck(ServerWorld world)
         var user = device.User;
         var grants = user.Devices.Where(other => other != world.Visitor).Select(WritingKeyOf).ToList();
         bool isVisited = world.Visitor is { } visitor && world.WiresOf(visitor).Length > 0;
-        bool isCertain = world.App.IsSettled(user) && !isVisited && !grants.Contains(null);
+        bool isCertain = world.App.IsSettled(user) && world.Recovery.IsOver && !isVisited && !grants.Contains(null);
         lower();
         if (!isCertain) return;
         _expected[device] = new([.. grants.OfType<KeyGrant>().Where(grant => grant.Socket.Device != device)], CircumstancesOf(user));
@@ -38,9 +39,10 @@ internal sealed class SiblingCheck(ServerWorld world)
         return world.Rights.PresentGrantOf(device, ServerWorld.CollectionName) is { } grant && world.Rights.MayWrite(grant) ? grant : null;
     }
 
-    private Circumstances CircumstancesOf(AppUser user) => new(user.Changes, world.Server.Host, world.Server.Find(ServerWorld.CollectionName));
+    private Circumstances CircumstancesOf(AppUser user) =>
+        new(user.Changes, world.Server.Host, world.Server.Host.Recovery.State, world.Server.Find(ServerWorld.CollectionName));
 
-    private sealed record Circumstances(int Changes, SimulatedHost Host, ServedCollection? Collection);
+    private sealed record Circumstances(int Changes, SimulatedHost Host, RecoveryState? Recovery, ServedCollection? Collection);
 
     private sealed record Expectation(KeyGrant[] Others, Circumstances Circumstances);
 }

@@ -1,0 +1,123 @@
+using Hhs.Hosting;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>Checks when recoveries start and end, that verdicts wait for the end, and that the report names the writes checked against old data.</summary>
+internal sealed class RecoveryCheck(ServerWorld world)
+{
+    private readonly HashSet<RecoveryFinding> _findings = [];   // A second restore takes the report away, but the operator has seen it.
+    private readonly List<Approval> _approvals = [];            // Since the last restore.
+    private readonly List<Action> _postponed = [];
+    private TimeSpan _lastUnrest;
+    private bool _mayStart, _mustStart;
+
+    public bool IsRunning => Recovery.IsRunning;
+
+    /// <summary>True if the server has had the time to end the rights that a recovery has left in place.</summary>
+    public bool IsOver => Recovery.State is null || (world.Server.IsServing && !IsRunning && world.Clock.Now - _lastUnrest > FinishingTime);
+
+    private ServerRecovery Recovery => world.Server.Host.Recovery;
+
+    /// <summary>Returns true if a finding for review has had the write's value.</summary>
+    public bool Names(TrackedWrite write, RecoveryFindingKind? kind = null) => _findings.Any(finding =>
+        finding.NeedsReview && (kind ?? finding.Kind) == finding.Kind && Mentions(finding, write));
+
+    public bool Lists(string value) => _findings.Any(finding => finding.Contents?.Contains(value, StringComparison.Ordinal) == true);
+
+    /// <summary>Runs a check now, or when <see cref="IsOver"/> is true. A restore cancels it.</summary>
+    public void Afterwards(Action check)
+    {
+        if (IsOver) check();
+        else _postponed.Add(check);
+    }
+
+    public void OnRestored(RestoreSign sign)
+    {
+        (_mayStart, _mustStart) = (true, sign != RestoreSign.None);
+        _approvals.Clear();
+        _postponed.Clear();
+    }
+
+    /// <summary>Call it at each start of the server, when it has loaded its state.</summary>
+    public void OnServerStarted()
+    {
+        if (_mustStart && !IsRunning) world.Fail("recovery", "the server was told of the restore, but does not recover");
+        if (IsRunning && world.Backups.RestoreCount == 0) world.Fail("recovery", "the server recovers, though it was never restored");
+        (_mustStart, _lastUnrest) = (false, world.Clock.Now);
+        Recovery.Started += OnStarted;
+        Recovery.Ended += OnEnded;
+    }
+
+    public void OnServerStep()
+    {
+        if (IsRunning || !world.Server.IsServing) _lastUnrest = world.Clock.Now;
+        if (_postponed.Count == 0 || !IsOver) return;
+        Action[] checks = [.. _postponed];
+        _postponed.Clear();
+        foreach (var check in checks) check();
+    }
+
+    /// <summary>Reads the report. The server logs each new finding for review.</summary>
+    public void OnLogged()
+    {
+        if (world.Backups.RestoreCount == 0) return;
+        foreach (var finding in Recovery.Findings.ReadAll().Where(_findings.Add)) world.Server.Trace($"reports {finding.Kind}: {finding.Contents}");
+    }
+
+    public void OnApproved(string key)
+    {
+        if (world.Backups.RestoreCount > 0) _approvals.Add(new(key, world.Server.Host, world.Server.Generation.Number, world.Server.Generation.Origin));
+    }
+
+    /// <summary>Fails the run if a recovery is running, because the server does something that it cannot take back.</summary>
+    public void RequireNone(string action)
+    {
+        if (IsRunning && world.Server.IsUp) world.Fail("hold", $"during a recovery, the server {action}");
+    }
+
+    private static bool Mentions(RecoveryFinding finding, TrackedWrite write) =>
+        finding.Contents?.Contains(write.Token, StringComparison.Ordinal) == true
+        || (write.Entry is { } entry && $"{finding.Description} {finding.Contents}".Contains($"{entry}", StringComparison.Ordinal));
+
+    private void OnStarted()
+    {
+        if (!_mayStart) world.Fail("recovery", $"a recovery starts without a new restore: {Recovery.State!.Cause}");
+        _mayStart = false;
+        var (host, approvals) = (world.Server.Host, _approvals.ToList());
+        world.Clock.After(FinishingTime, () =>
+        {
+            if (host.IsAlive) approvals.ForEach(RequireReported);
+        });
+    }
+
+    // After a restart or a forgetting, the server no longer knows the keys.
+    private void RequireReported(Approval approval)
+    {
+        var present = world.Server.Generation;
+        if (approval.Origin != present.Origin || !world.Server.IsServing) return;
+        bool knowsKey = approval.Host.IsAlive && approval.Generation == present.Number;
+        var findings = Recovery.Findings.ReadAll().Where(finding => finding.Kind == RecoveryFindingKind.CheckedAgainstOldData);
+        if (!findings.Any(finding => !knowsKey || finding.Contents?.Contains($"'{approval.Key}'", StringComparison.Ordinal) == true))
+            world.Fail("old-data", $"the report lacks a write to '{approval.Key}' that was checked before the server noticed the restore");
+    }
+
+    // Only a device that stays away may make the users wait for the time limit.
+    private void OnEnded()
+    {
+        _lastUnrest = world.Clock.Now;
+        if (!world.Server.IsUp || Recovery.State!.Status != RecoveryStatus.TimedOut || world.Options.RecoveryTimeout < LongTimeout) return;
+        var missing = Recovery.BuildReport().MissingDevices;
+        var present = world.ReturningDevices.FirstOrDefault(device => missing.Any(one => $"{device.Key}".StartsWith(one.Id, StringComparison.Ordinal)));
+        if (missing.Count == 0 || present is not null) world.Fail("recovery", $"the recovery has timed out, waiting for {present?.Name ?? "no device"}");
+    }
+
+    private sealed record Approval(string Key, SimulatedHost Host, long Generation, long Origin);
+
+    /// <summary>The time limit of most plans, within which every device that returns has synced.</summary>
+    public static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>The time limit of the plans with a late device.</summary>
+    public static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1.5);
+
+    private static readonly TimeSpan FinishingTime = TimeSpan.FromMilliseconds(500);
+}

@@ -1,0 +1,21 @@
+using Hhs.Actors.Collections;
+using Hhs.Hosting;
+
+namespace Hhs.Simulation.Tests.Peers.Login;
+
+/// <summary>Recognizes the outcomes that only a restore allows. Source: docs/server/restore.md.</summary>
+internal sealed class RestoreLimits(ServerWorld world)
+{
+    /// <summary>Returns true if an unsaved write may be rejected because of its key. A restored server has forgotten why it retired a key.</summary>
+    public bool MayHaveLostRight(SimulatedDevice device) => device.WasDemoted || (device.WasRetired && world.Backups.RestoreCount > 0);
+
+    /// <summary>Returns true if a saved write may stop counting with its key. Only a collection with a check has receipts that prove such a write.</summary>
+    public bool MayBeVoided(TrackedWrite write) => !world.IsChecked && world.Backups.RestoreCount > 0 && MayHaveLostRight(write.Device);
+
+    /// <summary>Returns true if the report names a record of a log that exists twice. A log cannot remove a record, also inside a space.</summary>
+    public bool MayCountTwice(TrackedWrite write) => write.Key == "" && world.Recovery.Names(write, RecoveryFindingKind.CountedTwice);
+
+    /// <summary>Returns true if a device cannot know a write's outcome, because the forgotten history had entries of its key that it lacks.</summary>
+    public static bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>
+        device.WasRestored && rejected?.Reason.Contains("unknown whether", StringComparison.Ordinal) == true;
+}
