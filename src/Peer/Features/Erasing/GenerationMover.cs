@@ -141,6 +141,7 @@ internal sealed class GenerationMover(
         // An unknown head was written by a copy of this store. It may follow unconfirmed writes, so a replay could count them twice.
         // But no copy has saved a write that is newer than all saved writes of this device.
         var missing = old.MissingFrom(source.Scope.Log.TryVersion(move.Heads, out var copied) ? copied : old.Confirmed);
+        missing.RemoveAll(entry => old.IsCopied(entry, move.Heads));
         int uncertainCount = copied is not null ? 0 : missing.FindLastIndex(entry => !IsNewer(entry)) + 1;
         var uncertain = missing[..uncertainCount];
         var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);

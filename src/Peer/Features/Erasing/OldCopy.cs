@@ -13,7 +13,8 @@ namespace Hhs.Peer.Login;
 /// <summary>Finds the user's own work in a copy that is about to be erased.</summary>
 internal sealed class OldCopy(ServerCollection collection, ReplicatedObject source, UndoRecords undos)
 {
-    private readonly Func<int, bool> _isIgnored = collection.Rules.FindIgnored(source);
+    private readonly Func<int, bool> _lacksPermission = collection.Rules.FindIgnored(source);
+    private readonly ReappliedWrites _reapplied = new();
 
     /// <summary>The version that the server is known to have stored. It includes the entries of other authors, which come only from the server.</summary>
     public DagVersion Confirmed => field ??= ReplayPlan.FindAccepted(Log, Acknowledged, RoleOf);
@@ -22,13 +23,19 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     public List<int> MissingFrom(DagVersion saved) => [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) switch
     {
         KeyRole.Foreign => false,
-        KeyRole.Former => !IsSettled(entry) && (_isIgnored(entry) || !Log.Includes(IsKeyReported(entry) ? saved : Confirmed, entry)),
-        _ => !Log.Includes(saved, entry) || _isIgnored(entry),
+        KeyRole.Former => !IsSettled(entry) && (IsIgnored(entry) || !Log.Includes(IsKeyReported(entry) ? saved : Confirmed, entry)),
+        _ => !Log.Includes(saved, entry) || IsIgnored(entry),
     })];
+
+    /// <summary>Returns true if a head of <c>moved</c> proves that an entry of the same key counts. A restored server can have applied it again.</summary>
+    public bool IsCopied(int entry, Position heads) => heads.Any(head =>
+        Log.TryIndex(head, out int last)
+        && collection.Rules.AuthorOf(source, last) == collection.Rules.AuthorOf(source, entry)
+        && Log.Includes(Log.VersionOf(last), entry));
 
     /// <summary>Returns the device's entries that do not count, including those that were replayed or dismissed.</summary>
     public List<ContentHash> Uncounted() =>
-        [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign && (_isIgnored(entry) || !Log.Includes(Confirmed, entry)))
+        [.. Enumerable.Range(0, Log.Count).Where(entry => RoleOf(entry) != KeyRole.Foreign && (IsIgnored(entry) || !Log.Includes(Confirmed, entry)))
             .Select(Log.HashOf)];
 
     public KeyRole RoleOf(int entry) => collection.RoleOf(source, entry);
@@ -47,7 +54,7 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
         var present = (NamingMessages.Naming)new NamingMessages.GetNamed(null, [], InFull: false).Answer(source, Log.FrontierVersion);
         var unsent = present.Ids.Where(isUnsent).ToHashSet();
         if (unsent.Count == 0) return [];
-        var saved = Log.EntriesIn(Confirmed).Where(entry => RoleOf(entry) != KeyRole.Foreign && !_isIgnored(entry));
+        var saved = Log.EntriesIn(Confirmed).Where(entry => RoleOf(entry) != KeyRole.Foreign && !IsIgnored(entry));
         return from write in Reject(saved.Where(entry => HasUnsent(source.Scope.PayloadOf(entry))), "")
                let own = write.WithOwnValues().Item
                where own is not null && HasUnsent(own)
@@ -74,6 +81,8 @@ internal sealed class OldCopy(ServerCollection collection, ReplicatedObject sour
     // The server's heads cover only the keys that the device has named in its request.
     private bool IsKeyReported(int entry) =>
         collection.Keys.Ids.TakeLast(LoginMessage.HeldCopy.FormerWritersMax + 1).Contains(collection.Rules.AuthorOf(source, entry));
+
+    private bool IsIgnored(int entry) => _lacksPermission(entry) && !_reapplied.Includes(source, entry);
 
     private bool IsSettled(int entry) => entry < collection.DismissedUpTo || collection.Refused.Repeated.Contains(Log.HashOf(entry));
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -124,12 +125,13 @@ internal sealed record CollectionCopy(IReadOnlyList<IReadOnlyList<Entry>> Batche
     {
         var log = source.Scope.Log;
         var takesEffect = source.Counts(log.FrontierVersion);
-        var newest = new Dictionary<KeyId, DagVersion>();
+        var (newest, reapplied) = (new Dictionary<KeyId, DagVersion>(), new ReappliedWrites());
         for (int entry = log.Count - 1; entry > 0; entry--)
         {
             if (!KeyId.TryParse(source.AuthorOf(entry), out var author) || author == server) continue;
             var known = newest.GetValueOrDefault(author, DagVersion.Empty);
-            if (!log.Includes(known, entry) && takesEffect?.Invoke(entry) != false) newest[author] = log.VersionOf([entry, .. known.Tips]);
+            if (log.Includes(known, entry)) continue;
+            if (takesEffect?.Invoke(entry) != false || reapplied.Includes(source, entry)) newest[author] = log.VersionOf([entry, .. known.Tips]);
         }
         return newest.ToDictionary(writer => writer.Key, writer => log.PositionOf(writer.Value));
     }

@@ -73,7 +73,12 @@ internal sealed record LateWrites(
         var log = source.Scope.Log;
         var counts = source.Counts(log.FrontierVersion);
         var writers = record.Forgotten.FirstOrDefault(each => each.Number == generation)?.Writers;
-        return [.. Enumerable.Range(0, log.Count).Where(entry => WriteListing.IsWrite(source, entry) && counts?.Invoke(entry) != false && IsLate(entry))];
+        var reapplied = new ReappliedWrites();
+        // A correction can be as old as the record, so the write that it applies again takes its place.
+        var late = Enumerable.Range(0, log.Count)
+            .Where(entry => WriteListing.IsWrite(source, entry) && !Corrections.IsCorrection(source, entry) && IsLate(entry))
+            .ToLookup(entry => counts?.Invoke(entry) != false);
+        return [.. late[false].Where(entry => reapplied.Includes(source, entry)).DistinctBy(entry => WriteIds.Of(source, entry)).Concat(late[true]).Order()];
 
         bool IsLate(int entry)
         {

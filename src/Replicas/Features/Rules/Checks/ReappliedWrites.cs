@@ -1,11 +1,10 @@
-using Hhs.Actors.Replay;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 
-namespace Hhs.Peer.Login;
+namespace Hhs.Actors.Replay;
 
-/// <summary>The ignored writes that a restored server has applied again. They count, so they must not be listed as rejected.</summary>
+/// <summary>The ignored writes that a restored server has applied again. They count, so they must be neither listed as rejected nor replayed.</summary>
 internal sealed class ReappliedWrites
 {
     private readonly HashSet<string> _ids = new(StringComparer.Ordinal);
@@ -24,6 +23,13 @@ internal sealed class ReappliedWrites
             bool isByServer = KeyId.TryParse(guarded.AuthorOf(entry) ?? "", out var author) && target.IsAdministeredBy(author);
             if (isByServer && Corrections.IsCorrection(target, entry)) _ids.Add(WriteIds.Of(target, entry));
         }
+    }
+
+    /// <summary>Like <see cref="Contains"/>, but first searches the whole log.</summary>
+    public bool Includes(ReplicatedObject target, int entry)
+    {
+        SearchAfter(target, 1);
+        return Contains(target, entry);
     }
 
     public bool Contains(ReplicatedObject target, int entry) => _ids.Count > 0 && _ids.Contains(WriteIds.Of(target, entry));
