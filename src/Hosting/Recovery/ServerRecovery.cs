@@ -108,9 +108,10 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <param name="collection">The whole name of the collection, or an empty string.</param>
     /// <param name="description">A sentence for the operator. It is logged, so it must have no data of users.</param>
     /// <param name="contents">The affected data, which is only stored.</param>
-    public bool Report(RecoveryFindingKind kind, string collection, string description, string? contents = null)
+    /// <param name="listedBy">The id of the user whose device has supplied the finding. Each user has a limited share of the report.</param>
+    public bool Report(RecoveryFindingKind kind, string collection, string description, string? contents = null, string? listedBy = null)
     {
-        var finding = new RecoveryFinding(kind, collection, description, host.Time.GetUtcNow()) { Contents = contents };
+        var finding = new RecoveryFinding(kind, collection, description, host.Time.GetUtcNow()) { Contents = contents, ListedBy = listedBy };
         var outcome = Findings.Add(finding);
         if (outcome == FindingOutcome.Added && finding.NeedsReview) LogFinding(host.Log, collection, description);
         if (outcome == FindingOutcome.NoRoom && finding.NeedsReview) LogUnstoredFinding(host.Log, collection, description);

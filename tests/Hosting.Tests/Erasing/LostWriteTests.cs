@@ -27,6 +27,7 @@ public sealed class LostWriteTests
         await ann.ComeBackAsync(server.App);
         await server.HasAsync("by ann", "new", "old");
         Assert.Equal(["lost"], await ListedKeysAsync(server));
+        Assert.Equal("ann", Assert.Single((await server.Storage.RecoveryReportAsync()).Findings, finding => finding.Contents is not null).ListedBy);
     }
 
     [Theory(Timeout = Hang.Test)]

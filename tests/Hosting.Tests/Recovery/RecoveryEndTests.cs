@@ -93,6 +93,21 @@ public sealed class RecoveryEndTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task One_user_gets_at_most_half_of_the_reports_room_until_her_findings_are_dismissed()
+    {
+        await using var server = await new Login.TeamServer().StartAsync();
+        var (recovery, storage) = (server.Users.RecoveryOn(server.Node), server.Services.GetRequiredService<HhsStorage>());
+        bool Report(string user, int number) => recovery.Report(RecoveryFindingKind.WriteNotApplied, "boards/a", "Lost.", $"{user} {number}", user);
+        int Fill(string user) => Enumerable.Range(0, FindingStore.CountMax).TakeWhile(number => Report(user, number)).Count();
+
+        Assert.Equal(FindingStore.CountMax / 2, Fill("eve"));
+        Assert.True(Report("ann", 0));
+        await storage.DismissFindingsAsync((await storage.RecoveryReportAsync()).Findings.Where(finding => finding.ListedBy == "eve"));
+        Assert.Equal("ann", Assert.Single((await storage.RecoveryReportAsync()).Findings).ListedBy);
+        Assert.Equal(FindingStore.CountMax / 2, Fill("eve"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task An_instance_follows_the_start_and_the_end_of_a_recovery_on_another_instance()
     {
         await using var server = await new Login.TeamServer().StartAsync();

@@ -145,6 +145,44 @@ public sealed class RepeatedDecisionTests : IAsyncDisposable
         Assert.Equal(["kept"], await Server.TitlesAsync("b"));
     }
 
+    // The server waits ten seconds for the newer generation.
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_history_is_forgotten_again_if_the_record_arrives_after_the_recovery()
+    {
+        var ann = await StartWithAsync("ann");
+        var vic = await AddDeviceAsync("vic");
+        await Server.Boards["b"].AddAsync(new("kept"));
+        await BackUpAsync(ann, vic);
+        await Server.Boards.DeleteAsync("other");
+        await HasRecordsAsync(vic, 1);
+        await vic.LeaveAsync();
+        await Server.Boards.ForgetHistoryAsync("b");
+        await HasRecordsAsync(ann, 2);
+
+        await RestoreAsync(vic);
+        await RepeatedAsync();
+        await Storage.EndRecoveryAsync();
+        Assert.Equal(0, GenerationOf("b").Number);
+        await ann.ComeBackAsync(Server);
+        await Eventually.Holds(() => GenerationOf("b").Number > 0, "the history is forgotten");
+        Assert.Equal(RecoveryStatus.EndedByCall, (await Storage.RecoveryReportAsync()).Status);
+        Assert.Equal(["kept"], await Server.TitlesAsync("b"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_abandoned_upload_of_a_generation_does_not_hold_up_the_repeated_forgetting()
+    {
+        await StartWithAsync("ann");
+        var server = Server.Users.ListenOn(Server.Node);
+        await server.Host.WithStepsAsync(steps => steps.Returning.BeginAsync("boards/a", new(new() { Number = 5 }, Time: 5, CompleteFrom: 0, [])));
+        new DecisionRecords(Server.Node.Journal).AddRepeated(new(DecisionKind.Forgetting, GenerationStore.HashOf("boards/a"), 5), DateTimeOffset.UtcNow);
+
+        await server.Repeater.ForgetDueAsync();
+        Assert.True(GenerationOf("a").Number > 5);
+        Assert.Equal(["in the backup"], await Server.TitlesAsync());
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Forged_foreign_and_pruned_records_start_no_recovery_and_change_nothing()
     {

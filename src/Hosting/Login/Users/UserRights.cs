@@ -159,9 +159,10 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             await RevokeWritersAsync(right, mayReplay: false).ConfigureAwait(false);
             if (!HasPostponed) Pending.DeleteRevocation(right);
         }).ConfigureAwait(false);
-        if (!Pending.NeedsRefresh) return;
-        await RefreshAsync().ConfigureAwait(false);
-        if (!HasPostponed) Pending.NeedsRefresh = false;
+        if (Pending.NeedsRefresh) await RefreshAsync().ConfigureAwait(false);
+        if (HasPostponed || host.Recovery.IsRunning) return;
+        Pending.NeedsRefresh = false;
+        await new ViewerWrites(host, user).ReportAsync().ConfigureAwait(false);
     }
 
     /// <summary>Revokes all rights, and deletes the user's devices with their claims.</summary>
@@ -201,6 +202,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
             FormerWriter = former,
             DeferredKey = isDeferred ? writer.ToBase64() : old?.DeferredKey,
         };
+        if (isRecovering && access == Access.Read && !type.IsChecked) new ViewerWrites(host, user).Watch(name, id, CountEntries(id));
         // A lowered device's key stays on record until it is revoked.
         if (isRecovering && access == Access.Read && old is { Writer: not null }) right = old with { Object = id, ClosedAt = null };
         Record(right, device.UserId!, type.IsChecked);

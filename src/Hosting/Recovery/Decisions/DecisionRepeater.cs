@@ -86,8 +86,10 @@ internal sealed partial class DecisionRepeater(LoginServer server)
         await ForgetDueAsync().ConfigureAwait(false);
     }
 
-    private bool IsReturning(string name) =>
-        new FormerGenerations(Host.Journal).ReturningOf(name).Count > 0 && server.Sockets.Any(socket => socket.Collections.ByName.ContainsKey(name));
+    // A device can leave for good in the middle of its upload, so only a running upload counts.
+    private bool IsReturning(string name) => new FormerGenerations(Host.Journal).ReturningOf(name)
+        .Select(record => $"{Host.IdOf(name, record.State)}")
+        .Any(topic => server.Sockets.Any(socket => socket.Collections.Topics.Contains(topic)));
 
     private async Task ForgetAsync(string name, Decision forgetting)
     {

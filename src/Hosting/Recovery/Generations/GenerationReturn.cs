@@ -67,6 +67,7 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
                 await host.DelayAsync(PollStep * Math.Min(polls, PollStepsMax)).ConfigureAwait(false);
                 if (!IsUploading(name, id)) return;
             }
+            new ReturnedPermissions(host).Add(name, record.State.Number);
             await host.WithStepsAsync(steps => steps.AdoptAsync(name, record)).ConfigureAwait(false);
             if (new GenerationStore(host.Journal).Read(name).Number == record.State.Number) ReportReturned(name);
             if (old.Number < record.CompleteFrom) host.Recovery.Report(RecoveryFindingKind.Other, name, Uncertain);

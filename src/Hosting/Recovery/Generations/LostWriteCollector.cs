@@ -68,7 +68,10 @@ internal sealed partial class LostWriteCollector(LoginSocket socket, ILoginHost 
         bool isStored = Report(name, lost, ReasonFor(fate));
         // The newest writes come first. So a list that was cut off after it had reached known writes is complete.
         if (reply is [.., { Kind: LostWritesKind.Incomplete }] && lost.LastOrDefault() == listed.LastOrDefault())
-            host.Recovery.Report(RecoveryFindingKind.WriteNotApplied, name, $"Saved writes may be lost without being listed, because {ReasonFor(fate)}.");
+        {
+            string description = $"Saved writes may be lost without being listed, because {ReasonFor(fate)}.";
+            host.Recovery.Report(RecoveryFindingKind.WriteNotApplied, name, description, listedBy: UserId);
+        }
         if (!isStored && !isErasing) throw HhsException.Invalid("the server was restored, and its report has no room for this copy: tell its operator");
         _collected[(name, generation)] = true;
     }
@@ -80,6 +83,8 @@ internal sealed partial class LostWriteCollector(LoginSocket socket, ILoginHost 
         else if (_isAhead && socket.Collections.ByName.ContainsKey(part.Name) && _voidedCount++ < LoginMessage.LostWrites.CountMax)
             _ = socket.Session.EnqueueAsync(part.Name, () => Task.FromResult(Report(part.Name, part.Writes, "the author's right had ended")));
     }
+
+    private string? UserId => socket.Session.Device.UserId;
 
     private string AheadKey => $"{StoreKeys.Recovery}ahead/{socket.Session.Key}";
 
@@ -116,7 +121,7 @@ internal sealed partial class LostWriteCollector(LoginSocket socket, ILoginHost 
     private bool Report(string name, IReadOnlyList<ListedWrite> writes, string reason)
     {
         if (writes.Count > 0) LogListed(host.Log, socket.User, writes.Count, name);
-        return LostWriteFindings.Report(host.Recovery, name, writes, reason);
+        return LostWriteFindings.Report(host.Recovery, name, writes, reason, UserId);
     }
 
     private static string ReasonFor(CopyFate fate) => fate switch

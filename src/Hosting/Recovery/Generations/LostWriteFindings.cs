@@ -7,21 +7,23 @@ internal static class LostWriteFindings
 {
     /// <summary>Reports each write by itself, so that the lists of several devices merge. Many writes share findings, because those are limited.</summary>
     /// <returns>False if the report is full.</returns>
-    public static bool Report(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes, string reason)
+    public static bool Report(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes, string reason, string? listedBy = null)
     {
         var groups = ListedWrite.InGroups(writes);
-        if (writes.Count <= SingleWritesMax) groups = groups.SelectMany(group => group).Select(write => new List<ListedWrite> { write });
+        bool isEachAlone = writes.Count <= SingleWritesMax && !recovery.Findings.IsCrowded;
+        if (isEachAlone) groups = groups.SelectMany(group => group).Select(write => new List<ListedWrite> { write });
         return groups.All(group =>
         {
             string subject = group is [var only] ? $"The saved write {only.Entry} was" : $"{group.Count} saved writes were";
-            string contents = string.Join('\n', group.Select(LineOf));
-            return recovery.Report(RecoveryFindingKind.WriteNotApplied, name, $"{subject} not applied, because {reason}.", contents);
+            return recovery.Report(RecoveryFindingKind.WriteNotApplied, name, $"{subject} not applied, because {reason}.", ContentsOf(group), listedBy);
         });
     }
 
     /// <summary>Reports the writes for which a returning generation or a repeated deletion has no place.</summary>
     public static void ReportLate(ServerRecovery recovery, string name, IReadOnlyList<ListedWrite> writes) =>
         Report(recovery, name, writes, "the restored server did not yet know that the data had been erased");
+
+    public static string ContentsOf(IEnumerable<ListedWrite> writes) => string.Join('\n', writes.Select(LineOf));
 
     private static string LineOf(ListedWrite write) => (write.Key.Length == 0 ? "" : $"{write.Key}: ") + (write.Json.Length == 0 ? "(removed)" : write.Json);
 

@@ -47,5 +47,5 @@ internal sealed class PendingRecords(IJournal journal, ContentHash user)
         return new(KeyId.Parse(parts[0]), parts[4], ContentHash.Parse(parts[1]), KeyId.Parse(parts[2])) { DeferredKey = parts[3] is "" ? null : parts[3] };
     }
 
-    private const string Prefix = StoreKeys.Login + "pending/";
+    public const string Prefix = StoreKeys.Login + "pending/";
 }

@@ -13,6 +13,8 @@ internal sealed partial class PendingRights(LoginServer server)
     public Task FinishAsync() => TryAsync(async () =>
     {
         if (Host.Recovery.IsRunning) return;
+        var returned = new ReturnedPermissions(Host);
+        foreach (var (key, name, generation) in returned.ReadAll()) await TryAsync(() => returned.ApplyAsync(key, name, generation)).ConfigureAwait(false);
         foreach (var user in PendingRecords.ReadUsers(Host.Journal)) await FinishAsync(user).ConfigureAwait(false);
     });
 

@@ -12,6 +12,10 @@ public sealed record RecoveryFinding(RecoveryFindingKind Kind, string Collection
     /// <summary>The affected data, or null. It can be the last copy of a saved write.</summary>
     public string? Contents { get; init; }
 
+    /// <summary>The id of the user whose device has first listed these writes, or null if the server has found them itself.</summary>
+    /// <remarks>The server cannot verify a device's list, so trust the finding only as far as you trust that user.</remarks>
+    public string? ListedBy { get; init; }
+
     /// <summary>True if a person should check the data. The other findings only say what came back.</summary>
     public bool NeedsReview => Kind >= RecoveryFindingKind.WriteNotApplied;
 }
