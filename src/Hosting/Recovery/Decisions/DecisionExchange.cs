@@ -124,7 +124,7 @@ internal sealed class DecisionExchange(LoginSocket socket, LoginServer server)
     private IEnumerable<ListedDecision> FindMissing(RecentDecisions recent)
     {
         // Concurrent decisions can be stored out of order, which a comparison of snapshots notices.
-        if (_sent is { } sent) return recent.All.Where(listed => !sent.Contains(listed.Decision));
+        if (_sent is { } sent) return recent.Except(sent);
         if (ShownDigest is { } digest) return recent.After(digest);
         return _shown!.IsNew ? recent.Newest(NewDeviceRecordsPerList) : recent.All;
     }

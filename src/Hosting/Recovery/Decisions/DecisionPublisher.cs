@@ -14,7 +14,7 @@ internal sealed class DecisionPublisher
     private readonly ILoginHost _host;
     private readonly SocketTable _sockets;
     private readonly Throttle _users, _deletions, _forgettings, _polls;
-    private volatile RecentDecisions? _recent;
+    private RecentDecisions? _recent;
     private int _isOutdated;
 
     public DecisionPublisher(ILoginHost host, SocketTable sockets)
@@ -36,8 +36,12 @@ internal sealed class DecisionPublisher
     {
         lock (_loadLock)
         {
-            if (Interlocked.Exchange(ref _isOutdated, 0) == 1) _recent = null;
-            return _recent ??= new(_host.Journal, Cipher);
+            if (Interlocked.Exchange(ref _isOutdated, 0) == 0 && _recent is not null) return _recent;
+            var before = _recent;
+            _recent = null;   // The store can throw.
+            var stored = new RecentDecisions(_host.Journal, Cipher);
+            // Most news of a changed user is no decision. A socket that has the same snapshot then has no work.
+            return _recent = before is not null && before.All.SequenceEqual(stored.All) ? before : stored;
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 
@@ -11,6 +12,7 @@ internal sealed class RecentDecisions
     private readonly List<ListedDecision>[] _lists;
     private readonly HashSet<Decision> _decisions;
     private readonly ConcurrentDictionary<Decision, string> _records = [];
+    private readonly ConditionalWeakTable<RecentDecisions, List<ListedDecision>> _differences = [];
 
     public RecentDecisions(IJournal journal, DecisionCipher cipher)
     {
@@ -25,6 +27,10 @@ internal sealed class RecentDecisions
     public string Digest => field ??= _cipher.Encrypt(new DecisionDigest([.. _lists.Select(list => DecisionDigest.Cursor.Of(list.LastOrDefault()))]));
 
     public bool Contains(Decision decision) => _decisions.Contains(decision);
+
+    /// <summary>Returns the decisions that an earlier snapshot lacks. All sockets with that snapshot share the comparison.</summary>
+    public IEnumerable<ListedDecision> Except(RecentDecisions earlier) =>
+        _differences.GetValue(earlier, other => [.. All.Where(listed => !other.Contains(listed.Decision))]);
 
     public IEnumerable<ListedDecision> Newest(int countPerList) => _lists.SelectMany(list => list.TakeLast(countPerList));
 

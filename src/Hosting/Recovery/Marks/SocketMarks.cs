@@ -15,6 +15,7 @@ internal sealed class SocketMarks(LoginSocket socket, LoginServer server)
     private readonly Lock _lock = new();
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(Burst, Interval);
     private LoginMessage.StoreMark? _sent;
+    private long _needed;   // The number of the first mark that covers the device's latest entries.
     private volatile Task? _judged;
     private volatile bool _awaitsDownload, _hasNews, _isWaiting, _keepsLostMark, _isSigningOut;
 
@@ -68,13 +69,23 @@ internal sealed class SocketMarks(LoginSocket socket, LoginServer server)
         // A lost mark proves that the device may have lost writes, so the device keeps it until the store has them all.
         if (_keepsLostMark) await Host.RunAsync(CheckCatchUpAsync).ConfigureAwait(false);
         if (_keepsLostMark) return;
-        _hasNews = false;
-        if (socket.IsClosed || _isSigningOut || socket.Session.Key is not { } device) return;
-        // A device of an earlier release takes no mark, but the marks of the others name it.
-        long needed = server.Marks.OnActive(device);
+        if (TakeNews() is not { } needed) return;
         bool isAllowed = TrySpend();
         bool isCovered = socket.Version < LoginMessage.RecoveryVersion || (isAllowed && await TrySendAsync(needed).ConfigureAwait(false));
         if (!isAllowed || !isCovered) _ = RetryAsync();
+    }
+
+    // Returns the number of the mark that is due. A retry without news keeps its number, so that one mark satisfies all waiting sockets.
+    private long? TakeNews()
+    {
+        lock (_lock)
+        {
+            bool hasNews = Interlocked.Exchange(ref _hasNews, false);
+            if (socket.IsClosed || _isSigningOut || socket.Session.Key is not { } device) return null;
+            // A device of an earlier release takes no mark, but the marks of the others name it.
+            if (hasNews) _needed = server.Marks.OnActive(device);
+            return _needed;
+        }
     }
 
     private Task CheckCatchUpAsync()
