@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Placement;
 internal sealed record NodeCompatibility(string KeyId, string Store, int Shards, int Messages)
 {
     /// <summary>Increase this version with every change to the messages between nodes that an older node cannot read.</summary>
-    public const int MessagesVersion = 9;
+    public const int MessagesVersion = 10;
 
     /// <summary>Describes the first difference from another node. Returns null if the nodes are compatible.</summary>
     /// <param name="other">The result of the other node's <see cref="ToString"/>.</param>
