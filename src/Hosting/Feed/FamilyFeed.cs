@@ -87,8 +87,9 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         if (await FindObjectAsync(node, name, cancel).ConfigureAwait(false) is not { } id)
         {
             var deleted = new GenerationStore(node.Journal).Read(name);
-            bool isLost = !deleted.IsDeleted && FeedCursor.Parse(from)?.ObjectId == host.Served.IdOf(node, name, deleted);
-            if (isLost && await TryStartRecoveryAsync(node).ConfigureAwait(false)) return (new(name, from, from, []), true);
+            var missing = host.Served.IdOf(node, name, deleted);
+            bool isLost = !deleted.IsDeleted && FeedCursor.Parse(from)?.ObjectId == missing;
+            if (isLost && await TryStartRecoveryAsync(node, missing).ConfigureAwait(false)) return (new(name, from, from, []), true);
             return (new(name, from, "", []) { IsReset = true, MayHaveMissedChanges = deleted.IsDeleted && from != deleted.PreviousEnd }, false);
         }
 
@@ -104,8 +105,11 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
         if (page.IsBehindCursor && node.Journal.Contains(id, cursor!.Last))
             throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
-        bool isAhead = page.IsBehindCursor && (cursor!.ObjectId == id || IsLostGeneration(node.Journal, cursor.ObjectId));
-        if (isAhead && await TryStartRecoveryAsync(node).ConfigureAwait(false)) return (new(name, from, from, []), true);
+        if (page.IsBehindCursor)
+        {
+            var mustReadAgain = cursor!.ObjectId == id ? TryStartRecoveryAsync(node, id) : TryWaitForProofAsync(node, cursor.ObjectId, cancel);
+            if (await mustReadAgain.ConfigureAwait(false)) return (new(name, from, from, []), true);
+        }
 
         var users = handle.UserIds();
         Change<T>[] changes = [.. page.Changes.Select(item => ToChange(name, item, users)).OfType<Change<T>>()];
@@ -114,15 +118,24 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         return (new(name, from, page.To.ToString(), changes) { IsReset = page.IsReset || hasMissed, MayHaveMissedChanges = hasMissed }, page.HasMore);
     }
 
-    // An erased object stays marked as frozen. A store without devices may instead be a new one beside the app's old cursors.
-    private static bool IsLostGeneration(IJournal journal, ContentHash id) =>
-        !journal.Contains(id, id) && !FrozenObjects.Contains(journal, id) && new LoginRecords(journal).AllDevices().Any();
+    // An unknown object is a lost generation, or belongs to another server. Only a device can tell, so the feed gives the devices time to reconnect.
+    private async Task<bool> TryWaitForProofAsync(HhsNode node, ContentHash id, CancellationToken cancel)
+    {
+        // An erased object stays marked as frozen.
+        if (node.Journal.Contains(id, id) || FrozenObjects.Contains(node.Journal, id) || host.Served.Callback is null) return false;
+        var recovery = host.Users.RecoveryOn(node);
+        recovery.Warn("a feed's cursor names an object that the store has never had");
+        if (!recovery.MayGetProofSoon || !new LoginRecords(node.Journal).AllDevices().Any()) return recovery.IsRunning;
+        while (recovery.MayGetProofSoon) await Task.Delay(ProofPollInterval, cancel).ConfigureAwait(false);
+        return true;
+    }
 
     // A worker can be first to show that the store was restored. Its cursor fits again when the devices have brought the lost entries back.
-    private Task<bool> TryStartRecoveryAsync(HhsNode node) => node.Scheduler.CallAsync(() =>
+    private Task<bool> TryStartRecoveryAsync(HhsNode node, ContentHash id) => node.Scheduler.CallAsync(() =>
     {
         var recovery = host.Users.RecoveryOn(node);
-        if (!recovery.ReadIsRunning() && host.Served.Callback is not null) recovery.Start("a feed's cursor is ahead of the store");
+        bool isDamaged = node.Journal.QuarantinedOf(id) > 0;
+        if (!recovery.ReadIsRunning() && !isDamaged && host.Served.Callback is not null) recovery.Start("a feed's cursor is ahead of the store");
         return recovery.IsRunning;
     });
 
@@ -164,4 +177,6 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
             return false;
         }
     }
+
+    private static readonly TimeSpan ProofPollInterval = TimeSpan.FromMilliseconds(100);
 }

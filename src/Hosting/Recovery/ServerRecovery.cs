@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Model.Hashing;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
@@ -33,6 +34,9 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <summary>Whether a recovery is running. A change on another instance shows here within a second.</summary>
     public bool IsRunning => _end is not null;
 
+    /// <summary>True while this instance is so new that its devices may not have reconnected, unless it has seen a recovery.</summary>
+    public bool MayGetProofSoon => !IsRunning && !(_state?.Ended >= _instanceStarted) && host.Time.GetUtcNow() - _instanceStarted < ReconnectTime;
+
     public AwaitedDevices Devices { get; } = new(host.Journal);
 
     public FindingStore Findings { get; } = new(host.Journal);
@@ -47,13 +51,13 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     {
         Reload();
         bool isBackup = _settings.Get(StoreKeys.Backup) is not null;
-        bool isNewLabel = label is not null && !_settings.Holds(LabelKey, Encoding.UTF8.GetBytes(label));
+        bool isNewLabel = label is not null && _settings.Get(KeyOf(label)) is null;
         bool isServersBackup = isBackup && (hasEndpoint || new LoginRecords(host.Journal).AllDevices().Any());
         if (isNewLabel) Change(() => Begin($"the setting hhs.restored is '{label}'", default));
         else if (isServersBackup) Change(() => Begin("the store is marked as a backup", default));
         else if (IsRunning) LogContinued(host.Log, _state!.Started);
 
-        if (isNewLabel) _settings.Put(LabelKey, Encoding.UTF8.GetBytes(label!));
+        if (isNewLabel) _settings.Put(KeyOf(label!), "1"u8.ToArray());
         if (isBackup) _settings.Put(StoreKeys.Backup, null);
     }
 
@@ -141,6 +145,9 @@ internal sealed partial class ServerRecovery(ILoginHost host)
         };
     }
 
+    // Each value has its own setting, because a rollback of the app's configuration brings an earlier one back.
+    private static string KeyOf(string label) => $"{StoreKeys.Recovery}label/{ContentHash.Of(Encoding.UTF8.GetBytes(label))}";
+
     private void Reload() => Change(() => { });
 
     // Runs a change on the stored state. The waiting callers and the handlers run outside the lock.
@@ -213,6 +220,6 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     [LoggerMessage(45, LogLevel.Warning, "After a restore, '{Name}' needs a review, but the report has no room for it: {Description}")]
     private static partial void LogUnstoredFinding(ILogger log, string name, string description);
 
-    private const string StateKey = StoreKeys.Recovery + "state", LabelKey = StoreKeys.Recovery + "label";
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
+    private const string StateKey = StoreKeys.Recovery + "state";
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10), ReconnectTime = TimeSpan.FromMinutes(1);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -74,12 +75,14 @@ internal sealed class SocketReceipts(LoginSocket socket, ILoginHost host)
         return receipts;
     }
 
-    // Returns the receipts' heads if the store lacks some of them, and starts a recovery. Otherwise returns null.
+    // Returns the receipts' heads if the store lacks some of them, and starts a recovery unless damage explains that. Otherwise returns null.
     private Position? FindLostHeads(ContentHash id, IEnumerable<LoginMessage.Receipt> valid)
     {
         var heads = Position.Of([.. valid.SelectMany(receipt => receipt.Heads).Distinct()]);
         if (heads.All(head => host.Journal.Contains(id, head))) return null;
-        // The store lacks accepted entries only after a restore, or if a deletion or a forgetting has just dropped the whole object.
+        // The device repairs damage without a recovery. Another device can have done so since the first look.
+        if (host.Journal.QuarantinedOf(id) > 0 || heads.All(head => host.Journal.Contains(id, head))) return heads;
+        // Otherwise the store lacks accepted entries only after a restore, or if a deletion or a forgetting has just dropped the whole object.
         if (!host.Journal.Contains(id, id)) return null;
         socket.CatchUp.OnProvedAhead();
         host.Recovery.Start("a device has a receipt for writes that the store lacks");

@@ -23,6 +23,10 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
             return found;
         }
 
+        // The generation can have begun on this store while the device delayed its reply.
+        found = await host.FindAsync(name).ConfigureAwait(false);
+        if (found.Generation.FateOf(number) != CopyFate.Ahead) return found;
+
         host.Recovery.Start($"a device has a newer generation of '{name}'", DateTimeOffset.FromUnixTimeMilliseconds(record.Time));
         ServedCollection? returning = null;
         await host.WithStepsAsync(async steps =>
