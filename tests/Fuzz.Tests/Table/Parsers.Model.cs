@@ -17,6 +17,12 @@ internal static partial class Parsers
     [
         new("json", ["LiteralReader.TryRead"], () => [.. Vectors.Texts("json").Select(Utf8), .. Vectors.Objects("action")], bytes =>
             LiteralReader.TryRead(bytes, out var literal, out var why) ? Reading.Taken(() => JsonText.Write(literal), ShapeOf(literal)) : Reading.Refused(why)) { BytesPerByte = 200 },
+        new("payload", ["LiteralReader.TryReadPayload", "Entry.TryRead"], () => [.. Vectors.Texts("json").Select(Utf8), .. Vectors.Objects("action")], bytes =>
+        {
+            if (!Entry.TryRead(bytes, Position.Empty, Spelling.Ours, out var entry, out var why)) return Reading.Refused(why);
+            if (entry.Hash != Entry.Make(entry.Payload, Position.Empty).Hash) throw new InvalidOperationException("the received text has another hash");
+            return Reading.Taken(() => JsonText.Write(entry.Payload), ShapeOf(entry.Payload));
+        }) { BytesPerByte = 400 },
         new("json-input", ["LiteralReader.TryReadInput"], () => [.. Vectors.Texts("json").Select(Utf8), .. Texts("[9007199254740993,0.1,1e23]")], bytes =>
             LiteralReader.TryReadInput(bytes, out var literal, out var why) ? Reading.Taken(() => JsonText.Write(literal), ShapeOf(literal)) : Reading.Refused(why)) { BytesPerByte = 200 },
         new("json-canonical", ["LiteralReader.TryReadCanonical"], () => [.. Vectors.Texts("json").Select(Utf8), .. Texts("[0,1,10,11,2,3,4,5,6,7,8,9]", "\"a\nb\"")], bytes =>
