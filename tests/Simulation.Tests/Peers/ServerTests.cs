@@ -8,20 +8,20 @@ public class ServerTests
     [Theory]
     [InlineData(Plan.FirstWithServer)]
     [InlineData(Plan.FirstWithGenerations)]
-    public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 8);
+    public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 10);
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
-    [InlineData(Plan.FirstWithServer + 8)]
-    [InlineData(Plan.FirstWithGenerations + 8)]
+    [InlineData(Plan.FirstWithServer + 10)]
+    [InlineData(Plan.FirstWithGenerations + 10)]
     public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected_with_many_seeds(int first) =>
-        RunSeeds(first, Edition.Of(292, inCi: 34));
+        RunSeeds(first, Edition.Of(290, inCi: 40));
 
     [Fact]
-    public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunSeeds(Plan.FirstWithSeveralDevices, 5);
+    public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunSeeds(Plan.FirstWithSeveralDevices, 6);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow_with_many_seeds() =>
-        RunSeeds(Plan.FirstWithSeveralDevices + 5, Edition.Of(295, inCi: 24));
+        RunSeeds(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, inCi: 30));
 
     [Fact]
     public void A_simulation_with_a_server_is_deterministic_for_a_given_seed()
