@@ -123,6 +123,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         FetchMax = 1 << 20,
         MigrationProgress = new Progress<double>(),
         RequireLogin = true,
+        VerifyAllSignatures = true,
         Warn = warning =>
         {
             // Other warnings, such as those of slow peers, depend on the machine.

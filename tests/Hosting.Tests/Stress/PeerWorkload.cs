@@ -25,7 +25,8 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
     /// <summary>Calls that end by themselves.</summary>
     public IReadOnlyList<Call> Calls =>
     [
-        Sync(() => (app.Folder, app.Peers, app.Via, app.Server, app.Token, app.Name, app.FetchMax, app.RequireLogin, app.Warn, app.MigrationProgress)),
+        Sync(() => (app.Folder, app.Peers, app.Via, app.Server, app.Token, app.Name, app.FetchMax, app.Warn, app.MigrationProgress)),
+        Sync(() => (app.RequireLogin, app.VerifyAllSignatures)),
         Of(() => app.OpenAsync()),
         Sync(() => (app.KeyId, app.PublicKey, app.Connections.Count)),
         Of(() => app.SyncAsync(Hang.Wait)),

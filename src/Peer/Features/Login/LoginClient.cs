@@ -65,7 +65,8 @@ internal sealed class LoginClient
         var eraser = new CopyEraser(objects, connections, _scrubber, onErasing);
         _mover = new(_collections, _link, objects, connections, eraser, _scrubber);
         Copies = new(_collections, _link, objects, _mover, eraser, _scrubber);
-        _states = new(_collections, _link, objects, device, Replayers, Copies, eraser);
+        Schemas = new(objects.Journal);
+        _states = new(_collections, _link, objects, device, Replayers, Copies, eraser, Schemas);
         _lossCheck = new(_collections, _link, _states, objects, device);
         Closer = new(_collections, _link, objects, _states, Copies, IsKept);
         Kept = new(_collections, _link, objects, _states, Closer);
@@ -73,7 +74,6 @@ internal sealed class LoginClient
         _downloads = new(_collections, _link, objects, _states, Kept);
         StoreStates = new(_collections, _states, Kept, _downloads);
         Order = new(_link, new(_collections, _states, objects), Loop);
-        Schemas = new(objects.Journal);
         _decisions = new(objects, _link);
         Subscribe();
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;

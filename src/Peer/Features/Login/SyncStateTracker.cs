@@ -18,8 +18,8 @@ namespace Hhs.Peer.Login;
 /// Refreshes are delayed while writes are unsaved, so that a long upload causes few of them.
 /// </remarks>
 internal sealed class SyncStateTracker(
-    CollectionTable collections, ServerLink link, OpenObjects objects, Device device, Replayers replayers, CopyLifecycle copies, CopyEraser eraser)
-    : ISyncStates
+    CollectionTable collections, ServerLink link, OpenObjects objects, Device device, Replayers replayers, CopyLifecycle copies, CopyEraser eraser,
+    StoredSchemas schemas) : ISyncStates
 {
     private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
     private readonly HashSet<ServerCollection> _countingFiles = [];
@@ -250,7 +250,8 @@ internal sealed class SyncStateTracker(
         var inputs = (replica.Local.Replica.Log.FrontierVersion, collection.Saved, collection.Access);
         bool hasOneKey = collection.Keys.Ids.Count == 1;
         if (hasOneKey && _cleanStates.TryGetValue(collection, out var known) && known.Inputs.Equals(inputs)) return known.State;
-        var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target) : null;
+        bool hasSharedEntries = schemas.AllowsSharedEntries(collection.Name);
+        var state = ServerCollection.ReadableObjectOf(replica) is { } target ? collection.Tally.ComputeState(target, hasSharedEntries) : null;
         // The number of entries that the server has lost is unknown, but the state must not say that everything is saved.
         if (collection.MayBeOnlyCopy) return state?.WithDoubt();
         if (state is { IsAllSaved: true, HasRejected: false }) _cleanStates[collection] = (inputs, state);

@@ -26,7 +26,9 @@ internal sealed class WriteTally(ServerCollection collection)
     public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
 
     /// <summary>Computes the sync state, without the connection status and the attachments.</summary>
-    public CopyState ComputeState(ReplicatedObject target)
+    /// <param name="target">The collection's object.</param>
+    /// <param name="hasSharedEntries">True if separate adds can share an entry. Each of them is still a write to the user.</param>
+    public CopyState ComputeState(ReplicatedObject target, bool hasSharedEntries)
     {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
@@ -44,7 +46,7 @@ internal sealed class WriteTally(ServerCollection collection)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
 
         var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
-        var state = new CopyState(access, unsaved.Sum(entry => CountWrites(target, entry)));
+        var state = new CopyState(access, hasSharedEntries ? unsaved.Sum(entry => CountItems(target, entry)) : unsaved.Count());
         if (state.IsAllSaved) _itemCounts.Clear();
         if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
         // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
@@ -78,8 +80,7 @@ internal sealed class WriteTally(ServerCollection collection)
         .Concat(collection.Rules.FindRolledBack(target, collection.Keys.Ids).Select(each => each.Entry))
         .DefaultIfEmpty(-1).Max() + 1;
 
-    // A page's consecutive adds share entries, but each is a write to the user. So an entry counts once for each item that it changes.
-    private int CountWrites(ReplicatedObject target, int entry)
+    private int CountItems(ReplicatedObject target, int entry)
     {
         if (collection.Kind != "map" || target is not ReplicatedRecord) return 1;
         if (_itemCounts.TryGetValue(entry, out int known)) return known;
