@@ -65,7 +65,8 @@ internal sealed partial class RecoveryMonitor(LoginServer server)
     {
         Recovery.ReadIsRunning();
         if (Recovery.State is not { } state) return;
-        if (state.Ended is null && Host.Time.GetUtcNow() - state.Started >= Host.Options.RecoveryTimeout)
+        var timeout = Host.Options.RecoveryTimeout;
+        if (state.Ended is null && timeout != Timeout.InfiniteTimeSpan && Host.Time.GetUtcNow() - state.Started >= timeout)
         {
             Recovery.End(state, RecoveryStatus.TimedOut);
             return;

@@ -149,7 +149,7 @@ public sealed class PayloadLimitTests
         "DecryptedContents.CachedVersionsMax", "KeyRotation.BoxesBytesMax", "KeyRotation.UncarriedEpochsMax", "SealedObject.CachedEntriesMax", "SealedObject.JudgesMax", "EncryptionMaintenance.RequestsMax",
         "ChainDecomposition.IdleProbesMax", "ExactNumberConverter.DigitsMax", "SyntheticEntry.InsertBytesMax", "SyntheticEntry.SumDigitsMax", "SyntheticEntry.SumOperationsMax", "JsonBuffer.RetainedBytesMax",
         "Map.InsertionSortMax", "RecentSnapshot.ElementsMax",
-        "NumberText.BytesMax", "NumberText.DigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
+        "NumberText.BytesMax", "NumberText.DigitsMax", "NumberText.ExactDigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.CachedJudgesMax", "ReplicatedCapabilities.CachedKeysMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "Settler`1.CachedStatesMax", "Settler`1.RecentMax",
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
