@@ -56,6 +56,8 @@ internal sealed class GenerationReturn(LoginSocket socket, ILoginHost host)
         if (type.IsChecked) await socket.Receipts.OpenAsync(name, id, socket.Session.Device.Key, shown).ConfigureAwait(false);
         // The response after the upload needs the receipts again.
         foreach (var receipt in shown) socket.ShownReceipts.Add(receipt);
+        // The device announces its heads during the upload, and may have no reason to repeat them. The recovery's end waits for them.
+        socket.Progress.SetOpen(name, id);
         // With the old state, the change of the generation makes the session answer the request again.
         socket.Collections.Set([new(decision.Request, new(name, decision.Allowed, type.Kind, [id, returning.Permissions!.Value]), decision.Allowed, old)]);
         if (!isWatched) _ = AdoptAfterUploadAsync(name, id, record, old);

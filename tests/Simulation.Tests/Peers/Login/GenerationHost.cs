@@ -30,7 +30,12 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer, IServerOb
         {
             // A node refuses each request for a frozen id. A LoopPeer does so only while it has a driver for that id.
             var obsolete = new GenerationStore(Journal).Read(ServerWorld.CollectionName).Pending?.Obsolete ?? [];
-            foreach (var id in obsolete.Where(id => FrozenObjects.Contains(Journal, id))) peer.Replicas.GetOrOpen(id);
+            foreach (var id in obsolete.Where(id => FrozenObjects.Contains(Journal, id)))
+            {
+                // A restored store can lack the object. Without an allow list, a LoopPeer would request it from every device, which no login socket does.
+                if (!Journal.TryGetSetting(StoreKeys.Audience + id, out _)) peer.Replicas.AllowLists.Set(id, [Identity.KeyId]);
+                peer.Replicas.GetOrOpen(id);
+            }
             return peer;
         }
     }

@@ -85,7 +85,8 @@ internal sealed class OutcomeCheck(ServerWorld world)
     private void CheckRejected(TrackedWrite write, RejectedWrite rejected)
     {
         if (world.Limits.MayHaveLostRight(write.Device)) return;
-        if (!HasAppRefused(write) && !world.Workload.IsFailedPrecondition(rejected.Reason))
+        bool hasLostItem = !_items.ContainsKey(write.Key) && world.Limits.HasLostItem(write, rejected);
+        if (!HasAppRefused(write) && !world.Workload.IsFailedPrecondition(rejected.Reason) && !hasLostItem)
             world.Fail("unjust", $"{write} is rejected, though the app has not refused it: {rejected.Reason}");
         if (world.Saved.WasSaved(write)) return;
         if (world.Processes.FirstOrDefault(other => other != write.Device && other.HasOnDisk(write.Token)) is { } holder)

@@ -15,7 +15,14 @@ internal sealed class RestoreLimits(ServerWorld world)
     /// <summary>Returns true if the report names a record of a log that exists twice. A log cannot remove a record, also inside a space.</summary>
     public bool MayCountTwice(TrackedWrite write) => write.Key == "" && world.Recovery.Names(write, RecoveryFindingKind.CountedTwice);
 
+    /// <summary>Returns true if an edit is rejected because a restore has lost its item, and the report names an earlier write of that item.</summary>
+    public bool HasLostItem(TrackedWrite write, RejectedWrite rejected) => rejected.Reason == "the item no longer exists"
+        && world.Writes.Any(earlier => IsOverwrittenBy(earlier, write) && world.Recovery.Names(earlier, RecoveryFindingKind.WriteNotApplied));
+
     /// <summary>Returns true if a device cannot know a write's outcome, because the forgotten history had entries of its key that it lacks.</summary>
     public static bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>
         device.WasRestored && rejected?.Reason.Contains("unknown whether", StringComparison.Ordinal) == true;
+
+    private static bool IsOverwrittenBy(TrackedWrite earlier, TrackedWrite later) =>
+        earlier.OverwrittenBy is { } next && (next == later || IsOverwrittenBy(next, later));
 }
