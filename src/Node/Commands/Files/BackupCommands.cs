@@ -122,7 +122,8 @@ internal static class BackupCommands
                 ["replaced"] = replaced,
                 ["identity"] = hasIdentity ? identity : null,
             },
-            () => $"{Summarize(report)} are in {store}.{replacedNote}{noIdentity} Sync before you write or seal: peers have the changes since the backup.");
+            () => $"{Summarize(report)} are in {store}.{replacedNote}{noIdentity} Sync before you write or seal: peers have the changes since the backup."
+                + " An app's server does that by itself when you start it.");
         if (report.HasWholePhrase) context.Report.Warn($"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;
