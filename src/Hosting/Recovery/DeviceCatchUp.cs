@@ -62,7 +62,9 @@ internal sealed class DeviceCatchUp(LoginSocket socket, ILoginHost host)
     /// <summary>Keeps the open collections for a last look, because a device may leave as soon as its writes are saved.</summary>
     public void OnClosing()
     {
-        if (!socket.IsClosed && IsIdle) _lastOpen = socket.Collections.ByName;
+        // The queue can still hold other work. That does not matter for a device with copies, because HasSynced requires an answer for each.
+        bool isAnswered = IsIdle || (HasCopies && _work.IsEmpty);
+        if (!socket.IsClosed && isAnswered) _lastOpen = socket.Collections.ByName;
     }
 
     /// <summary>Returns true if the store has the saved writes of all the device's copies. It reports the collections that have got some.</summary>
