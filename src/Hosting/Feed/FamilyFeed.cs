@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Event;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -33,8 +34,9 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         // Leave the caller's thread, because a scan blocks on the store.
         var node = await host.NodeAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var end = CancellationTokenSource.CreateLinkedTokenSource([cancel, .. node.StreamStopTokens]);
-        if (end.IsCancellationRequested && !cancel.IsCancellationRequested) yield break;   // A stopped node cannot start the subscription.
-        using var growth = node.WatchGrowth();
+        using var growth = TryWatchGrowth(node, end.Token);
+        cancel.ThrowIfCancellationRequested();
+        if (growth is null) yield break;
         var recovery = host.Users.RecoveryOn(node);
         while (!end.IsCancellationRequested)
         {
@@ -49,6 +51,19 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
             else if (queue.IsEmpty) await growth.WaitAsync(queue.UntilScan, end.Token).ConfigureAwait(false);
         }
         cancel.ThrowIfCancellationRequested();
+    }
+
+    // Returns null if the node is stopping, because it then cannot start the subscription's actor.
+    private static GrowthSubscription? TryWatchGrowth(HhsNode node, CancellationToken end)
+    {
+        try
+        {
+            return end.IsCancellationRequested ? null : node.WatchGrowth();
+        }
+        catch (InvalidOperationException) when (end.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     // Reads the next collection in the queue. Returns null if there is none, if it has nothing new, or if the read fails.
