@@ -220,7 +220,8 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         return await run.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
     }
 
-    private async Task AssertAsync(string script) => await (await PageAsync()).EvaluateFunctionAsync($"async () => {{\n{script}\n}}");
+    // A listener of the previous test can end during this one, so `listening` counts only the new listeners.
+    private async Task AssertAsync(string script) => await (await PageAsync()).EvaluateFunctionAsync($"async () => {{\nlisteners.clear();\n{script}\n}}");
 
     // All in one page: to start the runtime takes longer than any of this.
     private async Task<IPage> PageAsync()
@@ -237,10 +238,12 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
                 const box = document.body.appendChild(document.createElement('div')), root = createRoot(box);
                 return { box, root, render: (...children) => root.render(e(React.StrictMode, null, ...children)) };
               };
-              Object.assign(window, { h, React, hooks, e, mount, hydrateRoot, listens: 0, listening: 0 });
+              Object.assign(window, { h, React, hooks, e, mount, hydrateRoot, listens: 0, listeners: new Set() });
+              Object.defineProperty(window, 'listening', { get: () => listeners.size });
               Worker.prototype.postMessage = function (message, transfer) {
                 listens += !!message.listen;
-                listening += !!message.listen - !!message.ignore;
+                if (message.listen) listeners.add(message.n);
+                if (message.ignore) listeners.delete(message.n);
                 post.call(this, message, transfer);
               };
             }
