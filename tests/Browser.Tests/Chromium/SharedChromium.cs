@@ -27,7 +27,7 @@ public sealed class SharedChromium : IAsyncDisposable
             "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
             "--disable-sync", "--host-resolver-rules=\"MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost\"", "--js-flags=--expose-gc",
             // A page lives for seconds here. A large window and a spare process would only cost processor time.
-            "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
+            "--window-size=400,300", $"--disable-features=SpareRendererForSitePerProcess,{WebUiFeatures}",
             .. more,
         ],
     });
@@ -36,4 +36,7 @@ public sealed class SharedChromium : IAsyncDisposable
     {
         if (_browser.IsValueCreated) await (await _browser.Value).DisposeAsync();
     }
+
+    // Parts of Chromium's own window that are web pages. Each new window would load them, for about a second of processor time.
+    private const string WebUiFeatures = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI";
 }
