@@ -60,6 +60,7 @@ internal sealed class Outside : IDisposable
         start.Environment["DOTNET_NOLOGO"] = "1";
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";                  // what it starts ends with it
         start.Environment["NUGET_PACKAGES"] = At("packages");                // nothing of these tests stays on the machine
+        foreach (var (name, value) in ShortRunSettings) start.Environment[name] = value;
         return Process.Start(start)!;
     }
 
@@ -72,6 +73,13 @@ internal sealed class Outside : IDisposable
     private static bool IsOfThisRun(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
     private static readonly string[] Prefixes = ["COREHOST_", "DOTNET_", "HHS_", "MSBUILD", "VSTEST_"];
+
+    // The SDK's processes run for seconds. With these settings, which .ci/run also builds with, they take less processor time.
+    private static readonly (string Name, string Value)[] ShortRunSettings =
+    [
+        ("DOTNET_TieredPGO", "0"), ("DOTNET_TC_CallCountThreshold", "400"), ("DOTNET_EnableWriteXorExecute", "0"),
+        ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"), ("DOTNET_gcServer", "0"), ("DOTNET_gcConcurrent", "0"), ("DOTNET_GCgen0size", "4000000"),
+    ];
 
     // The runtime lies in shared/Microsoft.NETCore.App/VERSION.
     private static readonly string DotnetRoot = System.IO.Path.GetFullPath(System.IO.Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
