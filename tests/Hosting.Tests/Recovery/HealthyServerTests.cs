@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Feed;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Hosting.Tests.Login.ManyCollections;
@@ -13,6 +14,17 @@ namespace Hhs.Hosting.Tests.Recovery;
 public sealed class HealthyServerTests
 {
     private readonly FeedCopy<Card> _copy = new();
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_grant_that_comes_with_a_devices_first_write_is_not_repaired_as_lost_history()
+    {
+        await using var app = new RestoredApp();
+        await app.StartAsync();
+        var (ann, eve) = (await app.LogInAsync("ann"), await app.LogInAsync("eve"));
+        await ann.SaveAsync("by ann");
+        await eve.SaveAsync("by eve");
+        Assert.Empty(app.Server.Node.Journal.Settings(CheckKeys.Receipts(ann.IdOf("boards/a"))));
+    }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_socket_whose_mark_was_postponed_takes_a_later_mark_and_stores_no_further_one()

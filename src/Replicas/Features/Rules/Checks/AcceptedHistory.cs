@@ -35,6 +35,9 @@ internal sealed class AcceptedHistory
         }
     }
 
+    /// <summary>True if no receipt names an entry that the log lacks.</summary>
+    public bool IsEmpty => _accepted.Count == 0;
+
     private string Prefix => CheckKeys.Receipts(_local.Replica.Id);
 
     private string MergedKey => Prefix + "merged";

@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 using Hhs.Protocols.Sync;
 
@@ -286,9 +287,15 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     private void AdmitHistory(OfferedEntry offer)
     {
+        bool needsRepair = !IsDeferredGrant(offer.Entry);
         Finish(offer, offer.Admit);
-        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry)) _returned.Add(entry);
+        if (needsRepair && local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry)) _returned.Add(entry);
     }
+
+    // Each device uploads this entry of the server with its first write. A repair would visit the whole log each time.
+    private bool IsDeferredGrant(Entry entry) => _history.IsEmpty
+        && entry.Header.PrevEntryHashes.Equals(Position.Of([local.Replica.Id]))
+        && (entry.Payload as Literal.Map)?.Text("action") == ObjectAuthority.RefAdvance;
 
     private void EndHistory()
     {
