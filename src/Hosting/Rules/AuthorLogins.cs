@@ -22,9 +22,17 @@ internal sealed class AuthorLogins(string name, ContentHash id, LoginRecords rec
         long changeCount = users.ChangeCount;
         if (_byKey.TryGetValue(key, out var cached) && cached.ChangeCount == changeCount && !cached.IsExpired) return cached.Login;
         var node = await host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        var login = await node.Scheduler.EnterAsync(() => Task.FromResult(Read(key))).ConfigureAwait(false)
-            ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
+        var login = await node.Scheduler.EnterAsync(() => ReadWriterAsync(key, users.PendingRightsOn(node))).ConfigureAwait(false);
         _byKey[key] = new(login, changeCount, Stopwatch.GetTimestamp(), node.IsShared);
+        return login;
+    }
+
+    private async Task<LoginDevice> ReadWriterAsync(KeyId key, PendingRights pending)
+    {
+        var login = Read(key) ?? throw new InvalidOperationException($"the user of the key {key} is unknown until its device connects again");
+        // The checks resume as soon as a recovery ends, but the revocations that have waited for it take a while.
+        if (await pending.IsEndingAsync(login, name, key).ConfigureAwait(false))
+            throw new InvalidOperationException($"the key {key} has lost its right during a recovery, and is about to be revoked");
         return login;
     }
 

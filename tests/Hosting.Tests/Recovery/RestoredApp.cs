@@ -17,8 +17,11 @@ internal sealed class RestoredApp : IAsyncDisposable
 
     public HhsStorage Storage => Server.Services.GetRequiredService<HhsStorage>();
 
-    /// <summary>The users whom the access callback denies. All others may write everything.</summary>
+    /// <summary>The users whom the access callback denies.</summary>
     public HashSet<string> Denied { get; } = [];
+
+    /// <summary>The users who may only read. All others may write everything.</summary>
+    public HashSet<string> Viewers { get; } = [];
 
     /// <summary>The boards that devices keep, or null for an app without <c>Keep</c>.</summary>
     public string[]? Kept { get; set; }
@@ -85,7 +88,7 @@ internal sealed class RestoredApp : IAsyncDisposable
         var server = new TeamServer
         {
             Collections = Register,
-            Callback = (ClaimsPrincipal user, string name) => Denied.Contains(user.Identity!.Name!) ? Access.None : Access.Write,
+            Callback = (ClaimsPrincipal user, string name) => AccessOf(user.Identity!.Name!),
         };
         Server = await server.StartAsync((builder, _) =>
         {
@@ -93,6 +96,12 @@ internal sealed class RestoredApp : IAsyncDisposable
             if (label is not null) builder.Configuration["Hhs:restored"] = label;
             builder.Services.Configure<HhsLoginOptions>(options => (options.WipeOnLostAccess, options.DevicesMax) = (true, DevicesMax));
         });
+    }
+
+    private Access AccessOf(string user)
+    {
+        if (Denied.Contains(user)) return Access.None;
+        return Viewers.Contains(user) ? Access.Read : Access.Write;
     }
 
     private void Register(HhsBuilder hhs)

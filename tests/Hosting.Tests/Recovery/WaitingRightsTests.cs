@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Peer;
 using Hhs.Protocols.Login;
@@ -71,14 +72,90 @@ public sealed class WaitingRightsTests : IAsyncLifetime
     {
         var (ann, _) = await SaveReportAfterBackupAsync(reachesAnn: true);
         await _app.RestoreAsync(isDeclared: true);
-        await using var bob = await UserDevice.LogInAsync(Server, "bob", configure: device =>
-            device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(3) : message);
+        await using var bob = await UserDevice.LogInAsync(Server, "bob", configure: UseEarlierRelease);
         Assert.Contains("recovering", (await Assert.ThrowsAsync<HhsException>(() => bob.OpenAsync())).Message);
 
         await _app.ConnectAsync(ann);
         await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
         await _app.Storage.EndRecoveryAsync();
         await Eventually.Holds(() => bob.Heard.Any(message => message is LoginMessage.Opened { Access: Access.Write }), "granted");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_lost_grant_that_comes_back_after_its_key_was_revoked_gives_no_right_and_its_saved_write_counts()
+    {
+        await _app.StartAsync();
+        var ann = await _app.LogInAsync("ann");
+        await _app.BackUpAsync();
+        await using var eve = await UserDevice.LogInAsync(Server, "eve", configure: UseEarlierRelease);
+        await eve.SaveAsync("report");
+        await eve.LeaveAsync();
+        await _app.ConnectAsync(ann);
+        await ann.SeesAsync("report");
+
+        // This copy of the device claims the grant, and never uploads it.
+        await _app.RestoreAsync(isDeclared: true);
+        await using var copy = await UserDevice.LogInAsync(Server, "eve", identity: eve.Peer.Identity, configure: UseEarlierRelease);
+        Assert.IsType<LoginMessage.Opened>(await copy.AskAsync(new(Board) { Copy = new(0, HasGrant: true, []) }));
+        _app.Denied.Add("eve");
+        await Server.Users.RefreshAsync("eve");
+        await _app.Storage.EndRecoveryAsync();
+        await Eventually.Holds(() => PendingRecords.ReadUsers(Server.Node.Journal).Count == 0, "the changes are carried out");
+
+        await _app.ConnectAsync(ann);
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
+        var board = await Server.Users.ListenOn(Server.Node).Host.OpenAsync(ann.IdOf(Board));
+        Assert.False(await board.AskAsync<bool>(new WriterMessages.MayWrite(eve.Peer.Identity.KeyId)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_viewers_unsaved_write_is_not_saved_between_the_end_of_the_recovery_and_the_revocation_of_her_key()
+    {
+        var (_, eve) = await SaveReportAfterBackupAsync(reachesAnn: false);
+        await (await eve.OpenAsync()).PutAsync("unsaved", new("unsaved"));
+        await _app.RestoreAsync(isDeclared: true);
+        eve.Incoming = message => message is LoginMessage.Opened opened ? opened with { Access = Access.Write } : message;
+        await _app.ConnectAsync(eve);
+        await eve.WhenAsync(state => state.Trouble == RecoveryTrouble.Writes);
+        _app.Viewers.Add("eve");
+        await Server.Users.RefreshAsync("eve");
+
+        // The user's lock delays the revocation, and the regular check resumes her writes.
+        var (login, user, release) = (Server.Users.ListenOn(Server.Node), HhsUsers.HashOf("eve"), new TaskCompletionSource());
+        _ = login.WithUserLockAsync(user, _ => release.Task);
+        try
+        {
+            await _app.Storage.EndRecoveryAsync();
+            _ = login.SocketsOf(user)[0].Session.RecheckAsync(haveRightsChanged: false);
+            bool IsPostponed() => Server.Log.Lines.Any(line => line.Text.Contains("The write stays unsaved"));
+            await Eventually.Holds(async () => IsPostponed() || (await Server.TitlesAsync()).Contains("unsaved"), "the write is judged");
+        }
+        finally
+        {
+            release.SetResult();
+        }
+        await Eventually.Holds(() => PendingRecords.ReadUsers(Server.Node.Journal).Count == 0, "the changes are carried out");
+        Assert.Equal(["report"], await Server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_key_whose_revocation_is_still_pending_after_the_recovery_is_retired_when_its_device_connects()
+    {
+        var (ann, eve) = await SaveReportAfterBackupAsync(reachesAnn: true);
+        await _app.RestoreAsync(isDeclared: true);
+        await _app.Storage.EndRecoveryAsync();
+        await _app.ConnectAsync(ann);
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
+
+        // A failure leaves this record until the next try, a minute later.
+        var (journal, user, key) = (Server.Node.Journal, HhsUsers.HashOf("eve"), eve.Peer.Identity.KeyId);
+        new PendingRecords(journal, user).AddRevocation(new LoginRecords(journal).FindRight(user, Board, key)!, key);
+        eve.Heard.Clear();
+        await _app.ConnectAsync(eve);
+        await Eventually.Holds(() => eve.Heard.Any(IsAnswer), "answered");
+        Assert.Equal(new LoginMessage.Retired(Board, key), eve.Heard.First(IsAnswer));
+
+        static bool IsAnswer(LoginMessage message) => message is LoginMessage.Opened or LoginMessage.Retired;
     }
 
     // The sign-out waits three seconds before it refuses.
@@ -102,6 +179,9 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await Eventually.Holds(() => eve.Peer.Loop.GetAsync(() => eve.Peer.Login.Find(Board) is null), "the board has left the device");
         Assert.Equal(["report"], await Server.TitlesAsync());
     }
+
+    private static void UseEarlierRelease(UserDevice device) =>
+        device.Outgoing = message => message is LoginMessage.Hello ? new LoginMessage.Hello(3) : message;
 
     private async Task<(UserDevice Ann, UserDevice Eve)> SaveReportAfterBackupAsync(bool reachesAnn)
     {

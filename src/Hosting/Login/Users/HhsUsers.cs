@@ -95,6 +95,8 @@ public sealed class HhsUsers
 
     internal ServerRecovery RecoveryOn(HhsNode node) => ServerOn(node).Host.Recovery;
 
+    internal PendingRights PendingRightsOn(HhsNode node) => ServerOn(node).PendingRights;
+
     /// <summary>Loads the state of the recovery before anything uses the node, and watches it until the token is cancelled.</summary>
     internal void StartRecovery(HhsNode node, string? label, CancellationToken stop)
     {

@@ -28,6 +28,9 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
 
     private PendingRecords Pending => new(host.Journal, user);
 
+    // They are read once for a batch, and only if the store has had a recovery.
+    private List<DeviceRight> DueRevocations => field ??= host.Recovery.State is null ? [] : Pending.Revocations;
+
     /// <summary>True if a change was left for the end of a recovery.</summary>
     public bool HasPostponed { get; private set; }
 
@@ -153,12 +156,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     /// <summary>Carries out the changes that were left for the end of a recovery.</summary>
     public async Task FinishPendingAsync()
     {
-        await ForEachAsync(Pending.Revocations, async right =>
-        {
-            // A new recovery stores the record again, so it must then stay.
-            await RevokeWritersAsync(right, mayReplay: false).ConfigureAwait(false);
-            if (!HasPostponed) Pending.DeleteRevocation(right);
-        }).ConfigureAwait(false);
+        await RevokePendingAsync(Pending.Revocations).ConfigureAwait(false);
         if (Pending.NeedsRefresh) await RefreshAsync().ConfigureAwait(false);
         if (HasPostponed || host.Recovery.IsRunning) return;
         Pending.NeedsRefresh = false;
@@ -181,8 +179,10 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, LoginMessage.Open request, Access access, ServedCollection collection)
     {
         var (name, writer) = (request.Name, request.Writer!);
-        var old = _records.FindRight(user, name, device.Key);
         bool isRecovering = host.Recovery.IsRunning;
+        // Otherwise a new login could use a key that has lost its right during the recovery.
+        if (!isRecovering) await RevokePendingAsync(DueRevocations.Where(due => due.Name == name)).ConfigureAwait(false);
+        var old = _records.FindRight(user, name, device.Key);
         if (access != Access.Write) await LowerAsync(device, name, access, old, isRecovering).ConfigureAwait(false);
         if (isRecovering && access == Access.None && request.Copy is not null) return Wait(new(name, Access.None, "", []));
 
@@ -242,6 +242,13 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         }).ConfigureAwait(false);
         await Permits.ReviewAsync(host).ConfigureAwait(false);
     }
+
+    private Task RevokePendingAsync(IEnumerable<DeviceRight> revocations) => ForEachAsync(revocations, async right =>
+    {
+        // A new recovery stores the record again, so it must then stay.
+        await RevokeWritersAsync(right, mayReplay: false).ConfigureAwait(false);
+        if (!HasPostponed) Pending.DeleteRevocation(right);
+    });
 
     // The device may sync as the response says, but is not told so yet.
     private LoginMessage.Opened Wait(LoginMessage.Opened response)
@@ -404,8 +411,9 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
         var deferred = writer == right.Device && PublicKey.TryDecodeBase64(right.DeferredKey, out var key, out _) ? key : null;
         if (deferred is not null) await permissions.AppendDeferredGrantAsync(deferred).ConfigureAwait(false);
         // The permit comes first, because a device on another instance can learn of the revocation at once.
-        if (mayReplay && await permissions.HasAsync(writer).ConfigureAwait(false)) _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
-        await permissions.RevokeAsync(writer, mayBeDeferred: deferred is not null).ConfigureAwait(false);
+        if (mayReplay && !await permissions.IsRetiredAsync(writer).ConfigureAwait(false))
+            _records.Put(user, new ReplayPermit(right.Device, right.Name, writer));
+        await permissions.RevokeAsync(writer).ConfigureAwait(false);
         // A move during the revocation can have applied the earlier permissions to the new object.
         if ((await host.FindAsync(right.Name).ConfigureAwait(false)).Id != collection.Id)
             await RevokeWriterAsync(right, writer, mayReplay).ConfigureAwait(false);

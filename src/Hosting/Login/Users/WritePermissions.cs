@@ -45,8 +45,6 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
         }
     }
 
-    public Task<bool> HasAsync(KeyId writer) => AskAsync(permissions, new CapabilityMessages.HasCapability(writer, WriterMessages.Permission));
-
     public async Task<bool> IsRetiredAsync(KeyId writer) =>
         MayHaveRevoke(writer) && await AskAsync(permissions, new WriterMessages.IsRetired(writer)).ConfigureAwait(false);
 
@@ -62,7 +60,7 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
             var handle = await host.OpenAsync(permissions).ConfigureAwait(false);
             await handle.ApplyAllAsync(grant).ConfigureAwait(false);
         }
-        await AdvanceUntilAsync(new WriterMessages.MayWrite(writer.KeyId), expected: true).ConfigureAwait(false);
+        await AdvanceUntilAsync(new WriterMessages.MayWrite(writer.KeyId)).ConfigureAwait(false);
     }
 
     /// <summary>Appends a key's deferred grant to the permissions, before the key is revoked.</summary>
@@ -76,18 +74,19 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
     }
 
     /// <summary>Revokes a key, and waits until the collection applies that.</summary>
-    /// <param name="writer">The key.</param>
-    /// <param name="mayBeDeferred">True if the device may still upload a grant. The collection then needs the revoke even if the key cannot write now.</param>
-    public async Task RevokeAsync(KeyId writer, bool mayBeDeferred)
+    /// <remarks>A key that cannot write now needs the revoke too, because a device can still upload a deferred grant, or one that a restore has lost.</remarks>
+    public async Task RevokeAsync(KeyId writer)
     {
-        if (await HasAsync(writer).ConfigureAwait(false))
+        var isRetired = new WriterMessages.IsRetired(writer);
+        if (!await AskAsync(permissions, isRetired).ConfigureAwait(false))
         {
-            var handle = new CapabilitiesHandle(await host.OpenAsync(permissions).ConfigureAwait(false));
-            await handle.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
+            var handle = await host.OpenAsync(permissions).ConfigureAwait(false);
+            await handle.ApplyAsync(new CapabilityMessages.Revoke(writer, WriterMessages.Permission)).ConfigureAwait(false);
         }
-        if (mayBeDeferred) await AdvanceUntilAsync(new WriterMessages.IsRetired(writer), expected: true).ConfigureAwait(false);
-        else await AdvanceUntilAsync(new WriterMessages.MayWrite(writer), expected: false).ConfigureAwait(false);
+        await AdvanceUntilAsync(isRetired).ConfigureAwait(false);
     }
+
+    private Task<bool> HasAsync(KeyId writer) => AskAsync(permissions, new CapabilityMessages.HasCapability(writer, WriterMessages.Permission));
 
     private GrantTerms TermsFor(PublicKey writer) => new(collection, host.RegistrationOf(name)!.TypeId, permissions, writer, WriterMessages.Permission);
 
@@ -108,10 +107,10 @@ internal sealed class WritePermissions(ILoginHost host, string name, ContentHash
 
     // Waits until the collection reflects that a key has gained or lost the write permission.
     // Permissions are stored in a separate object. In a cluster, the node that runs the collection may receive the change a moment later.
-    private async Task AdvanceUntilAsync(IObjectQuery query, bool expected)
+    private async Task AdvanceUntilAsync(IObjectQuery query)
     {
         var handle = await host.OpenAsync(collection).ConfigureAwait(false);
-        for (int tries = 0; await handle.AskAsync<bool>(query).ConfigureAwait(false) != expected; tries++)
+        for (int tries = 0; !await handle.AskAsync<bool>(query).ConfigureAwait(false); tries++)
         {
             if (tries == TriesMax) throw new HhsException(new(RejectCode.TimedOut, $"the new permissions have not reached object {collection}"));
             await host.DelayAsync(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);

@@ -1,4 +1,6 @@
+using Hhs.Actors.Collections;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
@@ -20,6 +22,15 @@ internal sealed partial class PendingRights(LoginServer server)
 
     /// <inheritdoc cref="FinishAsync()"/>
     public Task FinishAsync(ContentHash user) => TryAsync(() => server.WithUserLockAsync(user, rights => rights.FinishPendingAsync()));
+
+    /// <summary>Returns true if a key has lost its right during a recovery, but still has its permission. It uses the store.</summary>
+    public async Task<bool> IsEndingAsync(LoginDevice device, string name, KeyId writer)
+    {
+        if (Host.Recovery.State is null) return false;
+        var pending = new PendingRecords(Host.Journal, device.User);
+        if (pending.IsRevoked(name, writer)) return true;
+        return pending.NeedsRefresh && await Host.GetAccessAsync(device.Claims, name).ConfigureAwait(false) != Access.Write;
+    }
 
     private async Task TryAsync(Func<Task> work)
     {

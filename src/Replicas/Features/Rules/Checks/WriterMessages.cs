@@ -37,12 +37,14 @@ internal static class WriterMessages
         public object Answer(ReplicatedObject target, DagVersion at) => target switch
         {
             GuardedObject { Authority: { } authority } => authority.HasAppliedRevoke($"{Key}", Permission, at) && !(bool)new MayWrite(Key).Answer(target, at),
-            // An enrollment proves nothing here, because a device can upload it ahead of its deferred grant.
-            ReplicatedCapabilities caps =>
-                caps.Index.RevokesOf(PairOf(Key)).Any(revoke => caps.Scope.Log.Includes(at, revoke)) && !caps.View(at).HasCapability($"{Key}", Permission),
-            ReplicatedSpace => (bool)new IsEnrolled(Key).Answer(target, at) && !(bool)new MayWrite(Key).Answer(target, at),
+            ReplicatedCapabilities caps => IsRevokedIn(caps, at),
+            ReplicatedSpace { Capabilities: { } caps } => IsRevokedIn(caps, at),
             _ => false,
         };
+
+        // An enrollment proves nothing here, because a device can upload it ahead of its grant, or after the revoke.
+        private bool IsRevokedIn(ReplicatedCapabilities caps, DagVersion at) =>
+            caps.Index.RevokesOf(PairOf(Key)).Any(revoke => caps.Scope.Log.Includes(at, revoke)) && !caps.View(at).HasCapability($"{Key}", Permission);
     }
 
     /// <summary>Returns true if the tags of a permissions object's entry show a revoke of a key.</summary>
