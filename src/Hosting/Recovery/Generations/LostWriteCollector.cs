@@ -61,7 +61,8 @@ internal sealed partial class LostWriteCollector(LoginSocket socket, ILoginHost 
         if (fate == CopyFate.Current && allowed != Access.None) return;
         if (await QuestionForAsync(name, generation, fate).ConfigureAwait(false) is not { } question) return;
 
-        bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write;
+        // A check can refuse the replay of a saved write, so only a collection without one may rely on the replay.
+        bool replaysOwn = fate == CopyFate.Moved && allowed == Access.Write && host.RegistrationOf(name) is { IsChecked: false };
         var reply = await socket.Questions.AskForWritesAsync(question with { SkipsOwn = replaysOwn }).ConfigureAwait(false);
         List<ListedWrite> listed = [.. reply.SelectMany(part => part.Writes)];
         var lost = found.Id is { } id && question.Heads.Count == 0 ? WithoutKnown(listed, id, isSameObject: fate == CopyFate.Current) : listed;
