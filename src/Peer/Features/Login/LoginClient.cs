@@ -242,11 +242,14 @@ internal sealed class LoginClient
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
     {
-        await _lossCheck.RunIfNoLossAsync(lose, _link.SignOut).ConfigureAwait(false);
+        await BeginSignOutAsync(lose).ConfigureAwait(false);
         // Wait briefly for the server to close the socket, which confirms that it has removed this device.
         var closed = _states.Signals.WaitUntilAsync(StateSignals.Store, () => _link.IsConnected ? null : "", default);
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }
+
+    /// <summary>Signs out like <see cref="SignOutAsync"/>, but does not wait for the server.</summary>
+    public Task BeginSignOutAsync(bool lose) => _lossCheck.RunIfNoLossAsync(lose, _link.SignOut);
 
     /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now. It does not sign out.</summary>
     public Task CheckSignOutAsync() => _lossCheck.RunIfNoLossAsync(lose: false, () => { });

@@ -7,7 +7,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
 using Hhs.Peer.Login;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -72,6 +71,15 @@ internal class SimulatedDevice : SimulatedProcess
     public SyncState? StateOf(string name) => Find(name)?.State;
 
     public LocalObject? CopyOf(string name) => Find(name)?.Id is { } id ? CopyOf(id) : null;
+
+    /// <summary>Returns true if the device has heard that its own write is saved.</summary>
+    /// <remarks>The number of unsaved writes is not enough, because it leaves out those of a retired key.</remarks>
+    public bool KnowsAsSaved(TrackedWrite write)
+    {
+        var log = Copy!.Replica.Log;
+        if (write.Entry is not { } hash || !log.TryIndex(hash, out int entry)) return State!.Unsaved == 0;
+        return log.TryVersion(Collection!.Saved, out var saved) && log.Includes(saved, entry);
+    }
 
     public void SetOffline(bool isOffline)
     {
@@ -185,7 +193,7 @@ internal class SimulatedDevice : SimulatedProcess
         return true;
     }
 
-    // The library's own sign-out would wait on the thread pool, so only its check for data loss runs here.
+    // The library's wait for the server's confirmation would use the thread pool, so it is left out.
     private async Task SignOutAsync()
     {
         var peer = Peer;
@@ -193,11 +201,10 @@ internal class SimulatedDevice : SimulatedProcess
         User.Changes++;
         try
         {
-            await peer.Login.CheckSignOutAsync().ConfigureAwait(false);
+            await peer.Login.BeginSignOutAsync(lose: false).ConfigureAwait(false);
             if (!IsUp || peer != Peer) return;
             Trace("signs out");
             _isSignedOut = true;
-            peer.Login.Send(new LoginMessage.Ended());
             World.Clock.After(TimeSpan.FromMilliseconds(200), () => { if (peer == Peer) Crash(); });
         }
         catch (HhsException refused)

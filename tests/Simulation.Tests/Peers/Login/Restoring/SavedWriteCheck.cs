@@ -50,7 +50,7 @@ internal sealed class SavedWriteCheck(ServerWorld world)
         var items = world.Workload.Read(device.Copy!);
         foreach (var write in _missing.Keys.Where(write => IsIn(items, write) && (!write.IsRemoval || write.Device == device)).ToList())
         {
-            bool isConfirmed = write.Device != device || (!write.IsRemoval && device.State!.Unsaved == 0);
+            bool isConfirmed = write.Device != device || (!write.IsRemoval && device.KnowsAsSaved(write));
             if (isConfirmed) _missing[write] = Evidence.Confirmed;
             else if (HadNoCopy(write)) _missing[write] = Evidence.Unconfirmed;
         }
