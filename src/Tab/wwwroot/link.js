@@ -104,7 +104,11 @@ export class Link {
     return this.call(call, args);
   }
 
-  hearWish(about, wish) { this.#wishes.set(about, wish); }
+  hearWish(about, wish) {
+    // All tabs share one peer. A tab without this option must not turn it off for the peer of the tab that takes over.
+    const verifiesAll = this.#wishes.get(about)?.args?.verifyAllSignatures;
+    this.#wishes.set(about, verifiesAll ? { ...wish, args: { ...wish.args, verifyAllSignatures: true } } : wish);
+  }
 
   get wishes() { return [...this.#wishes]; }
 
