@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Packing;
 
@@ -17,8 +18,9 @@ internal static class Deflate
     public static bool TryDecompress(ReadOnlyMemory<byte> compressed, int length, out byte[] bytes)
     {
         // Grow the buffer as data arrives, so that a tiny input cannot force a huge allocation by claiming a large length.
-        bytes = new byte[Math.Min(length, Math.Max(compressed.Length, 1024) * 4)];
-        using var deflate = new DeflateStream(new MemoryStream(compressed.ToArray()), CompressionMode.Decompress);
+        bytes = new byte[Math.Min(length, Math.Max(compressed.Length, 1024) * 8L)];
+        if (!MemoryMarshal.TryGetArray(compressed, out var input)) input = compressed.ToArray();
+        using var deflate = new DeflateStream(new MemoryStream(input.Array!, input.Offset, input.Count), CompressionMode.Decompress);
         try
         {
             int at = 0;

@@ -153,13 +153,20 @@ internal sealed class SqliteBlock
     }
 
     /// <summary>Decompresses all payloads. Returns null if the block is damaged.</summary>
-    internal UnpackedBlock? Unpack()
+    internal UnpackedBlock? Unpack() => Unpack(new MentionedHashResolver(_session, Place).HashAtDistance);
+
+    /// <summary>Unpacks the payloads without the database, so any thread may call it. Also returns null if a payload names an earlier block's entry.</summary>
+    internal UnpackedBlock? UnpackAlone() => Unpack(findEarlier: null);
+
+    private UnpackedBlock? Unpack(Func<int, ContentHash?>? findEarlier)
     {
         if (!IsIntact) return null;
         byte[]? rented = null;
         try
         {
-            return TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads, out rented), _payloadBytes, out var texts, out _) ? Unpack(texts) : null;
+            if (!TextUnpacker.TryOpen(LargePayloadCodec.Expand(_payloads, out rented), _payloadBytes, out var texts, out _)) return null;
+            texts.FindEarlier = findEarlier;
+            return Unpack(texts);
         }
         finally
         {
@@ -169,7 +176,6 @@ internal sealed class SqliteBlock
 
     private UnpackedBlock? Unpack(TextUnpacker texts)
     {
-        texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         var payloads = new ReadOnlyMemory<byte>[Count];
         for (int i = 0; i < Count; i++)
         {
@@ -266,6 +272,8 @@ internal sealed class UnpackedBlock(long place, byte[] hashes, ReadOnlyMemory<by
 {
     /// <summary>The storage key of the first entry.</summary>
     internal long Place => place;
+
+    internal int Count => payloads.Length;
 
     internal int Bytes => hashes.Length + payloadBytes + (payloads.Length * ArrayOverheadBytes);
 

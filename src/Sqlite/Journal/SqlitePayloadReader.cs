@@ -15,6 +15,8 @@ internal sealed class SqlitePayloadReader(
     UnpackedBlockCache cache,
     Func<SqliteObject, IReadOnlyDictionary<long, string>, List<QuarantinedRecord>> repair)
 {
+    private readonly BlockReadAhead _readAhead = new();
+
     /// <summary>
     /// The sequence number that follows the most recently read entry. It predicts the next read, and a wrong prediction costs only one more lookup.
     /// </summary>
@@ -112,15 +114,21 @@ internal sealed class SqlitePayloadReader(
     {
         (place, payload, damage) = (RecordCodec.Place(o.Id, number), default, null);
         long generation = cache.Generation;
-        if (SqliteBlock.At(session, o.Hash, place) is not { } block || (block.IsIntact && !block.Contains(place, entry))) return false;
-        if (block.Unpack() is not { } unpacked)
+        var unpacked = _readAhead.Take(session, o.Hash, place, entry, generation);
+        if (unpacked is null)
+        {
+            if (SqliteBlock.At(session, o.Hash, place) is not { } block || (block.IsIntact && !block.Contains(place, entry))) return false;
+            if (session.IsDeviceStore) _readAhead.OnRead(session, o.Hash, block, generation);
+            unpacked = block.Unpack();
+        }
+        if (unpacked is null)
         {
             damage = BlockDamage;
             return true;
         }
         if (!unpacked.TryRead(place, entry, out payload)) return false;
         // Do not cache the pieces of an attachment, because they would evict all other blocks.
-        if (block.Count == 1 && AttachmentPayloads.IsAttachmentJson(payload)) return true;
+        if (unpacked.Count == 1 && AttachmentPayloads.IsAttachmentJson(payload)) return true;
         cache.Add(unpacked, generation, dropsScanned: session.IsDeviceStore);
         return true;
     }
