@@ -149,6 +149,17 @@ public sealed class DagLog
     /// <summary>Returns the entry's tags.</summary>
     public IReadOnlyList<Tag> TagsOf(int entry) => Unindexed?.TagsOf(entry) ?? Index.TagsOf(entry);
 
+    /// <summary>Returns the first tag of an entry whose key starts with a prefix, or null.</summary>
+    internal Tag? FindTag(int entry, string keyPrefix)
+    {
+        if (Unindexed is not { } unindexed) return _tags.FindTag(entry, keyPrefix);
+        foreach (var tag in unindexed.TagsOf(entry))
+        {
+            if (tag.Key.StartsWith(keyPrefix, StringComparison.Ordinal)) return tag;
+        }
+        return null;
+    }
+
     /// <summary>
     /// Returns all distinct index tags with the key, in order of first appearance.
     /// For example, a set tags each added element, so this yields all elements that were ever added.

@@ -14,7 +14,7 @@ public readonly record struct Tag
     public Tag(string key, string value)
     {
         Key = key;
-        if (!ContentHash.TryParse(value, out _hash)) _text = value;
+        if (value is not { Length: ContentHash.TextLength } || !ContentHash.TryParse(value, out _hash)) _text = value;
     }
 
     /// <summary>The key that says what kind of index tag this is, such as <c>elmts</c> for the elements of a set.</summary>
@@ -22,6 +22,9 @@ public readonly record struct Tag
 
     /// <summary>The value as text.</summary>
     public string Value => _text ?? _hash.ToString();
+
+    /// <summary>The value, or null if it is a hash.</summary>
+    internal string? Text => _text;
 
     /// <summary>The value as a hash, or null if the value is not a hash.</summary>
     public ContentHash? ValueAsHash => _text is null ? _hash : null;

@@ -14,13 +14,13 @@ namespace Hhs.Model.Dag;
     /// <exception cref="ArgumentException">A key has over 65,535 bytes, or a value over 65,279.</exception>
     public static byte[] Encode(IReadOnlyList<Tag> tags)
     {
+        Tag[] all = tags as Tag[] ?? [.. tags];
         int length = 0;
-        for (int i = 0; i < tags.Count; i++) length += BytesOf(tags[i]);
+        foreach (var tag in all) length += BytesOf(tag);
         byte[] bytes = new byte[length];
         int at = 0;
-        for (int i = 0; i < tags.Count; i++)
+        foreach (var tag in all)
         {
-            var tag = tags[i];
             at += WriteText(tag.Key, bytes.AsSpan(at), ushort.MaxValue);
             if (tag.ValueAsHash is { } hash)
             {
@@ -36,8 +36,14 @@ namespace Hhs.Model.Dag;
         return bytes;
     }
 
-    private static int BytesOf(Tag tag) =>
-        2 + Encoding.UTF8.GetByteCount(tag.Key) + (tag.ValueAsHash is null ? 2 + Encoding.UTF8.GetByteCount(tag.Value) : 1 + ContentHash.SizeBytes);
+    private static int BytesOf(Tag tag) => 2 + BytesOf(tag.Key) + (tag.Text is { } text ? 2 + BytesOf(text) : 1 + ContentHash.SizeBytes);
+
+    // Most texts are short and ASCII. In a browser, a loop handles them much faster than the encoder.
+    private static int BytesOf(string text)
+    {
+        for (int i = 0; i < text.Length; i++) if (text[i] > 0x7F) return Encoding.UTF8.GetByteCount(text);
+        return text.Length;
+    }
 
     /// <summary>Returns true if the tag is short enough for <see cref="Encode"/>.</summary>
     internal static bool CanEncode(Tag tag) =>
@@ -77,7 +83,9 @@ namespace Hhs.Model.Dag;
 
     private static int WriteText(string text, Span<byte> to, int bytesMax)
     {
-        int length = Encoding.UTF8.GetBytes(text, to[2..]);
+        int length = 0;
+        for (; length < text.Length && text[length] <= 0x7F; length++) to[2 + length] = (byte)text[length];
+        if (length < text.Length) length = Encoding.UTF8.GetBytes(text, to[2..]);
         if (length > bytesMax) throw new ArgumentException($"a tag's key or value of {length} bytes is too long", nameof(text));
         BinaryPrimitives.WriteUInt16BigEndian(to, (ushort)length);
         return 2 + length;
@@ -102,15 +110,15 @@ namespace Hhs.Model.Dag;
         private readonly Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _known =
             new Dictionary<string, string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 
-        private byte[] _lastUtf8 = [];
-        private string _last = "";
+        private (byte[] Utf8, string Text) _last = ([], ""), _beforeLast = ([], "");
 
+        // Most tags have the key of the previous tag. In a signed log, that key alternates with the author's.
         internal string Get(ReadOnlySpan<byte> utf8)
         {
-            if (utf8.SequenceEqual(_lastUtf8)) return _last;   // Most tags have the same key as the previous tag.
-            _last = Find(utf8);
-            _lastUtf8 = utf8.ToArray();
-            return _last;
+            if (utf8.SequenceEqual(_last.Utf8)) return _last.Text;
+            var found = utf8.SequenceEqual(_beforeLast.Utf8) ? _beforeLast : (utf8.ToArray(), Find(utf8));
+            (_last, _beforeLast) = (found, _last);
+            return _last.Text;
         }
 
         private string Find(ReadOnlySpan<byte> utf8)

@@ -11,9 +11,8 @@ namespace Hhs.Model.Dag;
 /// </remarks>
 internal sealed class TagIndex
 {
-    private readonly InternTable<Term> _tags = new();
-    private readonly InternTable<string> _keys = new(), _texts = new();
-    private IntList[] _tagsOfKey = [];
+    private readonly TagTable _tags = new();
+    private IntList[] _tagsOfKey = new IntList[4];
     // These lists tell where each tag occurs. If a tag is on only one entry, they hold that entry's chain and its position in the chain.
     // If a tag is on several entries, _chainOfTag holds a negative number n, and _lists[~n] lists the entries.
     private IntList _chainOfTag, _positionOfTag;
@@ -25,19 +24,19 @@ internal sealed class TagIndex
     private IntList _tagsOfEntry;
     private IntList _pool;
     private readonly List<int> _posted = [];   // A reused buffer for the tag numbers of the entry that is being added.
-    private (string? Text, int Number) _lastKey;   // Caches the last key's number, because most entries repeat the previous entry's key.
 
     /// <summary>Indexes the tags of the next entry in arrival order.</summary>
-    public void Add(IReadOnlyList<Tag> tags, int chain, int position)
+    public void Add(IReadOnlyList<Tag> list, int chain, int position)
     {
-        if (tags.Count == 1)
+        Tag[] tags = list as Tag[] ?? [.. list];
+        if (tags.Length == 1)
         {
             _tagsOfEntry.Add(AddPosting(tags[0], chain, position));
             return;
         }
         _tagsOfEntry.Add(~_pool.Count);
-        _pool.Add(tags.Count);
-        for (int i = 0; i < tags.Count; i++) _pool.Add(AddPosting(tags[i], chain, position));
+        _pool.Add(tags.Length);
+        foreach (var tag in tags) _pool.Add(AddPosting(tag, chain, position));
     }
 
     /// <summary>
@@ -47,8 +46,7 @@ internal sealed class TagIndex
     public void Reserve(double share, int entries)
     {
         int tags = Extrapolate(_tags.Count);
-        _tags.Reserve(tags);
-        _texts.Reserve(Extrapolate(_texts.Count));
+        _tags.Reserve(Extrapolate);
         _chainOfTag.Reserve(tags);
         _positionOfTag.Reserve(tags);
         _tagsOfEntry.Reserve(entries);
@@ -77,17 +75,29 @@ internal sealed class TagIndex
     public Tag[] TagsOf(int entry)
     {
         int code = _tagsOfEntry[entry];
-        if (code >= 0) return [TagAt(code)];
+        if (code >= 0) return [_tags[code]];
         var tags = new Tag[_pool[~code]];
-        for (int i = 0; i < tags.Length; i++) tags[i] = TagAt(_pool[~code + 1 + i]);
+        for (int i = 0; i < tags.Length; i++) tags[i] = _tags[_pool[~code + 1 + i]];
         return tags;
+    }
+
+    /// <summary>Returns the first tag of an entry whose key starts with a prefix, or null.</summary>
+    public Tag? FindTag(int entry, string keyPrefix)
+    {
+        int code = _tagsOfEntry[entry], count = code >= 0 ? 1 : _pool[~code];
+        for (int i = 1; i <= count; i++)
+        {
+            int tag = code >= 0 ? code : _pool[~code + i];
+            if (_tags.HasKeyPrefix(tag, keyPrefix)) return _tags[tag];
+        }
+        return null;
     }
 
     /// <summary>Returns all distinct tags with the key, in order of first appearance.</summary>
     public IEnumerable<Tag> TagsUnder(string key)
     {
-        if (!_keys.TryFind(key, out int number)) yield break;
-        for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return TagAt(_tagsOfKey[number][i]);
+        if (!_tags.TryFindKey(key, out int number)) yield break;
+        for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return _tags[_tagsOfKey[number][i]];
     }
 
     /// <summary>
@@ -96,17 +106,17 @@ internal sealed class TagIndex
     /// </summary>
     public IEnumerable<(string Value, int Chain, int Position)> SingleEntryTagsUnder(string key)
     {
-        if (!_keys.TryFind(key, out int number)) yield break;
+        if (!_tags.TryFindKey(key, out int number)) yield break;
         for (int i = 0; i < _tagsOfKey[number].Count; i++)
-            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (TagAt(tag).Value, _chainOfTag[tag], _positionOfTag[tag]);
+            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (_tags[tag].Value, _chainOfTag[tag], _positionOfTag[tag]);
     }
 
     /// <summary>Returns the values of those tags with the given key that occur on several log entries.</summary>
     public IEnumerable<string> RepeatedTagsUnder(string key)
     {
-        if (!_keys.TryFind(key, out int number)) yield break;
+        if (!_tags.TryFindKey(key, out int number)) yield break;
         for (int i = 0; i < _tagsOfKey[number].Count; i++)
-            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] < 0) yield return TagAt(tag).Value;
+            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] < 0) yield return _tags[tag].Value;
     }
 
     /// <summary>
@@ -119,23 +129,26 @@ internal sealed class TagIndex
         int at = 0;
         foreach (var tag in filter.Tags)
         {
-            if (!TryFind(tag, out int number)) return false;
+            if (!_tags.TryFind(tag, out int number)) return false;
             terms[at++] = PostingsOf(number);
         }
         foreach (string key in filter.Keys)
         {
-            if (!_keys.TryFind(key, out int number)) return false;
+            if (!_tags.TryFindKey(key, out int number)) return false;
             terms[at++] = _byKey[number];
         }
-        Array.Sort(terms, static (x, y) => x.Count.CompareTo(y.Count));
+        if (terms.Length > 1) Array.Sort(terms, static (x, y) => x.Count.CompareTo(y.Count));
         return true;
     }
 
     private int AddPosting(Tag tag, int chain, int position)
     {
-        if (!ReferenceEquals(tag.Key, _lastKey.Text)) _lastKey = (tag.Key, NumberOf(tag.Key));
-        int key = _lastKey.Number;
-        int number = _tags.Add(tag.ValueAsHash is { } hash ? new(hash, key, 0) : new(default, key, _texts.Add(tag.Value, out _) + 1), out bool isNew);
+        int number = _tags.Add(tag, out int key, out bool isNew);
+        if (key == _byKey.Length)
+        {
+            Array.Resize(ref _byKey, key * 2);
+            Array.Resize(ref _tagsOfKey, key * 2);
+        }
         if (isNew)
         {
             _tagsOfKey[key].Add(number);
@@ -157,44 +170,11 @@ internal sealed class TagIndex
         return number;
     }
 
-    private int NumberOf(string key)
-    {
-        int number = _keys.Add(key, out bool isNew);
-        if (!isNew) return number;
-        Array.Resize(ref _tagsOfKey, _keys.Count);
-        if (number == _byKey.Length) Array.Resize(ref _byKey, number * 2);
-        return number;
-    }
-
     private Postings PostingsOf(int tag)
     {
         if (_chainOfTag[tag] < 0) return _lists[~_chainOfTag[tag]];
         var only = default(Postings);
         only.Add(_chainOfTag[tag], _positionOfTag[tag]);
         return only;
-    }
-
-    private bool TryFind(Tag tag, out int number)
-    {
-        number = -1;
-        if (!_keys.TryFind(tag.Key, out int key)) return false;
-        if (tag.ValueAsHash is { } hash) return _tags.TryFind(new(hash, key, 0), out number);
-        return _texts.TryFind(tag.Value, out int text) && _tags.TryFind(new(default, key, text + 1), out number);
-    }
-
-    private Tag TagAt(int number)
-    {
-        ref readonly var term = ref _tags[number];
-        return term.Text == 0 ? new(_keys[term.Key], term.Hash) : new(_keys[term.Key], _texts[term.Text - 1]);
-    }
-
-    /// <summary>The compact form of a tag, in which strings are replaced by numbers.</summary>
-    /// <param name="Hash">The tag's value, if the value is a hash.</param>
-    /// <param name="Key">The number of the tag's key.</param>
-    /// <param name="Text">The number of the tag's string value plus 1, or 0 if the value is a hash.</param>
-    private readonly record struct Term(ContentHash Hash, int Key, int Text)
-    {
-        // A hostile writer can choose both Text and Key to cause hash collisions. HashCode.Combine prevents that, because it uses a random seed.
-        public override int GetHashCode() => Text == 0 ? Hash.GetHashCode() ^ Key : HashCode.Combine(Text, Key);
     }
 }

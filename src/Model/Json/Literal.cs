@@ -182,9 +182,20 @@ public abstract class Literal : IEquatable<Literal>
             return new(pairs);
         }
 
-        /// <summary>Compares keys ordinally. Most differ in their first character, which saves a call that is slow in a browser.</summary>
-        internal static int CompareKeys(string left, string right) =>
-            left is [var first, ..] && right is [var other, ..] && first != other ? first - other : string.CompareOrdinal(left, right);
+        /// <summary>Wraps pairs whose keys are strictly ascending, and takes ownership of the array.</summary>
+        internal static Map FromSorted(KeyValuePair<string, Literal>[] pairs) => new(pairs);
+
+        /// <summary>Compares keys ordinally. Most are the same constant or differ early, which saves a call that is slow in a browser.</summary>
+        internal static int CompareKeys(string left, string right)
+        {
+            if ((object)left == right) return 0;
+            if (left is { Length: > 1 } && right is { Length: > 1 })
+            {
+                if (left[0] != right[0]) return left[0] - right[0];
+                if (left[1] != right[1]) return left[1] - right[1];
+            }
+            return string.CompareOrdinal(left, right);
+        }
 
         private static KeyValuePair<string, Literal>[] SortKeepingLast(KeyValuePair<string, Literal>[] pairs)
         {

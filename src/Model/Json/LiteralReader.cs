@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 
@@ -16,6 +17,7 @@ namespace Hhs.Model.Json;
 {
     private readonly ReadOnlySpan<byte> _text;
     private readonly Source _source;
+    private readonly bool _isAscii;
     private int _offset;
     private Reject _error;
     private bool _isCanonical = true;   // See TryReadPayload.
@@ -24,6 +26,7 @@ namespace Hhs.Model.Json;
     {
         _text = text;
         _source = source;
+        _isAscii = Ascii.IsValid(text);
     }
 
     /// <summary>Parses text that consists of exactly one JSON value.</summary>
@@ -74,8 +77,8 @@ namespace Hhs.Model.Json;
         literal = Literal.Boolean.False;
         why = default;
         if (utf8.Length > bytesMax) return Reject.Refuse(RejectCode.OverLimit, $"JSON text of {utf8.Length} bytes, at most {bytesMax} allowed", out why);
-        if (!Utf8.IsValid(utf8)) return Reject.Refuse(RejectCode.Malformed, "ill-formed UTF-8 in JSON text", out why);
         var reader = new LiteralReader(utf8, source);
+        if (!reader._isAscii && !Utf8.IsValid(utf8)) return Reject.Refuse(RejectCode.Malformed, "ill-formed UTF-8 in JSON text", out why);
         if (reader.ReadValue(0) is not { } value) { why = reader._error; return false; }
         reader.SkipSpace();
         if (reader._offset != utf8.Length) return Reject.Refuse(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._offset}", out why);
@@ -122,25 +125,53 @@ namespace Hhs.Model.Json;
         _offset++;
         SkipSpace();
         if (TryConsume((byte)'}')) return Literal.Map.Empty;
-        var pairs = new KeyValuePair<string, Literal>[2];   // Most maps have two fields.
+        var fewPairs = default(FewPairs);
+        Span<KeyValuePair<string, Literal>> pairs = fewPairs;
         int count = 0;
+        bool isSorted = true;
         while (true)
         {
             SkipSpace();
             if (_offset >= _text.Length || _text[_offset] != (byte)'"') { Fail("a key was expected"); return null; }
-            if (!TryReadString(out string key, out _)) return null;
+            string? key = depth == 1 ? ReadOperationKey() : null;
+            if (key is null && !TryReadString(out key, out _)) return null;
             SkipSpace();
             if (!TryConsume((byte)':')) { Fail("a colon was expected"); return null; }
             if (ReadValue(depth) is not { } value) return null;
-            if (_source == Source.Payload && count > 0 && Literal.Map.CompareKeys(pairs[count - 1].Key, key) >= 0) _isCanonical = false;
-            if (count == pairs.Length) System.Array.Resize(ref pairs, count * 2);
+            if (count > 0 && Literal.Map.CompareKeys(pairs[count - 1].Key, key) >= 0) isSorted = _isCanonical = false;
+            if (count == pairs.Length) pairs = Copy(pairs, count, count * 2);
             pairs[count++] = new(key, value);
             SkipSpace();
             if (TryConsume((byte)',')) continue;
-            if (TryConsume((byte)'}')) return Literal.Map.FromPairs(count == pairs.Length ? pairs : pairs[..count]);
-            Fail("a comma or a closing brace was expected");
-            return null;
+            if (!TryConsume((byte)'}')) { Fail("a comma or a closing brace was expected"); return null; }
+            var all = Copy(pairs, count, count);
+            return isSorted ? Literal.Map.FromSorted(all) : Literal.Map.FromPairs(all);
         }
+    }
+
+    // A loop, because the library's generic copy is slow in a browser.
+    private static KeyValuePair<string, Literal>[] Copy(Span<KeyValuePair<string, Literal>> pairs, int count, int capacity)
+    {
+        var copy = new KeyValuePair<string, Literal>[capacity];
+        for (int i = 0; i < count; i++) copy[i] = pairs[i];
+        return copy;
+    }
+
+    // Reads one of the keys that most operations have, and returns its constant. That saves a string, and speeds up each later lookup.
+    private string? ReadOperationKey()
+    {
+        var text = _text;
+        int start = _offset + 1;
+        foreach (string key in OperationKeys)
+        {
+            int end = start + key.Length, at = start;
+            if (end >= text.Length || text[end] != '"') continue;
+            while (at < end && text[at] == key[at - start]) at++;
+            if (at < end) continue;
+            _offset = end + 1;
+            return key;
+        }
+        return null;
     }
 
     private Literal.Array? ReadArray(int depth)
@@ -210,7 +241,9 @@ namespace Hhs.Model.Json;
         _offset = end;
         if (_text[_offset] == (byte)'"')
         {
-            value = Encoding.UTF8.GetString(_text[start.._offset++]);
+            var bytes = _text[start.._offset++];
+            // Latin-1 decodes ASCII in one pass, while UTF-8 needs two.
+            value = _isAscii ? Encoding.Latin1.GetString(bytes) : Encoding.UTF8.GetString(bytes);
             return true;
         }
         hasEscapes = true;
@@ -368,6 +401,14 @@ namespace Hhs.Model.Json;
     private void FailTooDeep() => _error = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
 
     private const int FieldValueDepth = 2;
+
+    private static readonly string[] OperationKeys = ["action", "author", "fields", "nonce", "signature"];
+
+    [InlineArray(8)]
+    private struct FewPairs
+    {
+        private KeyValuePair<string, Literal> _first;
+    }
 
     // The origin of the text, which selects the parsing rules.
     private enum Source { Peer, Payload, Person, Canonical }

@@ -377,8 +377,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     {
         bytes += PendingEntries.SizeOf(entry.Header);
         if (!(peer.IsDevice ? pending.HasCapacityFor(bytes, share) : pending.HasCapacityFor(bytes))) return false;
-        bool hasHeader = pending.Find(entry.Hash) is not null;
-        var pendingEntry = pending.Find(entry.Hash) ?? pending.Add(entry.Header, share);
+        var pendingEntry = pending.Find(entry.Hash);
+        bool hasHeader = pendingEntry is not null;
+        pendingEntry ??= pending.Add(entry.Header, share);
         if (pendingEntry is null) return true;   // The entry is already stored, is invalid, or waits for another object.
         if (hasHeader) pending.MarkHeld(entry.Hash, peer.Id);
         if (pendingEntry.State != PendingState.AwaitingPayload) return true;

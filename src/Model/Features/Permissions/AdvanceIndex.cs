@@ -14,6 +14,7 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
     private readonly List<int> _revoking = [];
     private readonly HashSet<int> _grantingOnly = [];
     private (DagVersion? Start, DagVersion? End, DagVersion Bound) _lastBound = (null, null, DagVersion.Empty);
+    private (string? KeyId, string? Capability, Holder? Holder) _lastHolder;   // Consecutive entries mostly have the same author.
     private int _nextEntry;
 
     public ReplicatedCapabilities Capabilities => caps;
@@ -67,21 +68,18 @@ internal sealed class AdvanceIndex(ObjectAuthority authority, ReplicatedCapabili
 
     private bool Holds(string keyId, string capability, Predicate<int> applies)
     {
-        if (caps.IsCreator(keyId)) return true;
-        if (!_holders.TryGetValue(ReplicatedCapabilities.PairOf(keyId, capability), out var holder)) return false;
+        var holder = _lastHolder.KeyId == keyId && _lastHolder.Capability == capability ? _lastHolder.Holder : null;
+        if (holder is null)
+        {
+            if (caps.IsCreator(keyId)) return true;
+            if (!_holders.TryGetValue(ReplicatedCapabilities.PairOf(keyId, capability), out holder)) return false;
+            _lastHolder = (keyId, capability, holder);
+        }
         return holder.Granting.Exists(applies) && !holder.Revoking.Exists(applies);
     }
 
     // Only a root object has this index, so its tags have no prefix.
-    private bool IsAdvance(int entry)
-    {
-        var tags = Log.TagsOf(entry);
-        for (int i = 0; i < tags.Count; i++)
-        {
-            if (tags[i].Key == ObjectAuthority.RefVersionKey) return true;
-        }
-        return false;
-    }
+    private bool IsAdvance(int entry) => Log.FindTag(entry, ObjectAuthority.RefVersionKey) is not null;
 
     // Returns false if the entry is a ref-advance whose version has not arrived.
     private bool TryAdd(int entry)

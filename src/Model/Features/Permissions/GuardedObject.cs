@@ -75,8 +75,13 @@ public abstract class GuardedObject : ReplicatedObject
     public sealed override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
         if (Authority is null) return DescribeOperation(WithoutEnvelope(payload), entry);
-        var tags = Authority.Describe(payload);
-        return payload.Text("action") == ObjectAuthority.RefAdvance ? tags : tags.Concat(DescribeOperation(WithoutEnvelope(payload), entry));
+        if (payload.Text("action") == ObjectAuthority.RefAdvance) return Authority.Describe(payload);
+        var described = DescribeOperation(WithoutEnvelope(payload), entry);
+        Tag[] own = described as Tag[] ?? [.. described];
+        var tags = new Tag[1 + own.Length];
+        tags[0] = Authority.TagOfAuthor(payload);
+        for (int i = 0; i < own.Length; i++) tags[i + 1] = own[i];
+        return tags;
     }
 
     /// <summary>Returns the payload to append on top of a version: the operation with a nonce, and with a signature if the object has permissions.</summary>
@@ -148,14 +153,16 @@ public abstract class GuardedObject : ReplicatedObject
     /// <summary>Returns the operation without its nonce, author and signature.</summary>
     internal static Literal.Map WithoutEnvelope(Literal.Map payload)
     {
-        var kept = new KeyValuePair<string, Literal>[payload.Count];
+        var pairs = payload.Entries;
         int count = 0;
-        foreach (var pair in payload.Entries)
-        {
-            if (pair.Key is not (Nonce or SignedPayload.Author or SignedPayload.Signature)) kept[count++] = pair;
-        }
-        return count == kept.Length ? payload : Literal.Map.FromPairs(kept[..count]);
+        for (int i = 0; i < pairs.Length; i++) if (!IsEnvelope(pairs[i].Key)) count++;
+        if (count == pairs.Length) return payload;
+        var kept = new KeyValuePair<string, Literal>[count];
+        for (int from = 0, to = 0; to < count; from++) if (!IsEnvelope(pairs[from].Key)) kept[to++] = pairs[from];
+        return Literal.Map.FromSorted(kept);
     }
+
+    private static bool IsEnvelope(string key) => key is Nonce or SignedPayload.Author or SignedPayload.Signature;
 
     /// <summary>The name of an optional field of any operation. Its text distinguishes equal operations that two writers base on the same version.</summary>
     /// <remarks>

@@ -23,6 +23,7 @@ public sealed class ObjectAuthority
     private readonly bool _isBound;
     private AdvanceIndex? _index;
     private string? _lastAuthor;   // The last text that was a valid key id. Consecutive entries mostly have the same author.
+    private Authorship? _lastAuthorship;
 
     /// <summary>Creates the permission checks of an object.</summary>
     /// <param name="owner">The protected object.</param>
@@ -199,12 +200,20 @@ public sealed class ObjectAuthority
     internal IEnumerable<Tag> Describe(Literal.Map payload)
     {
         string action = payload.Text("action")!;
-        yield return new Tag(AuthorKey + action, payload.Text(SignedPayload.Author)!);
+        yield return TagOfAuthor(payload);
         if (action != RefAdvance) yield break;
         yield return RefTag;
         yield return new Tag("barrier", "t");
         Position.TryRead(payload["refVersion"], Limits.PrevEntryHashesMax, out var hashes, out _);
         foreach (var hash in hashes!) yield return new Tag(RefVersionKey, hash);
+    }
+
+    /// <summary>Returns the index tag that names an operation's action and author.</summary>
+    internal Tag TagOfAuthor(Literal.Map payload)
+    {
+        string action = payload.Text("action")!, author = payload.Text(SignedPayload.Author)!;
+        if (_lastAuthorship is { } last && last.Action == action && last.Author == author) return last.Tag;
+        return (_lastAuthorship = new(action, author, new(AuthorKey + action, author))).Tag;
     }
 
     /// <summary>
@@ -384,6 +393,7 @@ public sealed class ObjectAuthority
         // The permissions that apply to it have already arrived, and they cannot grant anything to a key that they do not contain.
         if (!caps.TryGetKey(author, out var key))
             return canWait ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
+        if (_isBound && _owner.Scope.VerifiedSignatures.IsSenderTrusted) return null;
         Reject why = default;
         bool good = _isBound
             ? BoundSignature.TryVerify(payload, key, _owner.Scope, _owner.TypeId, Log.PositionOf(at), out why)
@@ -447,15 +457,18 @@ public sealed class ObjectAuthority
         }
     }
 
-    private (string Action, string Author)? AuthorTag(int entry)
+    private Authorship? AuthorTag(int entry)
     {
-        string prefix = _owner.Scope.Tag(AuthorKey, "").Key;
-        foreach (var tag in Log.TagsOf(entry))
-        {
-            if (tag.Key.StartsWith(prefix, StringComparison.Ordinal)) return (tag.Key[prefix.Length..], tag.Value);
-        }
-        return null;
+        if (Log.FindTag(entry, AuthorPrefix) is not { } tag) return null;
+        if (_lastAuthorship is { } last && last.Tag == tag) return last;
+        string action = tag.Key[AuthorPrefix.Length..], author = tag.Value;
+        return _lastAuthorship = new(action, author, new(AuthorKey + action, author));
     }
+
+    private string AuthorPrefix => field ??= _owner.Scope.Tag(AuthorKey, "").Key;
+
+    // The tag has no prefix of a container.
+    private sealed record Authorship(string Action, string Author, Tag Tag);
 
     private Tag ScopedTag(Tag tag) => _owner.Scope.Tag(tag.Key, tag.Value);
 
