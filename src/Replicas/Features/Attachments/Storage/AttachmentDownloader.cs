@@ -62,6 +62,10 @@ internal sealed class AttachmentDownloader
         return transfer.Outcome == TransferOutcome.Whole;
     }
 
+    /// <summary>Waits for the end of the cancelled downloads. Their pieces have no record until then.</summary>
+    public Task WaitForCancelledAsync() =>
+        Task.WhenAll(_running.Where(download => download.Running!.IsCancellationRequested).Select(download => download.Transfer));
+
     private void StartDue()
     {
         _isPosted = false;
@@ -76,7 +80,8 @@ internal sealed class AttachmentDownloader
             }
             _running.Add(download);
             download.Running = CancellationTokenSource.CreateLinkedTokenSource(_queue.Stopping);
-            _queue.Start(RunAsync(download));
+            download.Transfer = RunAsync(download);
+            _queue.Start(download.Transfer);
             hasSpace = _disk.SpaceCheck(_running.Sum(other => other.Size));
         }
         if (_downloads.All.Any(download => download is { IsDue: true, Running: null } && _downloads.IsAutomatic(download)))

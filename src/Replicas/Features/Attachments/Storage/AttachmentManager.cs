@@ -260,22 +260,30 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Deletes the attachments that an object has ever referred to, unless they are still referenced. Other attachments stay.</summary>
     /// <param name="objectId">The object, which was dropped or has lost entries.</param>
     /// <param name="alsoFiles">Further attachments of the object, which no scan may have seen.</param>
-    public Task<FreedAttachments> FreeOfAsync(ContentHash objectId, IReadOnlyList<ContentHash> alsoFiles)
+    public Task<FreedAttachments> FreeOfAsync(ContentHash objectId, IReadOnlyList<ContentHash> alsoFiles) => _queue.RunAsync(async () =>
     {
-        var files = alsoFiles.ToHashSet();
-        _queue.Post(() => _queue.Start(_references.ScanAsync(objectId, [])));   // The scan cancels the object's queued downloads.
-        return FreeWhereAsync(record => record.Referrers.Contains(objectId) || files.Contains(record.Id), CancellationToken.None);
-    }
+        // A download can have begun for another object, such as the collection's previous generation. Its record then names only that one.
+        var arriving = _downloads.All.Where(download => download.Referrers.Exists(obj => obj.Id == objectId)).Select(download => download.Id);
+        var files = alsoFiles.Concat(arriving).ToHashSet();
+        var scan = _references.ScanAsync(objectId, []);   // The scan cancels the object's downloads.
+        _queue.Start(scan);
+        await _queue.WaitAtMost(CancelTimeout, scan);
+        await _queue.WaitAtMost(CancelTimeout, _downloader.WaitForCancelledAsync());
+        return await _queue.Resume(FreeMatchingAsync(record => record.Referrers.Contains(objectId) || files.Contains(record.Id)));
+    }, CancellationToken.None);
 
     /// <summary>Deletes the unreferenced attachments whose records match a condition.</summary>
-    public Task<FreedAttachments> FreeWhereAsync(Func<AttachmentRecord, bool> matches, CancellationToken cancel) => _queue.RunAsync(async () =>
+    public Task<FreedAttachments> FreeWhereAsync(Func<AttachmentRecord, bool> matches, CancellationToken cancel) =>
+        _queue.RunAsync(() => FreeMatchingAsync(matches), cancel);
+
+    private async Task<FreedAttachments> FreeMatchingAsync(Func<AttachmentRecord, bool> matches)
     {
         List<ContentHash> ids = [.. _records.All().Where(matches).Select(record => record.Id)];
         if (ids.Count == 0) return new FreedAttachments(0, 0, 0);
         var throttle = new ScanThrottle(_queue, isAwaited: true);
         await _queue.Resume(_references.ScanIfChangedAsync(_references.OwnMarked, throttle));
         return await _queue.Resume(_collector.FreeAsync(ids, throttle));
-    }, cancel);
+    }
 
     private static bool WriteOrThrow(Action write)
     {
@@ -312,5 +320,5 @@ internal sealed class AttachmentManager : IAttachmentManager
         if (IsStarted) _queue.Start(_uploader.PlanAsync(() => ids.Select(_records.Find).OfType<AttachmentRecord>()));
     }
 
-    private static readonly TimeSpan EvictionTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan EvictionTimeout = TimeSpan.FromSeconds(5), CancelTimeout = TimeSpan.FromSeconds(5);
 }

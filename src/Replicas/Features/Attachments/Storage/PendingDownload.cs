@@ -57,6 +57,9 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     /// <summary>Cancels the running transfer. Null if no transfer is running.</summary>
     public CancellationTokenSource? Running { get; set; }
 
+    /// <summary>Completes when the last transfer has ended, and has written the attachment's record.</summary>
+    public Task Transfer { get; set; } = Task.CompletedTask;
+
     /// <summary>
     /// Set while the running request has received no data yet, and otherwise null. <c>Since</c> is the request's start time.
     /// If <c>MayMoveOn</c> is true, the request may be abandoned for the next peer.
