@@ -78,7 +78,9 @@ internal class SimulatedDevice : SimulatedProcess
     {
         var log = Copy!.Replica.Log;
         if (write.Entry is not { } hash || !log.TryIndex(hash, out int entry)) return State!.Unsaved == 0;
-        return log.TryVersion(Collection!.Saved, out var saved) && log.Includes(saved, entry);
+        // The saved version moves back when a restored server announces its heads, but the receipts stay.
+        if (log.Includes(Collection!.Receipts.Covered(log), entry)) return true;
+        return log.TryVersion(Collection.Saved, out var saved) && log.Includes(saved, entry);
     }
 
     public void SetOffline(bool isOffline)

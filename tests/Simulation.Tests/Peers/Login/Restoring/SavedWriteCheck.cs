@@ -38,6 +38,8 @@ internal sealed class SavedWriteCheck(ServerWorld world)
         {
             // An item is also absent while a restore has lost it.
             if (write.IsRemoval && _missing.Keys.Any(earlier => earlier.OverwrittenBy == write)) continue;
+            // It is absent too while the permissions ignore its insertion.
+            if (write.IsRemoval && !WasSaved(write) && !HasRemoval(copy, write.Key)) continue;
             _saved.Add(write);
             _missing.Remove(write);
         }
@@ -65,6 +67,14 @@ internal sealed class SavedWriteCheck(ServerWorld world)
             _missing.Clear();
             foreach (var write in _saved.Except(stored)) _missing[write] = Evidence.None;
         };
+    }
+
+    private static bool HasRemoval(LocalObject copy, string key)
+    {
+        var target = copy.Replica.Object!;
+        var isIgnored = WriteListing.RulesFor(target).FindIgnored(target);
+        return Enumerable.Range(0, copy.Count)
+            .Any(entry => $"{target.Scope.PayloadOf(entry)}".Contains($"[\"{key}/\"]", StringComparison.Ordinal) && !isIgnored(entry));
     }
 
     private bool IsIn(OrderedDictionary<string, Literal> items, TrackedWrite write)
