@@ -38,7 +38,12 @@ internal sealed class CheckFinder
         var check = mayBeChecked ? CheckOf(target.Id, journal) : null;
         // Another instance may already run a version of the app that checks this object.
         if (check is null && _isCluster) CheckedObjects.RequireUnchecked(target, journal, identity);
-        return new(check, _quota);
+        return new(check, _quota) { Repair = Repair };
+    }
+
+    private void Repair(MergedEntries merged)
+    {
+        if (new LoginRecords(merged.Local.Journal).NameOf(merged.Local.Replica.Id) is { } name) RepairReporter.RepairAndReport(_services, name, merged);
     }
 
     private CollectionCheck? CheckOf(ContentHash id, IJournal journal)

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -58,11 +57,7 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));
 
-    public void Repair(MergedEntries merged)
-    {
-        var findings = HistoryRepair.Run(merged);
-        if (findings.Count > 0 && services.GetRequiredService<HostedNode>().Running is { } node) RepairReporter.Report(_users.RecoveryOn(node), name, findings);
-    }
+    public void Repair(MergedEntries merged) => RepairReporter.RepairAndReport(services, name, merged);
 
     private async Task<List<ItemRefusal>> AskAppAsync(KeyId author, IReadOnlyList<IProposedChange> changes, CancellationTokenSource timeout)
     {

@@ -275,6 +275,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (TryRefuseAsReadOnly(request.Caller)) return;
         if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
         var (last, verdict) = local.Import(take.Entries);
+        Admission.OnImported(take.Entries);
         if (last is { } taken) Acknowledge(request.Caller, new(taken));
         else if (WaitsForOtherObjects(verdict)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
         else RefuseImport(request.Caller, verdict);

@@ -147,11 +147,11 @@ internal sealed class GenerationMover(
         var byRight = missing[uncertainCount..].ToLookup(entry => collection.Access == Access.Write && old.RoleOf(entry) != KeyRole.Former);
         if (byRight[true].Any() && collection.Keys.Ids.Count == 1) collection.Grants.Append(target);
         var replayedIds = Enumerable.Range(0, writer.Target.Scope.Log.Count)
-            .Where(entry => collection.RoleOf(writer.Target, entry) != KeyRole.Foreign)
+            .Where(entry => collection.RoleOf(writer.Target, entry) != KeyRole.Foreign || WriteIds.IsServerReplay(writer.Target, entry))
             .Select(entry => collection.Rules.WriteIdOf(writer.Target, entry));
         var replay = new GenerationReplay(source, collection.Rules, undos, writer);
         replay.Skip(uncertain);
-        replay.Run([.. byRight[true]], replayedIds.ToHashSet());
+        if (byRight[true].Any()) replay.Run([.. byRight[true]], replayedIds.ToHashSet());
         return [.. old.Reject(uncertain, Uncertain), .. old.Reject(byRight[false], LogReplay.RightLost), .. writer.Rejected];
 
         bool IsNewer(int entry) => source.Scope.StampOf(entry)?.Time > move.LastWriteTime;

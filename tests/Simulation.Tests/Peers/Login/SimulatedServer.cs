@@ -145,8 +145,9 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
     {
         Rank = CopyRank.Listening,
-        Checks = (target, journal, _) =>
-            World.IsChecked && new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName ? new(World.Rules) : null,
+        Checks = (target, journal, _) => new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName
+            ? new(World.IsChecked ? World.Rules : null) { Repair = World.Rules.Repair }
+            : null,
     };
 
     protected override void OnStarted()

@@ -34,7 +34,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
 
     /// <summary>Replays the given entries of the old log, which are in ascending order.</summary>
     /// <param name="unsaved">The entries.</param>
-    /// <param name="replayedIds">The ids of the writes that the new object already has, from a copy or backup of this store.</param>
+    /// <param name="replayedIds">The ids of the writes that the new object already has, from a copy of this store or from a restored server.</param>
     public void Run(IReadOnlyList<int> unsaved, IReadOnlySet<string> replayedIds)
     {
         // A text's edits are replayed together, under the id of the last one. So a replayed write stands for its ancestors too.

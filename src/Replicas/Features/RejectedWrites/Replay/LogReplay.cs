@@ -27,7 +27,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     private readonly UndoFilter _undoFilter = new(undos);
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
-    // The entries of the copy that may be replays, by the id of their write. A copy or backup of this store may have written them.
+    // The entries of the copy that may be replays, by the id of their write. A copy of this store, or a restored server, may have written them.
     private readonly Dictionary<string, List<ContentHash>> _replays = new(StringComparer.Ordinal);
 
     /// <summary>The entry that lets the current key write; null if the originals already follow it.</summary>
@@ -50,7 +50,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         var shared = OldLog.Meet([.. plan.Originals.Where(IsFirstOfBranch).Select(entry => OldLog.VersionOf(entry))]);
         foreach (int entry in OldLog.EntriesBetween(shared, OldLog.FrontierVersion).Where(entry => !plan.Originals.Contains(entry)).Order())
         {
-            if (IsOwnAndCounts(entry) || IsAppliedByServer(entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
+            if (IsOwnAndCounts(entry) || WriteIds.IsServerReplay(plan.Source, entry)) ReplaysOf(entry).Add(OldLog.HashOf(entry));
         }
     }
 
@@ -92,9 +92,6 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         KeyRole.Former => plan.IsAccepted(entry) && !IsIgnored(entry),
         _ => true,
     };
-
-    // A restored server applies a saved write again if the permissions ignore it. Only such an original stays in the log.
-    private bool IsAppliedByServer(int entry) => plan.Originals.Count > plan.Removed.Count && Corrections.IsCorrection(plan.Source, entry);
 
     private void Replay(int entry)
     {

@@ -16,7 +16,11 @@ namespace Hhs.Actors.Objects;
 internal delegate ObjectRules? FindCheck(ReplicatedObject target, IJournal journal, SecretKey identity);
 
 /// <summary>The app's check of an object, and the quota of its writers. Either can be missing.</summary>
-internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = null);
+internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = null)
+{
+    /// <summary>Works like <see cref="IObjectCheck.Repair"/>, for entries that pass no check. Optional.</summary>
+    public Action<MergedEntries>? Repair { get; init; }
+}
 
 /// <summary>The app's check of one object. All members are called on the object's thread, so they must not block.</summary>
 internal interface IObjectCheck

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="Server">The server's key.</param>
 /// <param name="Verdicts">The server's earlier verdicts.</param>
 /// <param name="Entries">The log indices, in ascending order.</param>
-/// <param name="IsHistory">True for lost history, and false for an entry that the app has just approved.</param>
+/// <param name="IsHistory">True for lost history, and false for any other entries.</param>
 internal sealed record MergedEntries(LocalObject Local, SecretKey Server, EarlierVerdicts Verdicts, IReadOnlyList<int> Entries, bool IsHistory)
 {
     /// <summary>The index of the log by write id.</summary>

@@ -29,6 +29,7 @@ internal sealed class ObjectAdmission(
     private readonly List<object> _pendingFreezes = [];
     private bool _isCheckKnown;
     private IWriteQuota? _quota;
+    private RepeatedReplays? _repeats;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -83,6 +84,13 @@ internal sealed class ObjectAdmission(
         return true;
     }
 
+    /// <summary>Handles the entries of an import, before they are stored.</summary>
+    public void OnImported(IReadOnlyList<Entry> entries)
+    {
+        if (setup.Checks is null || !entries.Any(RepeatedReplays.IsReplay) || !TryFindCheck()) return;
+        if (_repeats?.Repair(entries) == true) Gate?.OnMerged();
+    }
+
     /// <summary>Handles a finished commit.</summary>
     public void OnStored()
     {
@@ -107,6 +115,7 @@ internal sealed class ObjectAdmission(
     private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
     {
         var judged = local.Judge(offered, admit);
+        _repeats?.Repair(offered);
         PermissionHeads.MergeIfMany(local, setup.Identity);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         store(ObjectEffect.Store.AtOnce);
@@ -126,6 +135,7 @@ internal sealed class ObjectAdmission(
             int unstored = local.Unstored.Count;
             var judged = local.Judge([offered[taken]], admit);
             quota.Add(local.Unstored.Skip(unstored));
+            _repeats?.Repair([offered[taken]]);
             if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         }
         if (taken < offered.Count) Postpone(offered.Skip(taken), from);
@@ -144,6 +154,7 @@ internal sealed class ObjectAdmission(
         {
             var rules = setup.Checks(Replica.Object, local.Journal, setup.Identity);
             if (rules?.Check is { } check) Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce));
+            if (rules?.Repair is { } repair) _repeats = new(local, setup.Identity, repair);
             (_quota, _isCheckKnown) = (rules?.Quota, true);
         }
         catch (Exception failure)

@@ -97,6 +97,9 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     public void OnReceipt(ObjectProtocol.ShowReceipt receipt) => _history.AddReceipt(receipt.Device, receipt.Heads);
 
+    /// <summary>Notes that an import has repeated a write of the log, so that concurrent entries need a repair too.</summary>
+    public void OnMerged() => _history.OnMerged();
+
     public void OnHeaders(SyncEffect.HeadersFetched fetched)
     {
         _history.EndRequest(fetched.Peer, fetched.Headers);

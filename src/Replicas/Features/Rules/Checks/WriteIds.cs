@@ -1,6 +1,8 @@
 using System.Globalization;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Replay;
@@ -18,6 +20,13 @@ internal static class WriteIds
 
     /// <summary>Returns the id that a replay carries, or null for the first entry of a write.</summary>
     public static string? InReplay(Literal.Map payload) => Stamp.In(payload)?.Prefix is [Marker, ..] id ? id : null;
+
+    /// <summary>Returns true if a restored server has signed an entry in place of a user's write: as a correction, or in a returned generation.</summary>
+    public static bool IsServerReplay(ReplicatedObject source, int entry)
+    {
+        if (source is not GuardedObject guarded || !KeyId.TryParse(guarded.AuthorOf(entry) ?? "", out var author)) return false;
+        return source.IsAdministeredBy(author) && InReplay(source.Scope.PayloadOf(entry)) is not null;
+    }
 
     /// <summary>Returns the id of a transaction in a space, which is the whole hash of its first entry.</summary>
     public static string OfTransaction(Literal.Map payload, ContentHash entry) => $"{SpacePayloads.OriginalOf(payload) ?? entry}";

@@ -92,14 +92,14 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         return replay.Rejected.Count == 0;
     }
 
-    // A list shows an item at the first place of its key. The original's key goes, because later moves have moved the replay's key.
+    // A list shows an item at the first place of its key. The key of the device's replay stays, because later moves have moved that one.
     private void RemoveRepeatedKeys(ReplicatedRecord record)
     {
         if (record.View(_log.FrontierVersion).Child(ItemLayout.Order) is not ReplicatedSequence order) return;
         var originals = merged.Entries
             .Where(entry => target.Scope.PayloadOf(entry).Text("action") == "update")
             .SelectMany(entry => CountingCopiesOf(entry) is { Length: > 1 } copies ? copies : [])
-            .Where(copy => WriteIds.InReplay(target.Scope.PayloadOf(copy)) is null)
+            .Where(copy => WriteIds.InReplay(target.Scope.PayloadOf(copy)) is null || WriteIds.IsServerReplay(target, copy))
             .Select(_log.HashOf)
             .ToHashSet();
         if (originals.Count == 0) return;
