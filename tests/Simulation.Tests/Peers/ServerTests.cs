@@ -65,6 +65,26 @@ public class ServerTests
     public void A_crash_at_any_storage_call_while_recovering_from_a_sign_out_or_a_lost_or_restored_store_loses_nothing(string kind, string steps) =>
         CrashAtEachStoreCall(kind, refusalRate: 0.3, steps.Split(' '));
 
+    // Each seed makes the server write corrections.
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData(600_460_013), InlineData(600_460_001)]
+    public void A_crash_while_a_restored_server_stores_its_corrections_leaves_each_write_counting_once(int seed)
+    {
+        for (int calls = 0; calls < 4; calls++)
+        {
+            var run = new ServerRun(Plan.Draw(seed));
+            bool hasCorrected = false;
+            run.World.Rules.Corrected = () =>
+            {
+                if (!hasCorrected) run.World.Server.Disk.WritesBeforeCrash = calls;
+                hasCorrected = true;
+            };
+            var found = run.Run();
+            Assert.True(hasCorrected, "the seed needs no correction");
+            Assert.True(found is null, $"the server crashed after {calls} store calls: {found}\n{run.World.Clock.History}");
+        }
+    }
+
     // Repeats a plan with a crash at each store call of a device, and then of the server. Returns the last run, which had no crash.
     private static ServerWorld CrashAtEachStoreCall(string kind, double refusalRate, params string[] steps)
     {

@@ -32,6 +32,9 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
     /// <summary>The longest duration of a call. At zero, calls complete synchronously.</summary>
     public double DelayMsMax { get; set; }
 
+    /// <summary>Called when a repair has written corrections, before they are reported or stored.</summary>
+    public Action? Corrected { get; set; }
+
     public static bool IsForbidden(string text) => text.Contains(ForbiddenMark, StringComparison.Ordinal);
 
     public Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
@@ -67,7 +70,12 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Refused, round.ToBytes()));
     }
 
-    public void Repair(MergedEntries merged) => RepairReporter.Report(world.Server.Host.Recovery, ServerWorld.CollectionName, HistoryRepair.Run(merged));
+    public void Repair(MergedEntries merged)
+    {
+        var findings = HistoryRepair.Run(merged);
+        if (findings.Exists(finding => finding.Outcome == RepairOutcome.Corrected)) Corrected?.Invoke();
+        RepairReporter.Report(world.Server.Host.Recovery, ServerWorld.CollectionName, findings);
+    }
 
     private void OnApproved(IReadOnlyList<IProposedChange> changes)
     {
