@@ -110,11 +110,12 @@ internal sealed class TagTable
         public Dictionary<string, int>? Texts { get; set; }
     }
 
-    private readonly record struct HashTag(ContentHash Hash, int Key)
+    internal readonly record struct HashTag(ContentHash Hash, int Key)
     {
         public bool Equals(HashTag other) => Key == other.Key && Hash == other.Hash;
 
-        public override int GetHashCode() => Hash.GetHashCode() ^ Key;
+        // Keys have consecutive numbers. With XOR, one hash under many keys would fill a run of slots, and other tags would probe through it.
+        public override int GetHashCode() => HashCode.Combine(Hash.GetHashCode(), Key);
     }
 
     // A key with fewer texts probably belongs to a nested object, and will not grow with the log.
