@@ -29,6 +29,7 @@ internal sealed class LoginServer
         Decisions = new(host, _sockets);
         Repeater = new(this);
         Marks = new(host, OldData);
+        OldData.Approving += Marks.StoreFirst;
         host.Recovery.Started += OldData.OnRecoveryStarted;
         host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);
     }

@@ -21,8 +21,12 @@ internal sealed partial class OldDataReporter(ILoginHost host)
 
     private readonly record struct Approval(string Name, string UserId, string Key, DateTimeOffset Time);
 
+    /// <summary>Raised before each approved write is stored. Handlers may use the store.</summary>
+    public event Action? Approving;
+
     public void OnApproved(string name, string userId, IReadOnlyList<IProposedChange> changes)
     {
+        Approving?.Invoke();
         var now = host.Time.GetUtcNow();
         lock (_lock)
         {

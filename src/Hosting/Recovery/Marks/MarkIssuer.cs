@@ -12,7 +12,7 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
 {
-    private readonly Lock _lock = new();
+    private readonly Lock _lock = new(), _storeLock = new();
     private readonly SerialQueue _commits = new(host);
     private readonly MarkLines _lines = new(host.Journal);
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(Burst, Interval);
@@ -47,6 +47,12 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
         return _newest?.Number >= number;
     }
 
+    /// <summary>Stores this line's first mark, if it has none yet. After a crash, that mark shows that this instance may have approved writes.</summary>
+    public void StoreFirst()
+    {
+        if (_newest is null) Advance(1);
+    }
+
     /// <summary>Judges a device's mark. Returns true if the device is ahead of the store.</summary>
     public bool Judge(LoginMessage.StoreMark shown)
     {
@@ -66,7 +72,15 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
 
     private Task Advance(long number)
     {
-        if (!MayAdvanceTo(number)) return Task.CompletedTask;
+        lock (_storeLock)
+        {
+            if (MayAdvanceTo(number)) StoreNext();
+        }
+        return Task.CompletedTask;
+    }
+
+    private void StoreNext()
+    {
         var (next, mark) = BeginMark();
         try
         {
@@ -78,7 +92,6 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
         {
             // A full store must still serve reads. The sockets ask again.
         }
-        return Task.CompletedTask;
     }
 
     private (long Number, StoreMark Mark) BeginMark()
