@@ -151,7 +151,8 @@ public sealed class HhsBuilder
     /// <summary>Checks each write that a device makes to the collection or family that was just registered. Source: docs/server/rules.md.</summary>
     /// <remarks>
     /// A refused write is never stored on the server, and its device lists it as rejected. The server's own writes are not checked.
-    /// The callback can run several times for one write, so it must have no side effects. If it throws or hangs, the write is tried again later.
+    /// The callback can run several times for one write, so it must have no side effects; but see <see cref="CheckOptions.OncePerWrite"/>.
+    /// If it throws or hangs, the write is tried again later.
     /// </remarks>
     /// <param name="check">
     /// Returns null to accept a write, or else the reason for the user, directly or as a task. Its parameters can be the <see cref="Change{T}"/>
@@ -159,7 +160,7 @@ public sealed class HhsBuilder
     /// </param>
     /// <param name="options">The options, or null for the defaults.</param>
     /// <exception cref="ArgumentException">The callback does not return a string, or takes a change of another item type.</exception>
-    /// <exception cref="InvalidOperationException">The collection cannot be checked, or already has a check.</exception>
+    /// <exception cref="InvalidOperationException">The collection cannot be checked, or not with these options, or already has a check.</exception>
     public HhsBuilder Check(Delegate check, CheckOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(check);
@@ -169,6 +170,8 @@ public sealed class HhsBuilder
                 + "Texts, private collections and a single AddSpace cannot be checked");
         }
         if (served.Rule?.Callback is not null) throw new InvalidOperationException($"'{served.Name}' has a check already: put all its rules into one");
+        if (options is { OncePerWrite: true } && served.Kind != "map")
+            throw new InvalidOperationException($"'{served.Name}' is no map: OncePerWrite works only with AddMaps and AddMap");
         served.Rule = new(served.Name, createReader(options ?? new()), check);
         return this;
     }

@@ -116,7 +116,9 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
         bool hasMissed = cursor is null ? isCopy : state.Number > 0 && cursor.ObjectId != id && from != state.PreviousEnd;
 
         var handle = new ObjectHandle(node.ObjectHost, id);
-        var page = await handle.AskAsync<FeedMessages.Page>(new FeedMessages.Read(start), null, cancel).ConfigureAwait(false);
+        bool hasWrites = host.Served.Find(name) is { Rule.Reader.IsOncePerWrite: true };
+        IObjectQuery query = hasWrites ? new FeedMessages.ReadWrites(start) : new FeedMessages.Read(start);
+        var page = await handle.AskAsync<FeedMessages.Page>(query, null, cancel).ConfigureAwait(false);
         // A node that was cut off from its cluster can still answer from an outdated copy. That must not look like a restored backup.
         if (page.IsBehindCursor && node.Journal.Contains(id, cursor!.Last))
             throw new HhsException(new(RejectCode.Declined, "the loaded collection is behind the store"));
@@ -165,16 +167,18 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
     private Change<T>? ToChange(string name, FeedMessages.Item item, UserIdLookup users)
     {
         bool hasBefore = TryRead(item.Key, item.Before, out var before, out _);
-        if (!hasBefore && item.After is null) return null;
+        var write = (item as FeedMessages.WrittenItem)?.Write;
+        if (!hasBefore && item.After is null && write is null) return null;
         bool hasAfter = TryRead(item.Key, item.After, out var after, out string? problem);
         bool isInFuture = item.Time > DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + EntryStamps.SkewMax;
-        return new(name, item.Key, users.Of(item.Author), before, after)
+        var change = new Change<T>(name, item.Key, users.Of(item.Author), before, after)
         {
             IsAdded = !hasBefore,
             IsRemoved = !hasAfter,
             Time = isInFuture ? null : EntryStamps.TimeOf(item.Time),
             Problem = problem,
         };
+        return write?.AddTo(change) ?? change;
     }
 
     private bool TryRead(string key, byte[]? json, out T? item, out string? problem)

@@ -27,7 +27,9 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public IWritePreview Preview { get; } = rule.Reader.CreatePreview();
 
-    public bool MayReadOtherCollections => rule.Callback is not null;
+    public bool MayReadOtherCollections => rule.Callback is not null && !IsOncePerWrite;
+
+    public bool IsOncePerWrite => rule.Reader.IsOncePerWrite;
 
     public bool IsPaused => _users.IsRecovering;
 

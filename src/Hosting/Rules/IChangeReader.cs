@@ -8,6 +8,9 @@ internal interface IChangeReader
     /// <summary>The type of the argument, such as <c>Change&lt;Card&gt;</c>.</summary>
     Type ChangeType { get; }
 
+    /// <summary>See <see cref="CheckOptions.OncePerWrite"/>.</summary>
+    bool IsOncePerWrite => false;
+
     /// <summary>Returns the preview for one object.</summary>
     IWritePreview CreatePreview();
 

@@ -10,19 +10,22 @@ internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isL
 
     public Type ChangeType => typeof(Change<T>);
 
-    public IWritePreview CreatePreview() => new CollectionPreview(isList);
+    public bool IsOncePerWrite => options.OncePerWrite;
+
+    public IWritePreview CreatePreview() => new CollectionPreview(isList) { IsOncePerWrite = IsOncePerWrite };
 
     public string? Read(IProposedChange proposed, string name, string userId, out object? change)
     {
         change = null;
         var item = (ItemChange)proposed;
         if (_items.Read(item, out var before, out var after) is { } reason) return reason;
-        change = new Change<T>(name, item.Key, userId, before, after)
+        var read = new Change<T>(name, item.Key, userId, before, after)
         {
             IsAdded = item.Before is null,
             IsRemoved = item.After is null,
             IsMerged = item.IsMerged,
         };
+        change = item.Write?.AddTo(read) ?? read;
         return null;
     }
 

@@ -36,7 +36,8 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     public bool IsChecked => Rule is not null;
 
     /// <summary>False if the check may read its own collection, which would not show it the earlier items of the same entry.</summary>
-    public bool AllowsSharedEntries => Rule?.Callback is not { MayReadCollections: true };
+    /// <remarks>It is also false for a check that runs once for each write, because a refusal repeats the calls for the entry's other items.</remarks>
+    public bool AllowsSharedEntries => Rule is not ({ Callback.MayReadCollections: true } or { Reader.IsOncePerWrite: true });
 
     /// <summary>True for a list whose order the server creates before a device opens it.</summary>
     public bool NeedsOrder => Kind == "list" && IsChecked;

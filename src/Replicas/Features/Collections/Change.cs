@@ -25,6 +25,22 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// <remarks>The collection does not show them yet. So a rule about several items, such as a unique name, must look here too.</remarks>
     public IReadOnlyList<Change<T>> Pending { get; init => field = value ?? []; } = [];
 
+    /// <summary>With <c>CheckOptions.OncePerWrite</c>, the id of a device's write, which stays the same when the device repeats it. Otherwise null.</summary>
+    /// <remarks>
+    /// One write can change several items, so a change is identified by this id with <see cref="Name"/>, <see cref="UserId"/> and <see cref="Key"/>.
+    /// The id has ten ASCII characters, and is case-sensitive. A modified client can reuse one.
+    /// </remarks>
+    public string? WriteId { get; init; }
+
+    /// <summary>With a <see cref="WriteId"/>, the properties that the write has set. An addition has all properties, and a removal has none.</summary>
+    public IReadOnlyList<WrittenProperty> Written { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// With a <see cref="WriteId"/>, true if the author has changed an item that she saw, even if the server has removed it since.
+    /// It is false for an addition and for a removal.
+    /// </summary>
+    public bool IsEdit { get; init; }
+
     /// <summary>In a feed, the time of the write by the writer's clock, which proves nothing. Null if it is missing or in the future.</summary>
     public DateTimeOffset? Time { get; init; }
 

@@ -27,6 +27,14 @@ internal static class FeedMessages
         }
     }
 
+    /// <summary>Like <see cref="Read"/> for a map, but each item of a device's write is a <see cref="WrittenItem"/>, even if it has not changed.</summary>
+    public sealed record ReadWrites(string Cursor) : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => target is ReplicatedRecord { Scope.PartialData: null } record
+            ? new FeedReader(new MapFeedSource(record) { HasWrites = true }, at).ReadAfter(FeedCursor.Parse(Cursor))
+            : NoFeed;
+    }
+
     /// <summary>A query for the text of the cursor after all stored entries.</summary>
     public sealed record GetEnd : IObjectQuery
     {
@@ -52,7 +60,11 @@ internal static class FeedMessages
     /// <param name="After">The item's JSON after the change, or null if the item was removed.</param>
     /// <param name="Author">The id of the signing key, or null in an object without permissions.</param>
     /// <param name="Time">The Unix time in milliseconds that the writer claims, or 0.</param>
-    public sealed record Item(string Key, byte[]? Before, byte[]? After, string? Author, long Time);
+    public record Item(string Key, byte[]? Before, byte[]? After, string? Author, long Time);
+
+    /// <summary>An item with the write that a device has made to it. It is a class of its own, so that other feeds can read from older instances.</summary>
+    public sealed record WrittenItem(string Key, byte[]? Before, byte[]? After, string? Author, long Time, AuthoredWrite Write)
+        : Item(Key, Before, After, Author, Time);
 
     private static readonly Reject NoFeed = new(RejectCode.InvalidOperation, "only a full copy of a map, list or log has a feed");
 }

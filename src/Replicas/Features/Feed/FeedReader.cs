@@ -89,7 +89,12 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
             _bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
             // A list places a new key before it stores the item. That is no move, because the item does not exist yet.
             bool isChange = isMove ? after is not null : !before.AsSpan().SequenceEqual(after);
-            if (isChange) _changes.Add(new(key, before, after, author, time));
+            if (source.FindWrite(step.Entry, key) is { } write)
+            {
+                _changes.Add(new FeedMessages.WrittenItem(key, before, after, author, time, write));
+                _bytesRead += write.Values.Length + write.Seen.Length;
+            }
+            else if (isChange) _changes.Add(new(key, before, after, author, time));
         }
         return 0;
     }

@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
@@ -25,6 +26,9 @@ internal abstract class FeedSource(GuardedObject target)
     /// <summary>Returns the keys whose place in a list an entry has changed.</summary>
     public virtual IEnumerable<string> MovedBy(FeedStep step) => [];
 
+    /// <summary>Returns a device's write of an item, or null if the entry is none or the feed reports only changes.</summary>
+    public virtual AuthoredWrite? FindWrite(int entry, string key) => null;
+
     /// <summary>Returns an item's JSON at a version, or null if the item does not exist there.</summary>
     public abstract byte[]? Read(string key, DagVersion version);
 
@@ -36,6 +40,18 @@ internal abstract class FeedSource(GuardedObject target)
 /// <summary>The items of a map or list.</summary>
 internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record)
 {
+    /// <summary>True to report the writes of devices.</summary>
+    public bool HasWrites { get; init; }
+
+    public override AuthoredWrite? FindWrite(int entry, string key)
+    {
+        if (!HasWrites || !KeyId.TryParse(record.AuthorOf(entry) ?? "", out var author) || record.IsAdministeredBy(author)) return null;
+        var (log, payload) = (record.Scope.Log, record.Scope.PayloadOf(entry));
+        if (payload.Text("action") is not ("set" or "remove")) return null;
+        var write = ItemWrite.AllIn(payload, out _).FirstOrDefault(each => each.Key == key);
+        return write is null ? null : AuthoredWrite.Of(record, new(log.HashOf(entry), log.VersionOf(log.PrevOf(entry))), payload, write);
+    }
+
     public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);
 
     public override byte[]? Read(string key, DagVersion version) =>

@@ -21,6 +21,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     private readonly Dictionary<string, bool> _isGone = new(StringComparer.Ordinal);
     private readonly UndoFilter _undoFilter = new(undos);
     private readonly ItemRebaser _items = new();
+    private readonly UnseenValues _unseen = new(source, writer);
 
     /// <summary>Notes entries that the caller rejects, so that their undos go with them. Call it before <see cref="Run"/>.</summary>
     public void Skip(IEnumerable<int> rejected)
@@ -60,7 +61,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     {
         Begin(entry, undos.IsUndo(entry));
         string writeId = rules.WriteIdOf(source, entry);
-        var intents = _undoFilter.Filter(entry, writeId, rules.Read(source, entry));
+        var intents = _undoFilter.Filter(entry, writeId, [.. rules.Read(source, entry).Select(intent => _unseen.Mark(entry, intent))]);
         var remaining = source is ReplicatedRecord record ? [.. intents.Select(intent => Rebase(intent, record, before)).OfType<WriteIntent>()] : intents;
         if (remaining.Count > 0) rules.Write(remaining, writer);
         _undoFilter.Record(writeId, intents, writer.HasRejected);
@@ -82,7 +83,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
         var (write, rejection, lacksEarlierValues) = _items.Rebase(put, current, writer.IsUndo);
         if (rejection is not null) writer.Reject(WithRemovedItem(put, record, before), rejection);
         if (lacksEarlierValues) writer.Report(new(put.Key, Literal.Map.Empty, ItemRebaser.NotRestored));
-        return write;
+        return write is null ? null : write with { ReplacesUnseen = put.ReplacesUnseen };
     }
 
     // An app can add a removed item again with its old values. Those are not the user's own, so the rejected write must not keep them.

@@ -25,6 +25,7 @@ internal static class ItemIntentWriter
             }
             int bytes = JsonText.Write(Literal.Map.Of([.. fields])).Length;
             if (batchFields.Count + fields.Count > RecordPayloads.FieldsMax || batchBytes + bytes > Patch.OperationBytesMax) Flush();
+            if (batch is [var first, ..] && first.ReplacesUnseen != intent.ReplacesUnseen) Flush();   // The mark applies to a whole entry.
             batch.Add(intent);
             batchFields.AddRange(fields);
             batchBytes += bytes;
@@ -33,7 +34,7 @@ internal static class ItemIntentWriter
 
         void Flush()
         {
-            if (batch.Count > 0) writer.Write(RecordPayloads.Set([.. batchFields]), batch);
+            if (batch.Count > 0) writer.Write(RecordPayloads.Set([.. batchFields]), batch, batch[0].ReplacesUnseen);
             (batch, batchFields, batchBytes) = ([], [], 0);
         }
     }

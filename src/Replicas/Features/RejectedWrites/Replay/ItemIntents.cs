@@ -21,6 +21,9 @@ internal sealed record ItemPut(StoredItem Item, StoredItem? Edit, StoredItem? Be
     /// <summary>True for the rest of an undo, after <see cref="UndoFilter"/> has taken a part out.</summary>
     public bool IsReduced { get; init; }
 
+    /// <summary>True if the replay replaces a value that the user has never seen. See <see cref="UnseenValues"/>.</summary>
+    public bool ReplacesUnseen { get; init; }
+
     public override RejectedWrite ToRejected(string reason)
     {
         var write = new RejectedWrite(Key, LiteralReader.ReadTrusted(Item.ToText()), reason);

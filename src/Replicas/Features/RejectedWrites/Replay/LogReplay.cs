@@ -25,6 +25,7 @@ namespace Hhs.Actors.Replay;
 internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords undos, ReplayWriter writer)
 {
     private readonly UndoFilter _undoFilter = new(undos);
+    private readonly UnseenValues _unseen = new(plan.Source, writer);
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
     // The entries of the copy that may be replays, by the id of their write. A copy of this store, or a restored server, may have written them.
@@ -110,7 +111,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;
         if (isOfFormerKey) reasonForAll ??= RightLost;
         string writeId = rules.WriteIdOf(plan.Source, entry);
-        var filtered = _undoFilter.Filter(entry, writeId, intents);
+        var filtered = _undoFilter.Filter(entry, writeId, [.. intents.Select(intent => _unseen.Mark(entry, intent))]);
         WriteOrReject(filtered.Where(intent => !doneKeys.Contains(intent.Key)), refusals, reasonForAll);
         _undoFilter.Record(writeId, filtered, writer.HasRejected);
         replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));

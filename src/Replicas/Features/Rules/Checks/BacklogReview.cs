@@ -73,6 +73,7 @@ internal sealed class BacklogReview
 
     private IEnumerable<Task?> JudgeAll()
     {
+        if (_check.IsOncePerWrite) yield break;
         var deadline = _now() + DurationMax;
         _forecast.Preview(_cursor.Current, _cursor.MayBeUndo);
         Assume(Root.Proposal, Root.Refusals);

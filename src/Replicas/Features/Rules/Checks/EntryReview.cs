@@ -8,7 +8,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>Asks the app about one valid entry whose predecessors are all in the log.</summary>
 /// <remarks>
 /// The server's own code can write while the app decides. So an answer counts only if the entry would still make the same changes,
-/// and its author may still write. Otherwise the app is asked again.
+/// and its author may still write. Otherwise the app is asked again, unless the check runs once for each write.
 /// </remarks>
 /// <param name="target">The object.</param>
 /// <param name="check">The app's rules.</param>
@@ -61,10 +61,14 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
             if (_previewedAt == Log.Count) return null;
             _previewedAt = Log.Count;
             var proposal = Preview();
-            if (_proposal?.IsSameAs(proposal) != true) Ask(proposal);
+            if (!IsAnswered(proposal)) Ask(proposal);
         }
         return _answer;
     }
+
+    // An answer that the app has applied gives way only to the refusal of the whole entry: its key is retired, or its write is saved already.
+    private bool IsAnswered(ProposedWrite proposal) =>
+        _proposal is not null && (_proposal.IsSameAs(proposal) || (check.IsOncePerWrite && proposal.Refusals is not [{ Key: "" }]));
 
     private ProposedWrite Preview()
     {

@@ -31,6 +31,9 @@ internal interface IObjectCheck
     /// <summary>True if a verdict can depend on other collections, so that a refusal must wait for the device's earlier writes to them.</summary>
     bool MayReadOtherCollections { get; }
 
+    /// <summary>True if the check applies each write that it approves. It is then asked only about the next entry, and only once.</summary>
+    bool IsOncePerWrite => false;
+
     /// <summary>True while the server recovers from a restore. Saved writes then come back, and all others wait without a verdict.</summary>
     bool IsPaused => false;
 

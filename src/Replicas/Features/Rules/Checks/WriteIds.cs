@@ -18,6 +18,13 @@ internal static class WriteIds
 
     public static string Of(Literal.Map payload, ContentHash entry) => InReplay(payload) ?? Marker + entry.ToString()[..HashUnits];
 
+    /// <summary>Returns the id that an app sees, which all revisions share. A malformed id from a modified client counts as none.</summary>
+    public static string ForApp(Literal.Map payload, ContentHash entry)
+    {
+        string id = WithoutRevision(Of(payload, entry))[1..];
+        return id.Length == HashUnits && !id.AsSpan().ContainsAnyExceptInRange('!', '~') ? id : entry.ToString()[..HashUnits];
+    }
+
     /// <summary>Returns the id that a replay carries, or null for the first entry of a write.</summary>
     public static string? InReplay(Literal.Map payload) => Stamp.In(payload)?.Prefix is [Marker, ..] id ? id : null;
 

@@ -29,6 +29,10 @@ namespace Hhs.Actors.Collections;
 /// <param name="isList">True if the collection is a list, whose record also stores an order.</param>
 internal sealed class CollectionPreview(bool isList) : IWritePreview
 {
+    /// <summary>True to give each item of a map's entry exactly one change: the item as written, with its <see cref="AuthoredWrite"/>.</summary>
+    /// <remarks>The merged item is left out, so the invariant does not hold. The app gets every value of the entry instead, and keeps the map right.</remarks>
+    public bool IsOncePerWrite { get; init; }
+
     /// <inheritdoc/>
     public ProposedWrite Of(ReplicatedObject target, Entry entry)
     {
@@ -58,7 +62,7 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
 
     private static ProposedWrite OfAppend(ContentHash entry, Literal value) => new([new ItemChange($"{entry}", null, value) { IsStoredWhole = true }], []);
 
-    private static ProposedWrite OfFields(PresentItems present, ProposedEntry entry, Literal.Map operation)
+    private ProposedWrite OfFields(PresentItems present, ProposedEntry entry, Literal.Map operation)
     {
         var writes = ItemWrite.AllIn(operation, out string? otherField);
         if (otherField is not null) return Refused($"The field '{Surrogates.Replace(Reject.Excerpt(otherField))}' belongs to no item.");
@@ -66,7 +70,13 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
         var refusals = new List<ItemRefusal>();
         foreach (var write in writes)
         {
-            if (new ItemPreview(present, entry, write).AddChangesTo(changes) is { } reason) refusals.Add(new(write.Key, reason));
+            var ofItem = IsOncePerWrite ? [] : changes;
+            if (new ItemPreview(present, entry, write).AddChangesTo(ofItem) is { } reason) refusals.Add(new(write.Key, reason));
+            else if (IsOncePerWrite)
+            {
+                var written = ofItem.Find(change => !change.IsMerged) ?? new(write.Key, null, null);
+                changes.Add(written with { Write = AuthoredWrite.Of(present.Record, entry, operation, write) });
+            }
         }
         return new(changes, refusals);
     }

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>A proposed change of one item, before its conversion to the app's class.</summary>
 /// <param name="Key">The item's key. In a log, it is the hash of the entry.</param>
 /// <param name="Before">The server's present item, or null if there is none.</param>
-/// <param name="After">The changed item, or null for a removal. <c>Before</c> and <c>After</c> are never both null.</param>
+/// <param name="After">The changed item, or null for a removal. Both items can be null only if <see cref="Write"/> is set.</param>
 internal sealed record ItemChange(string Key, Literal? Before, Literal? After) : IProposedChange
 {
     /// <summary>True if the item is stored as one value, as in a log. False if it is stored property by property.</summary>
@@ -14,6 +14,9 @@ internal sealed record ItemChange(string Key, Literal? Before, Literal? After) :
 
     /// <summary>True if <see cref="After"/> is the result of a merge with concurrent writes, and differs from the item as it was written.</summary>
     public bool IsMerged { get; init; }
+
+    /// <summary>The write as its author made it. It is set only for a check that runs once for each write.</summary>
+    public AuthoredWrite? Write { get; init; }
 
     /// <summary>Returns a map's item as one value: its properties, or its plain value. An item without properties is <c>true</c>.</summary>
     public static Literal? ValueOf(StoredItem? item) =>

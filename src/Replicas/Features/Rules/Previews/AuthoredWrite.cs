@@ -1,0 +1,73 @@
+using System.Text.Json;
+using Hhs.Actors.Replay;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A device's write of one item, as its author made it.</summary>
+/// <remarks>
+/// It depends only on the entry and its ancestors, so a check and the feed get the same result, whatever else the log has.
+/// The values are stored JSON, because a feed can send them to another instance.
+/// </remarks>
+/// <param name="Id">See <see cref="Change{T}.WriteId"/>.</param>
+/// <param name="IsEdit">See <see cref="Change{T}.IsEdit"/>.</param>
+/// <param name="IsSeenErased">See <see cref="WrittenProperty.IsSeenErased"/>.</param>
+/// <param name="Values">An object with the written properties.</param>
+/// <param name="Seen">An object with the values that the author saw in those properties.</param>
+internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, byte[] Values, byte[] Seen)
+{
+    /// <summary>Reads one item's part of an entry, which need not be in the log yet.</summary>
+    public static AuthoredWrite Of(ReplicatedRecord record, ProposedEntry entry, Literal.Map payload, ItemWrite write)
+    {
+        string id = WriteIds.ForApp(payload, entry.Hash), mainField = ItemLayout.Field(write.Key, "");
+        if (write.IsRemoval) return new(id, IsEdit: false, IsSeenErased: false, NoProperties, NoProperties);
+
+        var view = record.View(entry.BasedOn);
+        var seenMain = ItemLayout.AddedValueOf(CandidatesOf(mainField));
+        var values = new Dictionary<string, Literal>(StringComparer.Ordinal);
+        if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
+        foreach (var (name, property) in write.Properties) values[name] = property.Value;
+
+        bool isSeenErased = UnseenValues.IsMarked(payload);
+        KeyValuePair<string, Literal>[] seen = seenMain is null || isSeenErased ? [] : [.. values.Keys.Select(SeenPropertyOf)];
+        bool isEdit = seenMain is not null || write.Main is null || isSeenErased;
+        return new(id, isEdit, isSeenErased, JsonText.Write(Literal.Map.FromPairs([.. values])), JsonText.Write(Literal.Map.FromPairs(seen)));
+
+        // A new main field also drops the properties of the former one, and shows those that a removed item has left behind.
+        void AddWholeItem()
+        {
+            foreach (string name in ValueMerge.NamesOf(seenMain as Literal.Map ?? Literal.Map.Empty)) values[name] = ItemLayout.Absent;
+            ConflictCandidate[] main = [new(entry.Hash, null, write.Main)];
+            var item = new ItemFields(field => field == mainField ? main : CandidatesOf(field), write.Key, PropertyNameIndex.NamesOf(record, write.Key));
+            foreach (var (name, value) in item.Read()!.Properties.Entries) values[name] = value;
+        }
+
+        KeyValuePair<string, Literal> SeenPropertyOf(string name) =>
+            new(name, ItemLayout.ValueOf(seenMain, name, CandidatesOf(ItemLayout.Field(write.Key, name))));
+
+        IReadOnlyList<ConflictCandidate> CandidatesOf(string field) => record.WasWritten(field) ? view.SummedCandidates(field) : [];
+    }
+
+    /// <summary>Returns a change that also describes this write.</summary>
+    public Change<T> AddTo<T>(Change<T> change) where T : notnull
+    {
+        var (values, seen) = ((Literal.Map)LiteralReader.ReadTrusted(Values), (Literal.Map)LiteralReader.ReadTrusted(Seen));
+        WrittenProperty[] written =
+        [
+            .. from name in ValueMerge.NamesOf(values).Order(StringComparer.Ordinal)
+               select new WrittenProperty(name, ToJson(values[name]), ToJson(seen[name])) { IsSeenErased = IsSeenErased },
+        ];
+        return change with { WriteId = Id, IsEdit = IsEdit, Written = written };
+    }
+
+    private static JsonElement ToJson(Literal? value) => value is null || ValueMerge.IsEmpty(value)
+        ? JsonNull
+        : JsonElement.Parse(ItemJson.Write(JsonText.Write(value)), new() { MaxDepth = Limits.JsonTextDepthMax });
+
+    private static readonly byte[] NoProperties = JsonText.Write(Literal.Map.Empty);
+    private static readonly JsonElement JsonNull = JsonElement.Parse("null");
+}
