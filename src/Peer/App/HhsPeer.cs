@@ -154,6 +154,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         return new(this, NameNormalizer.Composed(family), ArgumentChecks.NotNull(type));
     }
 
+    /// <summary>Returns a map that holds the rows of several tables, each with its own class. The map is opened or created on its first use.</summary>
+    /// <remarks>Reuse the returned instance, because calls keep their order only within one instance. Source: docs/types/collections.md.</remarks>
+    /// <param name="name">The name of the map at the <see cref="Server"/>, such as <c>carers/1</c>, or on this device if there is no server.</param>
+    public ReplicatedRows Rows(string name) => new(this, name, ServerCollections.Find(name, "map", isPrivate: false) ?? Objects);
+
     /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map{T}(string, JsonTypeInfo{T}, bool)" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
@@ -370,5 +375,5 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         return await TypedHandles.NamedAsync<THandle>(peer.Device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
     }
 
-    private const string NeedsReflection = "The items are serialized by reflection. In a trimmed app, pass their JsonTypeInfo.";
+    internal const string NeedsReflection = "The items are serialized by reflection. In a trimmed app, pass their JsonTypeInfo.";
 }

@@ -47,9 +47,9 @@ internal sealed class AddBatch
     private void StartWrites(ReadOnlySpan<string> lines)
     {
         int groupCapacity = MayShareEntries() ? RecordPayloads.FieldsMax : 1;
-        // A map lists the items of one entry by key, so sorted keys keep the order of the calls.
-        string[] keys = StoredItem.NewSortedKeys(lines.Length);
         var parser = new PageItems(_call);
+        // A map lists the items of one entry by key, so sorted keys keep the order of the calls.
+        string[] keys = parser.Table?.NewSortedKeys(lines.Length) ?? StoredItem.NewSortedKeys(lines.Length);
         for (int i = 0; i < lines.Length; i++)
         {
             var item = Parse(parser, i, keys[i], lines[i]);

@@ -33,9 +33,11 @@ internal static class HistoryCalls
     {
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
         var (from, to) = (call.RequiredVersion("from"), call.RequiredVersion("to"));
+        var items = new PageItems(call);
         return PageChanges.ToJson(call, (call.TextOrNull("as") ?? call.TypeNameOf(handle.TypeId)) switch
         {
-            "map" => await CompareWithAsync(new PageItems(call).WithVersions(new MapMessages.Changes())).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
+            "map" => await CompareWithAsync(items.WithVersions(new MapMessages.Changes { Table = items.Table })).ConfigureAwait(false)
+                ?? Array.Empty<StoredItem>(),
             "set" => await CompareWithAsync(new SetMessages.Changes()).ConfigureAwait(false) ?? new SetChange([], []),
             _ => await handle.CompareAsync(from, to).ConfigureAwait(false),
         });

@@ -18,7 +18,7 @@ internal static class MapCalls
     public static readonly IReadOnlyList<PageCall> All =
     [
         Once("map.add", AddAsync),
-        Once("map.put", call => WriteAsync(call, ParseItem(call, call.Text("key")), replacesItem: true)),
+        Once("map.put", call => WriteAsync(call, ParseItem(call, ParseKey(call)), replacesItem: true)),
         Once("map.update", async call =>
         {
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is not { } old) return false;
@@ -40,16 +40,19 @@ internal static class MapCalls
             new PageItems(call).ToJson(await list.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), at).ConfigureAwait(false)))),
         Once("map.splice", SpliceAsync),
         Idempotent("map.find", FindAsync),
-        Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Parse())).ConfigureAwait(false)),
+        Idempotent("map.count", CountAsync),
     ];
 
     /// <summary>Builds the find request from the call's <c>query</c> argument.</summary>
-    public static QueryMessages.Find ParseFind(CallArguments call, bool isLive) =>
-        new(new PageQuery(call).Parse(isLive)) { WithVersions = new PageItems(call).VersionProperty is not null };
+    public static QueryMessages.Find ParseFind(CallArguments call, bool isLive)
+    {
+        var items = new PageItems(call);
+        return new(new PageQuery(call).Parse(isLive)) { WithVersions = items.VersionProperty is not null, Table = items.Table };
+    }
 
     private static async Task<Literal> AddAsync(CallArguments call)
     {
-        var item = ParseItem(call, StoredItem.NewKey());
+        var item = ParseItem(call, new PageItems(call).Table?.NewKey() ?? StoredItem.NewKey());
         var map = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
         bool isAdded = ItemFields.FitsMainField(item) && await PageItemWriter.TryAddAsync(map, [item]).ConfigureAwait(false);
         if (!isAdded) await PageItemWriter.WriteAsync(map, item, replacesItem: true).ConfigureAwait(false);
@@ -58,7 +61,7 @@ internal static class MapCalls
 
     private static async Task<Literal> IncrementAsync(CallArguments call)
     {
-        var add = new AdditionMessages.Add(call.Text("key"),
+        var add = new AdditionMessages.Add(ParseKey(call),
             [.. call.Map("amounts").Entries.ToArray().Select(entry => ParseAmount(call, entry.Key, entry.Value))]);
         try
         {
@@ -89,7 +92,7 @@ internal static class MapCalls
         var items = new PageItems(call);
         if (items.VersionProperty is null)
             throw CallArguments.InvalidArgument("save", "needs the versions of items: open the map by hhs.map(name, { version: '_rev' })");
-        var form = items.ParseItem(call.Text("key"));
+        var form = items.ParseItem(items.ParseKey());
         if (items.ParseVersion() is { Length: > 0 } version)
             return items.ToJson(await ItemForms.SaveAsync(await call.GetObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
         await WriteAsync(call, form, replacesItem: true).ConfigureAwait(false);
@@ -123,6 +126,7 @@ internal static class MapCalls
     private static async Task<Literal> GetAsync(CallArguments call)
     {
         var items = new PageItems(call);
+        if (items.Table?.Contains(call.Text("key")) == false) return CallResults.Null;
         var found = await call.AskAsync<IReadOnlyList<StoredItem>>(items.WithVersions(new MapMessages.Get([call.Text("key")]))).ConfigureAwait(false);
         return items.ToJson(found.FirstOrDefault());
     }
@@ -130,8 +134,12 @@ internal static class MapCalls
     private static async Task<Literal> AllAsync(CallArguments call)
     {
         var items = new PageItems(call);
-        return items.ToJson(await call.AskAsync<IReadOnlyList<StoredItem>>(items.WithVersions(new MapMessages.Get())).ConfigureAwait(false));
+        var query = items.WithVersions(new MapMessages.Get { Table = items.Table });
+        return items.ToJson(await call.AskAsync<IReadOnlyList<StoredItem>>(query).ConfigureAwait(false));
     }
+
+    private static async Task<Literal> CountAsync(CallArguments call) =>
+        await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Parse()) { Table = new PageItems(call).Table }).ConfigureAwait(false);
 
     private static async Task<Literal> FindAsync(CallArguments call) =>
         new PageItems(call).ToJson((await call.AskAsync<FoundItems>(ParseFind(call, isLive: false)).ConfigureAwait(false)).Items);
@@ -140,10 +148,12 @@ internal static class MapCalls
     // So an update must replace such an item, instead of merging properties into it.
     private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
+    private static string ParseKey(CallArguments call) => new PageItems(call).ParseKey();
+
     private static StoredItem ParseItem(CallArguments call, string key) => new PageItems(call).ParseItem(key);
 
     private static async Task<StoredItem?> ReadStoredItemAsync(CallArguments call) =>
-        (await call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([call.Text("key")])).ConfigureAwait(false)).FirstOrDefault();
+        (await call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([ParseKey(call)])).ConfigureAwait(false)).FirstOrDefault();
 
     private static async Task<Literal> WriteAsync(CallArguments call, StoredItem item, bool replacesItem)
     {

@@ -67,7 +67,7 @@ internal static class PageChanges
         }
         IObjectDelta delta = (call.TextOrNull("as") ?? call.TypeNameOf(handle.TypeId)) switch
         {
-            "map" => items.WithVersions(new ItemChanges()),
+            "map" => items.WithVersions(new ItemChanges(items.Table)),
             "set" => new SetMessages.Changes(),
             // "any" only signals that something has changed, for a web page that then reloads the whole value.
             // It also fires for an empty object, and for conflicts.
@@ -106,9 +106,9 @@ internal static class PageChanges
 
     // Computes the changed items of a map. For the initial state of an empty map, it returns an empty list instead of "no change".
     // Otherwise a web page that waits for its first list of items would wait forever.
-    public sealed record ItemChanges : IObjectDelta
+    public sealed record ItemChanges(MapTable? Table = null) : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            new MapMessages.Changes().Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
+            new MapMessages.Changes { Table = Table }.Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
     }
 }

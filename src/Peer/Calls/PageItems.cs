@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -11,6 +12,17 @@ internal sealed class PageItems(CallArguments call)
 {
     /// <summary>The name of the property that carries an item's version; null if the map was opened without versions.</summary>
     public string? VersionProperty { get; } = call.TextOrNull("versionIn");
+
+    /// <summary>The table in the argument <c>table</c>; null if the call is about the whole map.</summary>
+    public MapTable? Table => call.TextOrNull("table") is { } name ? ParseTable(name) : null;
+
+    /// <summary>Returns the argument <c>key</c> of a write. Throws if it is not a key of the call's table.</summary>
+    public string ParseKey()
+    {
+        string key = call.Text("key");
+        Table?.Require(key);
+        return key;
+    }
 
     /// <summary>Returns the argument <c>item</c> in its stored form, without its version.</summary>
     public StoredItem ParseItem(string key)
@@ -81,4 +93,6 @@ internal sealed class PageItems(CallArguments call)
         if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal))
             throw CallArguments.InvalidArgument(argument, $"has a property '{Reject.Excerpt(name)}': a name is not empty, and has no '/'");
     }
+
+    private static MapTable ParseTable(string name) => MapTable.WhyInvalid(name) is { } error ? throw HhsException.Invalid(error) : new(name);
 }

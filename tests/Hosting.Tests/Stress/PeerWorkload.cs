@@ -35,6 +35,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Of(() => app.StoreSyncStatesAsync().FirstAsync().AsTask()),
         Of(() => app.CloseCollectionAsync("boards/unused")),
         Of(() => app.Maps("boards", WorkloadJson.Default.Card)["a"].CountAsync()),
+        Of(() => app.Rows(BoardName).Table(WorkloadJson.Default.Card).CountAsync()),
         Of(() => app.Map<Card>(BoardName).CountAsync()),
         Of(() => app.List<Card>("list", isPrivate: true).ToListAsync()),
         Of(() => app.Log<Card>("log", isPrivate: true).CountAsync()),

@@ -13,7 +13,7 @@ internal static class LiveQuery
     /// Streams the results of a query on untyped items, as a browser app uses it. A new result is yielded whenever a change of the map alters it.
     /// </summary>
     public static IAsyncEnumerable<IReadOnlyList<StoredItem>> ResultsAsync(ObjectHandle map, QueryMessages.Find find, CancellationToken cancel) => RepeatAsync(
-        stop => map.ChangesAsync<object>(new QueryMessages.Concerns(find.Query), Position.Empty, stop),
+        stop => map.ChangesAsync<object>(new QueryMessages.Concerns(find.Query) { Table = find.Table }, Position.Empty, stop),
         async stop => (await map.AskAsync<FoundItems>(find, null, stop).ConfigureAwait(false)).Items,
         AreSame,
         cancel);

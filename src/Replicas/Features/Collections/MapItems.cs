@@ -16,12 +16,15 @@ namespace Hhs.Actors.Collections;
 /// Queries read the latest version that is on disk, so the cache normally only advances to newer versions.
 /// Writes must also see entries that are not on disk yet, so they read single fields from the record instead.
 /// Otherwise alternating writes and queries would switch the cache back and forth between two versions.
+/// Each <see cref="MapTable"/> has a further cache with only its items, so that its reads and indexes do not grow with the other tables.
 /// </remarks>
 internal sealed class MapItems
 {
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Caches = [];
 
     private readonly ReplicatedRecord _record;
+    private readonly MapTable? _table;
+    private Dictionary<string, MapItems>? _tableCaches;
     // The JSON text for every key that ever existed, in order of arrival. Null means not read yet, and an empty text means no item.
     private readonly Dictionary<string, byte[]?> _texts = new(StringComparer.Ordinal);
     // For each item key, the names of the properties that were changed after the item was added. Each such property is stored in a separate record field.
@@ -33,9 +36,9 @@ internal sealed class MapItems
     private RecordView _view;
     private int _unreadCount;   // The number of null texts.
 
-    private MapItems(ReplicatedRecord record)
+    private MapItems(ReplicatedRecord record, MapTable? table = null)
     {
-        (_record, _view) = (record, record.View(DagVersion.Empty));
+        (_record, _table, _view) = (record, table, record.View(DagVersion.Empty));
         Indexes = new(this, _texts);
     }
 
@@ -45,15 +48,22 @@ internal sealed class MapItems
     /// <summary>
     /// Updates the record's item cache to show the given version, and returns the cache. The result is valid until the next call with another version.
     /// </summary>
-    public static MapItems At(ReplicatedRecord record, DagVersion at)
+    public static MapItems At(ReplicatedRecord record, DagVersion at, MapTable? table = null)
     {
-        var items = Latest(record);
+        var items = Latest(record, table);
         items.MoveTo(at);
         return items;
     }
 
-    /// <summary>Returns the record's cache at the version that was last requested.</summary>
-    public static MapItems Latest(ReplicatedRecord record) => Caches.GetValue(record, static r => new(r));
+    /// <summary>Returns the cache of the record, or of one of its tables, at the version that was last requested.</summary>
+    public static MapItems Latest(ReplicatedRecord record, MapTable? table = null)
+    {
+        var whole = Caches.GetValue(record, static r => new(r));
+        if (table is null) return whole;
+        whole._tableCaches ??= new(StringComparer.Ordinal);
+        if (!whole._tableCaches.TryGetValue(table.Name, out var items)) whole._tableCaches.Add(table.Name, items = new(record, table));
+        return items;
+    }
 
     /// <summary>All existing items, in order of arrival.</summary>
     public IEnumerable<StoredItem> All
@@ -124,7 +134,8 @@ internal sealed class MapItems
         if (_unreadCount == 0) return;
         // If most items are unread, enumerate all record fields that were written only once.
         // That is cheaper than looking up the writes of each item separately.
-        bool readsMost = _unreadCount > _texts.Count / 2 && !_view.IsPartialCopy;
+        // The enumeration covers all tables, so it does not pay for a few items of one table.
+        bool readsMost = _unreadCount > _texts.Count / 2 && !_view.IsPartialCopy && (_table is null || _unreadCount > FewTableItems);
         var reader = new ItemTextReader(_record, _view);
         foreach (string key in readsMost ? UnreadKeysWrittenAgain() : UnreadKeys()) reader.Add(key, ChangedPropertiesOf(key));
         if (readsMost) ReadWrittenOnce(reader);
@@ -189,6 +200,7 @@ internal sealed class MapItems
         bool isFirst = _texts.Count == 0;
         foreach (string field in _at.Tips.Length == 0 ? _record.AllFieldNames : _record.FieldsBetween(_at, at))
         {
+            if (_table?.Contains(field) == false) continue;   // A field's name begins with its item's key.
             var (key, property) = StoredItem.Of(field);
             if (key is null || _record.IsAmountField(field)) continue;
             Indexes.Outdate(key);
@@ -230,4 +242,5 @@ internal sealed class MapItems
     }
 
     private const int ListCountMax = 512;
+    private const int FewTableItems = 256;
 }

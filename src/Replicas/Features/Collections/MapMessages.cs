@@ -128,15 +128,23 @@ internal static class MapMessages
     /// <summary>Returns the number of items as an <see cref="int"/>.</summary>
     public sealed record Count : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).CountItems();
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at, Table).CountItems();
     }
 
     /// <summary>Returns a list of the existing items with the given keys, or of all items if <c>Keys</c> is null.</summary>
     public sealed record Get(IReadOnlyList<string>? Keys = null) : ObjectQuery<ReplicatedRecord>
     {
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var cache = MapItems.At(target, at);
+            var cache = MapItems.At(target, at, Table);
             return (IReadOnlyList<StoredItem>)[.. Keys is null ? cache.All : Keys.Select(cache.Get).OfType<StoredItem>()];
         }
     }
@@ -149,12 +157,16 @@ internal static class MapMessages
     /// <param name="Value">The value to find.</param>
     public sealed record Find(IReadOnlyList<string> Names, Literal Value) : ObjectQuery<ReplicatedRecord>
     {
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
             // Each value is always serialized to the same JSON text. So a search for the bytes of "name":value can rule out an item without parsing it.
             byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])];
             byte[][] names = [.. Names.Select(name => JsonText.Write((Literal)name))];
-            var cache = MapItems.At(target, at);
+            var cache = MapItems.At(target, at, Table);
             return (IReadOnlyList<StoredItem>)[.. cache.All.Where(IsFound)];
 
             bool IsFound(StoredItem item)
@@ -213,15 +225,22 @@ internal static class MapMessages
     /// </summary>
     public sealed record Changes : IObjectDelta
     {
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
+            if (Table is not null) changed = [.. changed.Where(Table.Contains)];
             if (changed.Count == 0) return null;
             // When a partial copy gets a new snapshot, `record` is only a temporary object for comparing the two snapshots.
             // It lacks the counter increments made since the snapshot, so read the items from the real partial copy.
-            var now = record.Scope.ComparedCopy is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
+            var now = record.Scope.ComparedCopy is ReplicatedRecord part
+                ? MapItems.At(part, part.Scope.Log.FrontierVersion, Table)
+                : MapItems.At(record, after, Table);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }
     }

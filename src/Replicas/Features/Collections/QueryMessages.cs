@@ -14,9 +14,13 @@ internal static class QueryMessages
         /// <summary>True to set <c>Version</c> on each returned item.</summary>
         public bool WithVersions { get; init; }
 
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var search = MapItems.At(target, at).Indexes.Search(Query);
+            var search = MapItems.At(target, at, Table).Indexes.Search(Query);
             return new FoundItems(search.Found.ConvertAll(ItemOf), search.Undecided.ConvertAll(ItemOf));
 
             StoredItem ItemOf(IndexRow row) => WithVersions ? ItemVersions.Fill(target, at, new(row.Key, row.Text)) : new(row.Key, row.Text);
@@ -26,7 +30,11 @@ internal static class QueryMessages
     /// <summary>Returns the number of items that match a query, as an <see cref="int"/>.</summary>
     public sealed record Count(ItemQuery Query) : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).Indexes.Search(Query).Found.Count;
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at, Table).Indexes.Search(Query).Found.Count;
     }
 
     /// <summary>
@@ -35,13 +43,17 @@ internal static class QueryMessages
     /// </summary>
     public sealed record Concerns(ItemQuery Query) : IObjectDelta
     {
+        /// <summary>The table to read, or null for the whole map.</summary>
+        [field: NonSerialized]
+        public MapTable? Table { get; init; }
+
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedRecord record) return null;
-            if (before.Tips.Length == 0 || MapItems.Latest(record).Indexes.Count == 0) return true;
+            if (before.Tips.Length == 0 || MapItems.Latest(record, Table).Indexes.Count == 0) return true;
             if (before.Tips.SequenceEqual(after.Tips)) return null;
-            return MapItems.At(record, after).Indexes.MayAffect(Query.Where, before) ? true : null;
+            return MapItems.At(record, after, Table).Indexes.MayAffect(Query.Where, before) ? true : null;
         }
     }
 }

@@ -17,6 +17,7 @@ internal abstract class QueryRun<T> where T : notnull
     public sealed class Indexed : QueryRun<T>
     {
         private readonly CollectionObject _record;
+        private readonly MapTable? _table;
         private readonly ItemSerializer<T> _format;
         private readonly QueryTerms<T> _terms;
         private readonly QueryConditions<T> _conditions;
@@ -25,9 +26,9 @@ internal abstract class QueryRun<T> where T : notnull
         private readonly List<QueryProperty> _order = [];
         private readonly ItemQuery _query;
 
-        public Indexed(CollectionObject record, ItemSerializer<T> format, QueryTerms<T> terms)
+        public Indexed(CollectionObject record, MapTable? table, ItemSerializer<T> format, QueryTerms<T> terms)
         {
-            (_record, _format, _terms, _conditions) = (record, format, terms, new(terms.Where, format));
+            (_record, _table, _format, _terms, _conditions) = (record, table, format, terms, new(terms.Where, format));
             foreach (var order in terms.OrderBy)
             {
                 var members = QueryExpressions.MembersOf(order.Value.Body, order.Value.Parameters[0]);
@@ -51,7 +52,7 @@ internal abstract class QueryRun<T> where T : notnull
             for (long limit = wanted; ; limit = limit > SteppedLimitMax ? int.MaxValue : limit * LimitGrowth)
             {
                 var query = _query with { Take = (int)Math.Min(limit, int.MaxValue) };
-                var find = new QueryMessages.Find(query) { WithVersions = NeedsVersions };
+                var find = new QueryMessages.Find(query) { WithVersions = NeedsVersions, Table = _table };
                 var found = await _record.AskAsync<FoundItems>(find, cancel).ConfigureAwait(false);
                 var matches = Matches(found.Items, wanted);
                 if (matches.Count < wanted && found.Items.Count == limit) continue;
@@ -61,7 +62,7 @@ internal abstract class QueryRun<T> where T : notnull
         }
 
         public override IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel) =>
-            _record.ChangesAsync<object>(new QueryMessages.Concerns(_query), withAll: true, cancel);
+            _record.ChangesAsync<object>(new QueryMessages.Concerns(_query) { Table = _table }, withAll: true, cancel);
 
         private List<QueryMatch<T>> Matches(IReadOnlyList<StoredItem> items, long wanted)
         {

@@ -53,23 +53,26 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     /// <summary>The object that stores the map.</summary>
     internal CollectionObject Stored => record;
 
+    /// <summary>The table that this instance shows, or null if it shows the whole map.</summary>
+    internal MapTable? Table { get; init; }
+
     // Methods that write items.
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
-        string key = StoredItem.NewKey();
+        string key = Table?.NewKey() ?? StoredItem.NewKey();
         await PutAsync(key, item, cancel).ConfigureAwait(false);
         return key;
     }
 
     public async Task PutAsync(string key, T item, CancellationToken cancel = default)
     {
-        var written = format.Write(key, item);
+        var written = format.Write(RequireOwn(key), item);
         await _calls.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
     }
 
     public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
-        PutAsync(items.Select(item => format.Write(item.Key, item.Value)), cancel);
+        PutAsync(items.Select(item => format.Write(RequireOwn(item.Key), item.Value)), cancel);
 
     /// <summary>Writes serialized items in batches, and returns how many of them were new or different.</summary>
     internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
@@ -100,13 +103,14 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
 
     public async Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default)
     {
-        ArgumentNullException.ThrowIfNull(key);
+        RequireOwn(key);
         ArgumentNullException.ThrowIfNull(change);
         return await _calls.ChangeAsync(key, () => UpdateWithSlotAsync(key, change, cancel), cancel).ConfigureAwait(false);
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
     {
+        RequireOwn(key);
         string version = format.VersionOf(item) ?? "";
         bool hasVersion = version.Length > 0;
         var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
@@ -131,17 +135,17 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     }
 
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
-        await _calls.ChangeAsync(ArgumentChecks.NotNull(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
+        await _calls.ChangeAsync(RequireOwn(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
 
     // Methods that read items.
 
     public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>
         await FindAsync(key, cancel).ConfigureAwait(false) is { } found ? format.Read(found) : default;
 
-    public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count(), cancel);
+    public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count { Table = Table }, cancel);
 
     public async Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default) =>
-        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Items;
+        (await ReadAsync(new MapMessages.Get { Table = Table }, cancel).ConfigureAwait(false)).Items;
 
     public async Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(
         Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default)
@@ -156,7 +160,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         bool hasOneText = type != typeof(decimal) && type != typeof(DateTimeOffset);
         var pattern = format.PatternOf(names[0], value, wanted);
         bool canFindByText = hasOneText && pattern is null;
-        IObjectQuery query = canFindByText ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
+        IObjectQuery query = canFindByText ? new MapMessages.Find(names, wanted) { Table = Table } : new MapMessages.Get { Table = Table };
         var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
 
         // Check the condition again on the deserialized items.
@@ -170,21 +174,22 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     }
 
     /// <summary>Prepares a query that the record answers from an index.</summary>
-    internal QueryRun<T> PrepareQuery(QueryTerms<T> terms) => new QueryRun<T>.Indexed(record, format, terms);
+    internal QueryRun<T> PrepareQuery(QueryTerms<T> terms) => new QueryRun<T>.Indexed(record, Table, format, terms);
 
     public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) =>
-        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
+        (await ReadAsync(new MapMessages.Get { Table = Table }, cancel).ConfigureAwait(false)).Unreadable;
 
     public async Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default)
     {
         var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
         var authors = handle.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(
             now => new HistoryMessages.MapAuthors(now), null, cancel);
-        return await authors.ConfigureAwait(false);
+        var all = await authors.ConfigureAwait(false);
+        return Table is null ? all : all.Where(author => Table.Contains(author.Key)).ToDictionary(StringComparer.Ordinal);
     }
 
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) =>
-        new(await record.OpenAsync(cancel).ConfigureAwait(false));
+        new(await WholeMap().OpenAsync(cancel).ConfigureAwait(false));
 
     // Methods that stream changes.
 
@@ -193,7 +198,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     public async IAsyncEnumerable<ItemChange<T>> ChangesAsync(
         bool withAll, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var delta = format.Versioned(new MapMessages.Changes());
+        var delta = format.Versioned(new MapMessages.Changes { Table = Table });
         var changes = record.ChangesAsync<IReadOnlyList<StoredItem>>(delta, withAll, cancel);
         await foreach (var items in changes.ConfigureAwait(false))
         {
@@ -206,7 +211,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
 
     public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> BatchesAsync(string? version, bool startsAtOnce, CancellationToken cancel)
     {
-        var delta = format.Versioned(new MapMessages.Changes());
+        var delta = format.Versioned(new MapMessages.Changes { Table = Table });
         return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(ToChange), startsAtOnce, cancel);
     }
 
@@ -227,30 +232,42 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var ofItems = conflicts
             .Where(c => c.Path.Count == 0)
             .Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject)))
-            .Where(c => c.Of.Key is not null);
+            .Where(c => c.Of.Key is not null && Table?.Contains(c.Of.Key) != false);
         return [.. ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
     }
 
     public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default)
     {
         var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
-        await handle.ResolveAsync(ArgumentChecks.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
+        RequireOwn(ArgumentChecks.NotNull(conflict).Key);
+        await handle.ResolveAsync(conflict.Under, choice, cancel).ConfigureAwait(false);
     }
 
     // Methods that share the map by invitation.
 
-    public Task<string> InviteAsync(CancellationToken cancel = default) => record.InviteAsync(cancel);
+    public Task<string> InviteAsync(CancellationToken cancel = default) => WholeMap().InviteAsync(cancel);
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
+        WholeMap().JoinAsync(invitation, new MapMessages.Count(), null, cancel);
 
     public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
+        WholeMap().JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
 
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), ArgumentChecks.NotNull(part), cancel);
+        WholeMap().JoinAsync(invitation, new MapMessages.Count(), ArgumentChecks.NotNull(part), cancel);
+
+    // An invitation or the record would give access to the other tables, too.
+    private CollectionObject WholeMap([CallerMemberName] string method = "") =>
+        Table is null ? record : throw new NotSupportedException($"{method} needs a whole map, and {Table.Name} is a table within one: open the map with Map");
 
     // Private helpers for the methods that write.
+
+    private string RequireOwn(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        Table?.Require(key);
+        return key;
+    }
 
     private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
     {
@@ -385,7 +402,10 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel)
     {
-        var query = format.Versioned(new MapMessages.Get([ArgumentChecks.NotNull(key)]));
+        ArgumentNullException.ThrowIfNull(key);
+        if (Table?.Contains(key) == false) return null;
+        // This reads the cache of the whole map, because the write that may follow relies on that cache being current.
+        var query = format.Versioned(new MapMessages.Get([key]));
         return (await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false)).FirstOrDefault();
     }
 

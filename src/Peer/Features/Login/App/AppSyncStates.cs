@@ -32,11 +32,17 @@ internal sealed class AppSyncStates(HhsPeer app)
     public async Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(string name, JsonTypeInfo<T> type, CancellationToken cancel) where T : notnull
     {
         ArgumentNullException.ThrowIfNull(type);
-        var peer = await app.Lifetime.OpenForUserAsync(cancel);
-        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
-        var writes = await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
+        var writes = await RejectedAsync(name, cancel).ConfigureAwait(false);
         var serializer = ItemSerializer<T>.ForWeb(type);
         return [.. writes.Select(write => write.Read(serializer))];
+    }
+
+    /// <summary>Returns the rejected writes of a collection in their stored form.</summary>
+    public async Task<IReadOnlyList<RejectedWrite>> RejectedAsync(string name, CancellationToken cancel)
+    {
+        var peer = await app.Lifetime.OpenForUserAsync(cancel);
+        var id = await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
+        return await peer.Loop.GetAsync(() => peer.Login.ListRejected(id)).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="HhsPeer.DismissRejectedAsync"/>

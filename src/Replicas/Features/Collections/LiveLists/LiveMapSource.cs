@@ -2,7 +2,8 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the items of a map sorted by a value, and then by their keys. A change costs two binary searches.</summary>
 internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TValue> orderBy, IComparer<TValue> comparer)
-    : LiveBatchSource<T, ItemChange<T>>((map as ReplicatedMap<T>)?.Stored, new MapMessages.Changes(), map as IChangeBatches<ItemChange<T>>),
+    : LiveBatchSource<T, ItemChange<T>>(
+        (map as ReplicatedMap<T>)?.Stored, new MapMessages.Changes { Table = (map as ReplicatedMap<T>)?.Table }, map as IChangeBatches<ItemChange<T>>),
         IComparer<LiveEntry<T>> where T : notnull
 {
     private readonly Dictionary<string, SortedEntry> _byKey = new(StringComparer.Ordinal);

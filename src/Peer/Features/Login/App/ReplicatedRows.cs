@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Versioning;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Peer.App;
+
+namespace Hhs.Peer;
+
+/// <summary>A map that holds the rows of several tables, under keys such as <c>Visit:17</c>. Source: docs/types/collections.md.</summary>
+/// <remarks>
+/// Each table is used like a map of its own, with whole keys and camelCase property names. All tables sync together, in the order of the writes.
+/// Reuse the instance, because calls that you do not await keep their order only within one instance. All members are thread-safe.
+/// </remarks>
+[UnsupportedOSPlatform("browser")]
+public sealed class ReplicatedRows
+{
+    private readonly AppSyncStates _states;
+    private readonly CollectionObject _map;
+    private readonly ConcurrentDictionary<(string Name, object Serializer), object> _tables = [];
+
+    internal ReplicatedRows(HhsPeer app, string name, INamedObjects objects) =>
+        (_states, Name, _map) = (new(app), name, new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects));
+
+    /// <summary>The name of the map, such as <c>carers/1</c>.</summary>
+    public string Name { get; }
+
+    /// <summary>Returns a table: the items whose keys begin with its name and a colon.</summary>
+    /// <remarks>
+    /// A write with any other key throws <see cref="HhsException"/>, and a read finds nothing.
+    /// The methods that invite, join or return the underlying record throw <see cref="NotSupportedException"/>.
+    /// </remarks>
+    /// <param name="type">The source-generated JSON metadata of a row, such as <c>AppJson.Default.Visit</c>. The class may lack some columns.</param>
+    /// <param name="name">The name of the table, of 1 to 64 letters, digits or underscores. The default is the name of <typeparamref name="T"/>.</param>
+    public IReplicatedMap<T> Table<T>(JsonTypeInfo<T> type, string? name = null) where T : notnull => GetTable(ArgumentChecks.NotNull(type), name);
+
+    /// <summary>Returns a table, and serializes its rows by reflection.</summary>
+    /// <inheritdoc cref="Table{T}(JsonTypeInfo{T}, string?)" path="/remarks"/>
+    [RequiresUnreferencedCode(HhsPeer.NeedsReflection), RequiresDynamicCode(HhsPeer.NeedsReflection)]
+    public IReplicatedMap<T> Table<T>(string? name = null) where T : notnull => GetTable<T>(null, name);
+
+    /// <summary>Returns the current state of the sync of all tables with the server, and then each new state.</summary>
+    /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
+    public IAsyncEnumerable<SyncState> SyncStatesAsync(CancellationToken cancel = default) => _states.OfCollectionAsync(Name, cancel);
+
+    /// <summary>Returns the writes to all tables that the server did not accept, with the reasons. Source: docs/server/rejected-writes.md.</summary>
+    /// <remarks>They stay on the device until <see cref="DismissRejectedAsync"/>. <see cref="SyncStatesAsync"/> reports when there are new ones.</remarks>
+    /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
+    public async Task<IReadOnlyList<RejectedRow>> RejectedAsync(CancellationToken cancel = default)
+    {
+        var writes = await _states.RejectedAsync(Name, cancel).ConfigureAwait(false);
+        return [.. writes.Select(write => new RejectedRow(MapTable.NameOf(write.Key), write.Key, JsonOf(write.Item), write.Reason))];
+    }
+
+    /// <summary>Returns the writes to one table that the server did not accept, as typed rows.</summary>
+    /// <param name="type">The source-generated JSON metadata of a row.</param>
+    /// <param name="name">The name of the table. The default is the name of <typeparamref name="T"/>.</param>
+    /// <param name="cancel">Cancels the call.</param>
+    /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
+    public async Task<IReadOnlyList<RejectedWrite<T>>> RejectedAsync<T>(JsonTypeInfo<T> type, string? name = null, CancellationToken cancel = default)
+        where T : notnull
+    {
+        var (table, serializer) = (TableOf<T>(name), ItemSerializer<T>.ForWeb(ArgumentChecks.NotNull(type)));
+        var writes = await _states.RejectedAsync(Name, cancel).ConfigureAwait(false);
+        return [.. writes.Where(write => table.Contains(write.Key)).Select(write => write.Read(serializer))];
+    }
+
+    /// <summary>Clears the rejected writes of all tables.</summary>
+    public Task DismissRejectedAsync(CancellationToken cancel = default) => _states.DismissRejectedAsync(Name, cancel);
+
+    // Repeated calls return the same instance, which keeps the changes of one row in call order.
+    private ReplicatedMap<T> GetTable<T>(JsonTypeInfo<T>? type, string? name) where T : notnull
+    {
+        var (table, serializer) = (TableOf<T>(name), ItemSerializer<T>.ForWeb(type));
+        return (ReplicatedMap<T>)_tables.GetOrAdd((table.Name, serializer), _ => new ReplicatedMap<T>(_map, serializer) { Table = table });
+    }
+
+    private static MapTable TableOf<T>(string? name)
+    {
+        name ??= typeof(T).Name;
+        return MapTable.WhyInvalid(name) is { } error ? throw new ArgumentException(error, nameof(name)) : new(name);
+    }
+
+    private static JsonElement? JsonOf(Literal? item) => item is null ? null : JsonElement.Parse(ItemJson.Write(JsonText.Write(item)));
+}
+
+/// <summary>A write to a table that the app's server did not accept. Source: docs/server/rejected-writes.md.</summary>
+/// <param name="Table">The name of the table. It is empty if the key belongs to no table.</param>
+/// <param name="Key">The whole key of the row.</param>
+/// <param name="Item">The whole row as the user saw it after the write; null if the write was a removal.</param>
+/// <param name="Reason">The reason, as a text for the user.</param>
+public sealed record RejectedRow(string Table, string Key, JsonElement? Item, string Reason);
