@@ -5,7 +5,7 @@ import { MapFamily } from './family.js';
 import { HhsError, OwnLink } from './link.js';
 import { followStoreSync } from './listen.js';
 import { Login } from './login.js';
-import { ItemList, ReplicatedMap } from './map.js';
+import { ItemList, ReplicatedMap, versionProperty } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
 import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
 import { defaultStore, SharedLink } from './tabs.js';
@@ -283,12 +283,6 @@ class Hhs {
   }
 
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }
-}
-
-function versionProperty(version) {
-  if (version === undefined || version === null) return undefined;
-  if (typeof version === 'string' && version !== '') return version;
-  throw new HhsError('InvalidOperation', "'version' is to be the name of a property, such as '_rev'");
 }
 
 const ServerKinds = ['map', 'list', 'text', 'log', 'space'];

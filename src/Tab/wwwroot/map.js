@@ -1,4 +1,4 @@
-// Maps of items, with their counters, forms and queries, and lists of items. Types: hhs.d.ts.
+// Maps of items, with their counters, forms, queries and tables, and lists of items. Types: hhs.d.ts.
 
 import { copyOf, HhsError } from './link.js';
 import { reused } from './live.js';
@@ -7,6 +7,7 @@ import { ReplicatedObject } from './objects.js';
 export class ReplicatedMap extends ReplicatedObject {
   listensAs = 'map';
   storedForm = {};
+  #tables = new Map();
 
   constructor(link, told, path) {
     super(link, told, path);
@@ -26,6 +27,21 @@ export class ReplicatedMap extends ReplicatedObject {
   async all({ at } = {}) { return mapOf(await this.askAll('map.all', { at })); }
   async find(query = {}) { return mapOf(await this.ask('map.find', this.#argumentsOf(query))); }
   async count(query = {}) { return this.ask('map.count', this.#argumentsOf(query)); }
+
+  /**
+   * Equal arguments return the same object, so that a component can call it at each render.
+   * @param {string} name
+   * @param {import('./hhs.js').TableOptions} [options]
+   */
+  table(name, options) {
+    if (typeof name !== 'string' || !TableName.test(name)) {
+      throw new HhsError('InvalidOperation', `'${String(name)}' cannot be the name of a table: 1 to 64 letters, digits or '_'`);
+    }
+    const about = { table: name, versionIn: versionProperty(options?.version) ?? this.versionIn, compareAs: options?.compareAs ?? this.compareAs };
+    const key = JSON.stringify(about);
+    if (!this.#tables.has(key)) this.#tables.set(key, this.viewAs(MapTable, about));
+    return this.#tables.get(key);
+  }
 
   /** The items of a query, or all, now and after each change. */
   async *watch(query = {}, options) {
@@ -72,6 +88,52 @@ export class ReplicatedMap extends ReplicatedObject {
   }
 
   nothing() { return { items: [{ key: '', removed: true }] }; }
+
+  ownRejected(writes) { return writes.map(write => tableOf(write.key) ? { ...write, table: tableOf(write.key) } : write); }
+}
+
+/** The items of a map whose keys begin with one name and a colon. The peer applies the argument `table` to items and keys (MapTable.cs). */
+class MapTable extends ReplicatedMap {
+  #table;
+
+  constructor(link, told, path) {
+    super(link, told, path);
+    this.#table = told.table;
+  }
+
+  get place() { return { ...super.place, table: this.#table }; }
+
+  table() { throw this.#needsMap(); }
+  async authors(options) { return new Map([...await super.authors(options)].filter(([key]) => this.#has(key))); }
+  async conflicts(at) { return (await super.conflicts(at)).filter(({ subject }) => this.#has(subject)); }
+
+  async resolve(conflict, choice) {
+    if (!this.#has(conflict.subject)) throw new HhsError('InvalidOperation', `'${conflict.subject}' is not a conflict of the table ${this.#table}`);
+    return super.resolve(conflict, choice);
+  }
+
+  ask(call, args) { return TableCalls.test(call) ? super.ask(call, { ...args, table: this.#table }) : Promise.reject(this.#needsMap()); }
+
+  told(from, signal, as) { return super.told({ ...from, table: this.#table }, signal, as); }
+
+  view(terms, ...rest) { return super.view([this.#table, terms], ...rest); }
+
+  ownRejected(writes) { return super.ownRejected(writes).filter(({ table }) => table === this.#table); }
+
+  /** @param {string} key */
+  #has(key) { return key.startsWith(`${this.#table}:`); }
+
+  #needsMap() { return new HhsError('InvalidOperation', `this call concerns all tables: make it on the map '${this.name}', not on its table ${this.#table}`); }
+}
+
+const TableName = /^[\p{L}\p{Nd}_]{1,64}$/u;
+// Any other call would show or change the other tables, too.
+const TableCalls = /^(map\.\w+|object\.(compare|conflicts|resolve|status|whenHere|whenSynced))$/;
+
+/** @param {string} key */
+function tableOf(key) {
+  const [name, id] = key.split(':');
+  return id !== undefined && TableName.test(name) ? name : undefined;
 }
 
 /** A list of C#: a map with an order. Indices count in what the page shows: what it was told last, with what it has written since. */
@@ -132,6 +194,12 @@ export class ItemList extends ReplicatedObject {
 const newKey = () => [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, '0')).join('');
 const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 const mapOf = entries => new Map(entries.map(({ key, item }) => [key, item]));
+
+export function versionProperty(version) {
+  if (version === undefined || version === null) return undefined;
+  if (typeof version === 'string' && version !== '') return version;
+  throw new HhsError('InvalidOperation', "'version' is to be the name of a property, such as '_rev'");
+}
 
 // The peer checks the rest of a query (PageQuery.cs).
 export function checked(query) {

@@ -115,6 +115,9 @@ export class ReplicatedObject {
   /** Gives a refused write the properties of `compare`, which all entries of `rejected` have. */
   rejectedWrite({ key, item, removed, reason }) { return { key, item, removed, reason }; }
 
+  /** The rejected writes as this object shows them. */
+  ownRejected(writes) { return writes; }
+
   async #followSync(told, signal) {
     for await (const state of this.view('access', stop => this.#syncStates(stop), signal, StoredAccess)) if (!signal.aborted) told(state);
   }
@@ -125,7 +128,8 @@ export class ReplicatedObject {
       if (feed.length > 0 || !state.status) continue;
       if (runs !== JSON.stringify(state.rejected)) rejected = (await Promise.all(state.rejected.map(run => this.compare(...run)))).flat();
       runs = JSON.stringify(state.rejected);
-      shown = reused(shown, [...rejected.map(write => ({ ...write, reason: ignoredReason })), ...refused.map(write => this.rejectedWrite(write))]);
+      const writes = [...rejected.map(write => ({ ...write, reason: ignoredReason })), ...refused.map(write => this.rejectedWrite(write))];
+      shown = reused(shown, this.ownRejected(writes));
       yield { ...state, rejected: shown };
     }
   }
@@ -137,6 +141,13 @@ export class ReplicatedObject {
   }
 
   twin() { return new this.constructor(this.#link, { ...this.#about, type: this.type, name: this.name }, this.#about.path); }
+
+  /** The same object as an instance of another class. It follows its name into a new store, as this one does. */
+  viewAs(Kind, more) {
+    const view = new Kind(this.#link, { ...this.#about, type: this.type, name: this.name, find: this.#find, ...more }, this.#about.path);
+    view.#store = this.#store;
+    return view;
+  }
 
   /** An object that is nested in this one. */
   nested(id, type) { return new (kinds[type] ?? ReplicatedObject)(this.#link, { ...this.#about, type }, [...(this.#about.path ?? []), id]); }

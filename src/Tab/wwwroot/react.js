@@ -7,11 +7,11 @@ import { undoOfExactly } from './undo.js';
 
 /** What `object.all()` or `map.find(query)` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
 export function useAll(object, query) {
-  const { link, id, path } = object?.place ?? {};
+  const { link, id, path, table } = object?.place ?? {};
   // Not by the object itself: record.nested(...) in a component is a new one at each render, and each would cause the next.
   // The same goes for a query.
   const terms = JSON.stringify([query, object?.versionIn, object?.compareAs]);
-  const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), object?.constructor, terms]);
+  const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), table, object?.constructor, terms]);
   const read = () => store?.error ?? store?.value;
   const value = useSyncExternalStore(store?.subscribe ?? never, read, () => undefined);   // a server has no store, and hydration must show the same
   if (value instanceof Error) throw value;

@@ -146,7 +146,9 @@ class Stacks {
 
   constructor(objects) { this.#objects = objects; }
 
-  cover({ id, path = [] }) { return this.#objects.some(({ place }) => place.id === id && place.path.every((child, i) => child === path[i])); }
+  cover({ id, path = [], table }) {
+    return this.#objects.some(({ place }) => place.id === id && place.path.every((child, i) => child === path[i]) && (!place.table || place.table === table));
+  }
 
   areOf(objects) { return namesOf(objects) === namesOf(this.#objects); }
 
@@ -220,7 +222,7 @@ function keep(array, isKept) {
   array.length = kept;
 }
 
-const namesOf = objects => String([...new Set(objects.map(({ place }) => `${place.id} ${place.path}`))].sort());
+const namesOf = objects => String([...new Set(objects.map(({ place }) => `${place.id} ${place.path} ${place.table}`))].sort());
 
 // The calls that can be undone.
 const Writes = new Set([

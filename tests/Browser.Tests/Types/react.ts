@@ -20,6 +20,11 @@ export const key: string = await group(() => todos.add({ text: 'bread', done: fa
 export const hasChanged: boolean = await hhs.undo(todos, notes).redo();
 usePresence(notes).map(person => person.isMe);
 
+const tasks = (await hhs.map('carers/1')).table<Todo>('Task', { version: '_rev', compareAs: { price: 'number' } });
+export const openTasks: Map<string, Todo> | undefined = useAll(tasks, { where: { done: false }, take: 20 });
+// @ts-expect-error: a table has the type of its rows
+await tasks.update('Task:1', { done: 'yes' });
+
 // @ts-expect-error: there is no value before it is read
 useAll(todos).size;
 // @ts-expect-error: the object has to be awaited
