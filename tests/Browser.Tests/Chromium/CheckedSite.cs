@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting;
@@ -68,6 +69,7 @@ internal sealed class CheckedSite(ChromiumFixture chromium) : IAsyncDisposable
             change.Before is { } old && old.Author != change.UserId ? "Only the author can change this."
             : change.After is { } next && next.Author != change.UserId ? "Write in your own name." : null);
         hhs.AddMaps<Job>("jobs").Check(CheckJob).AddLists<Job>("plans").Check(CheckJob).AddLogs<Job>("visits").Check(CheckJob);
+        hhs.AddMaps<JsonObject>("carers").Check((Change<JsonObject> change) => (string?)change.After?["title"] == "" ? "A row needs a title." : null);
         hhs.AddSpaces<Shop>("shops").Check((SpaceChange<Shop> change) =>
             change.After.ValuesOf(change.Members.Stock).Values.Any(left => left < 0) ? "Sold out." : null);
     }

@@ -139,6 +139,19 @@ public sealed partial class MapTableTests : IDisposable
         }
     }
 
+    // It has the code of docs/types/collections.md.
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_new_device_updates_and_queries_a_table_of_the_server()
+    {
+        await using var server = await StartAsync();
+        await using var peer = Start(server);
+        var rows = peer.Rows("carers/1");
+        IReplicatedMap<Visit> visits = rows.Table(CareJson.Default.Visit);
+        await visits.UpdateAsync("Visit:1", visit => visit with { Done = true });
+        var open = await visits.Where(visit => !visit.Done).ToListAsync();
+        Assert.Equal("Visit:2", open.Single().Key);
+    }
+
     private static async Task<TeamServer> StartAsync(Task? mayCheck = null)
     {
         var server = await new TeamServer
