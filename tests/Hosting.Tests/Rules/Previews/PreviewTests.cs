@@ -22,6 +22,15 @@ public sealed class PreviewTests
         Assert.Equal(new ItemChange("a", Json("{'closed':true,'note':'x'}"), Json("{'closed':true,'note':'y'}")), change);
     }
 
+    [Theory]
+    [InlineData("^AAAAAAAAAA", true), InlineData("^AAAAAAAAAA2", true), InlineData("^", false), InlineData("^AAAA\0AAAAA", false)]
+    public void A_write_has_the_id_in_its_nonce_without_the_revision_unless_that_id_is_malformed(string prefix, bool isUsed)
+    {
+        var entry = _server.Sign(Set("{'a/':true}").With("nonce", $"{prefix}AAAAAAAAreplayed~"));
+        var change = (ItemChange)Assert.Single(new CollectionPreview(isList: false) { IsOncePerWrite = true }.Of(_server.Record, entry).Changes);
+        Assert.Equal(isUsed ? "AAAAAAAAAA" : $"{entry.Hash}"[..10], change.Write!.Id);
+    }
+
     [Fact]
     public void The_server_check_also_sees_a_written_value_that_loses_its_conflict()
     {

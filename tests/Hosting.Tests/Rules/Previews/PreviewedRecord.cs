@@ -22,6 +22,8 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
     private readonly LocalObject _permissions;
     private readonly Replica _replica;
     private readonly Dictionary<ContentHash, Literal.Map> _payloads = [];
+    private readonly HashSet<(string Key, string Name, Literal Value)> _written = [];
+    private int _offeredCount;
 
     public PreviewedRecord(int seed = 0)
     {
@@ -95,9 +97,12 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
     {
         var preview = Preview(entry);
         if (preview.Refusals.Count > 0) return preview;
+        var once = new CollectionPreview(isList: true) { IsOncePerWrite = true }.Of(Record, entry);
         var before = Items();
         Admit(entry);
         var after = Items();
+        _offeredCount++;
+        AssertAllIsWritten(once, before, after);
 
         var changes = preview.Changes.Cast<ItemChange>().ToLookup(change => change.Key);
         foreach (string key in before.Keys.Union(after.Keys).Union(changes.Select(group => group.Key)))
@@ -120,6 +125,23 @@ internal sealed class PreviewedRecord : IForeignObjects, IRandomSource, IPayload
     {
         PayloadReads++;
         return _payloads[entry];
+    }
+
+    // A check that runs once for each write must be called for each changed item, and must have been shown each value that becomes visible.
+    private void AssertAllIsWritten(ProposedWrite once, OrderedDictionary<string, Literal?> before, OrderedDictionary<string, Literal?> after)
+    {
+        bool hasUnchecked = Log.Count > Start.Tips[0] + 1 + _offeredCount;
+        var calls = once.Changes.Cast<ItemChange>().ToDictionary(change => change.Key);
+        Assert.All(before.Keys.Union(after.Keys).Except(calls.Keys), key => Assert.Equal(before.GetValueOrDefault(key), after.GetValueOrDefault(key)));
+        foreach (var (key, call) in calls.Where(call => call.Value.Write is not null))
+        {
+            foreach (var (name, value) in ((Literal.Map)LiteralReader.ReadTrusted(call.Write!.Values)).Entries) _written.Add((key, name, value));
+            foreach (var (name, value) in (after.GetValueOrDefault(key) as Literal.Map ?? Literal.Map.Empty).Entries)
+            {
+                bool mayBeSum = new PresentItems(Record).IsCounter(ItemLayout.Field(key, name));
+                Assert.True(hasUnchecked || mayBeSum || _written.Contains((key, name, value)), $"'{key}' has {value} in '{name}', which no call has shown");
+            }
+        }
     }
 
     // Reads the list with the query that apps use.
