@@ -127,15 +127,16 @@ public sealed partial class MapTableTests : IDisposable
         await CarersOf(server)["1"].RemoveAsync("Visit:1");
         await CarersOf(server).ForgetHistoryAsync("1");
         await CarersOf(server)["1"].PutAsync("Visit:3", Row("""{"notes":"c","done":true}"""));
+        await Eventually.Holds(async () => await visits.GetAsync("Visit:3") is not null, "the new row has arrived");
         await ShowAsync("b,c|b|task");
 
-        Task ShowAsync(string expected) => Eventually.Holds(
-            async () => string.Join('|', await Task.WhenAll(NotesAsync(allVisits), NotesAsync(openVisits), NotesAsync(allTasks))) == expected, expected);
+        async Task ShowAsync(string expected) =>
+            Assert.Equal(expected, string.Join('|', await NotesAsync(allVisits), await NotesAsync(openVisits), await NotesAsync(allTasks)));
 
         static async Task<string> NotesAsync(LiveList<Visit> list)
         {
             await list.WhenCurrentAsync();
-            return string.Join(',', list.ToArray().Select(row => row.Item.Notes));
+            return string.Join(',', list.Select(row => row.Item.Notes));
         }
     }
 
