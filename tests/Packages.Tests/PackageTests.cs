@@ -11,8 +11,8 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void Packing_produces_exactly_ten_libraries_the_templates_and_the_tool() => Assert.Equal(
-        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas",
+    public void Packing_produces_exactly_eleven_libraries_the_templates_and_the_tool() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Cluster", "Hhs.EntityFrameworkCore", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas",
             "Hhs.Sql", "Hhs.Sqlite", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
@@ -35,6 +35,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Actors")]
     [InlineData("Hhs.Cluster")]
     [InlineData("Hhs.Hosting")]
+    [InlineData("Hhs.EntityFrameworkCore")]
     [InlineData("Hhs.Files")]
     [InlineData("Hhs.Sql")]
     [InlineData("Hhs.Templates")]
@@ -63,6 +64,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Peer", "Hhs.Peer.HhsPeer")]
     [InlineData("Hhs.Cluster", "Hhs.Cluster.ClusterNode")]
     [InlineData("Hhs.Hosting", "Microsoft.Extensions.DependencyInjection.HhsServiceCollectionExtensions")]
+    [InlineData("Hhs.EntityFrameworkCore", "Hhs.EntityFrameworkCore.RowSync")]
     [InlineData("Hhs.Files", "Hhs.Files.ObjectFiles")]
     [InlineData("Hhs.Sql", "Hhs.Sql.NodeQueries")]
     public void Each_library_package_includes_its_XML_documentation(string id, string type) => Assert.NotEmpty(packed.Packages[id].SummaryOf(type));
@@ -78,6 +80,7 @@ public sealed partial class PackageTests(Packed packed)
         "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Cluster", "Akka.Cluster.Sharding", "Akka.Persistence.Sql", "Hhs.Actors", "Hyperion", "LightningDB", "System.Linq.Async")]
     [InlineData("Hhs.Hosting", "Akka.Hosting", "Hhs.Actors")]
+    [InlineData("Hhs.EntityFrameworkCore", "Hhs.Hosting", "Microsoft.EntityFrameworkCore.Relational")]
     [InlineData("Hhs.Files", "CsvHelper", "ExcelDataReader", "Hhs.Actors")]
     [InlineData("Hhs.Sql", "Hhs.Actors", "Microsoft.Data.Sqlite", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("hhs")]

@@ -227,6 +227,7 @@ public sealed partial class TidyTests
         ("Node", ["Model", "Protocols", "Replicas", "Actors", "Peer", "Cluster", "Files", "Sql"]),
         ("Cluster", ["Actors"]),
         ("Hosting", ["Actors"]),
+        ("EntityFrameworkCore", ["Hosting"]),
         ("Files", ["Actors"]),
         ("Sql", ["Actors"]),
     ];

@@ -1,0 +1,45 @@
+using System.Linq.Expressions;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Declares the tables of a family, and its options.</summary>
+public sealed class RowsBuilder<TDb, TScope> where TDb : DbContext where TScope : notnull
+{
+    private readonly RowsDefinition _rows;
+
+    internal RowsBuilder(RowsDefinition rows) => _rows = rows;
+
+    /// <summary>How often the scopes with a connected device are compared with the tables. The default is 30 seconds.</summary>
+    /// <remarks>This is the delay of raw SQL and of other programs' changes. A <c>SaveChanges</c> of this app is published at once.</remarks>
+    public TimeSpan CompareEvery { get => _rows.CompareEvery; set => _rows.CompareEvery = RequirePositive(value); }
+
+    /// <summary>How often a changed scope's history is forgotten, which erases former rows and values from devices. The default is 7 days.</summary>
+    public TimeSpan ForgetHistoryEvery { get => _rows.ForgetHistoryEvery; set => _rows.ForgetHistoryEvery = RequirePositive(value); }
+
+    /// <summary>How long the receipts in <see cref="HhsWrite"/> are kept. Choose more than a device's longest time offline. The default is 90 days.</summary>
+    public TimeSpan KeepReceipts { get => _rows.KeepReceipts; set => _rows.KeepReceipts = RequirePositive(value); }
+
+    /// <summary>Returns the reason that a user sees when the database refuses her write, or null for the default handling.</summary>
+    public Func<DbUpdateException, string?>? Explain { get => _rows.Explain; set => _rows.Explain = value; }
+
+    /// <summary>Declares which rows and columns of an entity each scope gets. Devices can only read them, until you allow more on the result.</summary>
+    /// <param name="query">Returns the rows of all scopes, such as <c>db => db.Visits.Select(v => Row.For(v.CarerId, v))</c>.</param>
+    /// <param name="columns">The synced columns, such as <c>v => new { v.Start, v.Notes }</c>. The key is always synced, as <c>id</c>.</param>
+    /// <param name="name">The table's name on devices, or null for the name of the entity's class. It cannot change once devices have rows.</param>
+    /// <exception cref="ArgumentException"><paramref name="columns"/> has something other than properties of the entity.</exception>
+    public TableBuilder<TDb, TScope, TEntity> Table<TEntity>(
+        Func<TDb, IQueryable<Row<TScope, TEntity>>> query, Expression<Func<TEntity, object?>> columns, string? name = null) where TEntity : class
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var table = new TableDefinition(name ?? typeof(TEntity).Name, typeof(TEntity), db => query((TDb)db), ColumnNames.Of(columns));
+        _rows.Tables.Add(table);
+        return new(table);
+    }
+
+    private static TimeSpan RequirePositive(TimeSpan value)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(value, TimeSpan.Zero);
+        return value;
+    }
+}

@@ -1,0 +1,44 @@
+using System.Security.Claims;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The declarations of one <c>AddRows</c>, without their type parameters. They are not checked against the model yet.</summary>
+/// <param name="Family">The family's name.</param>
+/// <param name="ContextType">The app's context.</param>
+/// <param name="ScopeFormat">The spelling of the scopes.</param>
+/// <param name="CreateByFactory">Creates a context with the app's factory. Returns null if the app has none.</param>
+internal sealed record RowsDefinition(string Family, Type ContextType, IdFormat ScopeFormat, Func<IServiceProvider, DbContext?> CreateByFactory)
+{
+    public List<TableDefinition> Tables { get; } = [];
+
+    public TimeSpan CompareEvery { get; set; } = TimeSpan.FromSeconds(30);
+
+    public TimeSpan ForgetHistoryEvery { get; set; } = TimeSpan.FromDays(7);
+
+    public TimeSpan KeepReceipts { get; set; } = TimeSpan.FromDays(90);
+
+    public Func<DbUpdateException, string?>? Explain { get; set; }
+}
+
+/// <summary>The declarations of one table. Columns have their C# names, and scopes their declared type.</summary>
+internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext, IQueryable> Query, IReadOnlyList<string> Columns)
+{
+    public Func<object, object>? Create { get; set; }
+
+    public HashSet<string> Addable { get; } = [];
+
+    public HashSet<string> Editable { get; } = [];
+
+    public bool CanDelete { get; set; }
+
+    public Dictionary<string, MergeFunction> Merges { get; } = [];
+
+    public List<Func<RuleCall, object, Task<string?>>> Rules { get; } = [];
+}
+
+/// <summary>The app's merge of two edits. All values have the column's C# type.</summary>
+internal delegate object? MergeFunction(object? seen, object? stored, object? written);
+
+/// <summary>The input of a table's rules. See <see cref="RowChange{TDb, TScope, TEntity}"/>.</summary>
+internal sealed record RuleCall(DbSession Session, string Scope, ClaimsPrincipal User, object? Before, object? After, CancellationToken Cancel);

@@ -1,0 +1,75 @@
+using System.Linq.Expressions;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Declares the writes that devices may make to one table.</summary>
+/// <remarks>A written row must be in the device's scope before and after the write, and so must the rows that the device makes it refer to.</remarks>
+public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext where TScope : notnull where TEntity : class
+{
+    private readonly TableDefinition _table;
+
+    internal TableBuilder(TableDefinition table) => _table = table;
+
+    /// <summary>Lets devices add rows. A new row may set the given columns, and those of <see cref="CanEdit"/>.</summary>
+    /// <param name="create">Returns a new entity for a scope, with the values that the server decides, such as its owner.</param>
+    /// <param name="columns">The synced columns that only a new row may set, or null for none.</param>
+    public TableBuilder<TDb, TScope, TEntity> CanAdd(Func<TScope, TEntity> create, Expression<Func<TEntity, object?>>? columns = null)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _table.Create = scope => create((TScope)scope);
+        if (columns is not null) _table.Addable.UnionWith(ColumnNames.Of(columns));
+        return this;
+    }
+
+    /// <summary>Lets devices change columns.</summary>
+    /// <param name="columns">Synced columns, such as <c>v => new { v.Notes, v.Status }</c>.</param>
+    public TableBuilder<TDb, TScope, TEntity> CanEdit(Expression<Func<TEntity, object?>> columns)
+    {
+        _table.Editable.UnionWith(ColumnNames.Of(columns));
+        return this;
+    }
+
+    /// <summary>Lets devices delete rows.</summary>
+    public TableBuilder<TDb, TScope, TEntity> CanDelete()
+    {
+        _table.CanDelete = true;
+        return this;
+    }
+
+    /// <summary>Merges two edits of one column. Without this, the database's value stays, and the device's write is refused with a reason.</summary>
+    /// <param name="column">An editable column, such as <c>v => v.Notes</c>.</param>
+    /// <param name="merge">Gets the value that the user saw, the value in the table, and the value that she wrote. Returns the value to save.</param>
+    public TableBuilder<TDb, TScope, TEntity> Merge<TValue>(Expression<Func<TEntity, TValue>> column, Func<TValue, TValue, TValue, TValue> merge)
+    {
+        ArgumentNullException.ThrowIfNull(merge);
+        _table.Merges[ColumnNames.OfOne(column)] = (seen, stored, written) => merge((TValue)seen!, (TValue)stored!, (TValue)written!);
+        return this;
+    }
+
+    /// <summary>Adds a rule for each addition, edit and deletion by a device. Several rules run in their order, until one refuses.</summary>
+    /// <remarks>If a rule throws, the write waits and is tried again. So a rule can run several times, and must change nothing outside the context.</remarks>
+    /// <param name="rule">Returns null to accept the change, or else the reason for the user.</param>
+    public TableBuilder<TDb, TScope, TEntity> Check(Func<RowChange<TDb, TScope, TEntity>, string?> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return Check(change => Task.FromResult(rule(change)));
+    }
+
+    /// <inheritdoc cref="Check(Func{RowChange{TDb, TScope, TEntity}, string})"/>
+    public TableBuilder<TDb, TScope, TEntity> Check(Func<RowChange<TDb, TScope, TEntity>, Task<string?>> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        _table.Rules.Add((call, scope) => rule(new()
+        {
+            Db = (TDb)call.Session.Db,
+            Scope = (TScope)scope,
+            User = call.User,
+            Before = (TEntity?)call.Before,
+            After = (TEntity?)call.After,
+            Services = call.Session.Services,
+            CancellationToken = call.Cancel,
+        }));
+        return this;
+    }
+}

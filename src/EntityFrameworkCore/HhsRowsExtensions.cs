@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+using Hhs.Hosting;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Extension methods that sync the rows of a <see cref="DbContext"/> with devices.</summary>
+public static class HhsRowsExtensions
+{
+    /// <summary>Registers a family of maps with copies of your rows, one map for each scope. Devices open a map as <c>FAMILY/SCOPE</c>.</summary>
+    /// <remarks>
+    /// The callback of <c>MapHhs</c> decides who may open a scope. The context's model needs <see cref="AddRowTables"/>.
+    /// If the tables cannot be synced as declared, the host does not start, and the message names the entity and the cause.
+    /// </remarks>
+    /// <typeparam name="TDb">Your context. It is resolved outside of any HTTP request, directly or from its factory.</typeparam>
+    /// <typeparam name="TScope">The id of a scope, such as a user or team: <see cref="int"/>, <see cref="long"/>, <see cref="Guid"/> or a string.</typeparam>
+    /// <param name="hhs">The result of <c>AddHhs</c>.</param>
+    /// <param name="family">The prefix of the maps' names, such as <c>carers</c> for <c>carers/1</c>.</param>
+    /// <param name="configure">Declares the tables.</param>
+    /// <returns>The builder of the family.</returns>
+    /// <exception cref="ArgumentException">The family's name is invalid or taken, the scope has another type, or no table is declared.</exception>
+    public static HhsBuilder AddRows<TDb, TScope>(this HhsBuilder hhs, string family, Action<RowsBuilder<TDb, TScope>> configure)
+        where TDb : DbContext where TScope : notnull
+    {
+        ArgumentNullException.ThrowIfNull(hhs);
+        ArgumentNullException.ThrowIfNull(family);
+        ArgumentNullException.ThrowIfNull(configure);
+        if (hhs.Services.Any(service => service.ServiceType == typeof(RowFamily) && family.Equals(service.ServiceKey)))
+            throw new ArgumentException($"AddRows was already called for '{family}': declare all its tables in one call", nameof(family));
+        var scopeFormat = IdFormat.Of(typeof(TScope))
+            ?? throw new ArgumentException($"the scope of '{family}' is a {typeof(TScope).Name}: use int, long, Guid or string");
+        var rows = new RowsDefinition(family, typeof(TDb), scopeFormat, services => services.GetService<IDbContextFactory<TDb>>()?.CreateDbContext());
+        configure(new(rows));
+        if (rows.Tables.Count == 0) throw new ArgumentException($"'{family}' has no table: call Table", nameof(configure));
+
+        var maps = hhs.AddMaps<JsonObject>(family);
+        hhs.Services.AddKeyedSingleton(family, (services, _) => new RowFamily(rows, services));
+        hhs.Services.AddSingleton(services => services.GetRequiredKeyedService<RowFamily>(family));
+        hhs.Services.AddKeyedSingleton(family, (services, _) => new RowSync(services.GetRequiredKeyedService<RowFamily>(family)));
+        hhs.Services.AddSingleton(services => services.GetRequiredKeyedService<RowSync>(family));
+        hhs.Services.AddSingleton<IHostedService>(services => new StartupCheck(services.GetRequiredKeyedService<RowFamily>(family)));
+        WritingSetup.Add(maps, rows);
+        PublishingSetup.Add<TDb>(maps, rows);
+        MaintenanceSetup.Add(maps, rows);
+        return maps;
+    }
+
+    /// <summary>Adds the tables <see cref="HhsWrite"/>, <see cref="HhsKey"/> and <see cref="HhsScope"/>, which all families share.</summary>
+    /// <remarks>Call it at the end of <c>OnModelCreating</c>, so that your settings for all entities do not change them. Then add a migration.</remarks>
+    /// <param name="model">The builder of your context's model.</param>
+    public static ModelBuilder AddRowTables(this ModelBuilder model)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        StorageModel.AddTo(model);
+        return model;
+    }
+}

@@ -1,0 +1,11 @@
+using System.Text.Json;
+using Hhs.Actors.Attachments;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Stores an <see cref="Attachment"/> in a text column: <c>Property(v => v.Photo).HasConversion&lt;AttachmentToStringConverter&gt;()</c>.</summary>
+/// <remarks>The column has the reference as JSON, with the file's encryption key. The file itself stays in the store of Hhs.Actors.</remarks>
+public sealed class AttachmentToStringConverter() : ValueConverter<Attachment, string>(
+    attachment => JsonSerializer.Serialize(attachment, JsonSerializerOptions.Default),
+    json => JsonSerializer.Deserialize<Attachment>(json, JsonSerializerOptions.Default)!);

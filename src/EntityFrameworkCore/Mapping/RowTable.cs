@@ -1,0 +1,56 @@
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>A declared table that has been checked against the model.</summary>
+internal sealed class RowTable(TableDefinition definition, IEntityType entityType, IProperty key, IdFormat ids, IdFormat scopes)
+{
+    public string Name => definition.Name;
+
+    /// <summary>The beginning of the items' keys, such as <c>Visit:</c>.</summary>
+    public string KeyPrefix { get; } = $"{definition.Name}:";
+
+    public TableDefinition Definition => definition;
+
+    public IEntityType EntityType => entityType;
+
+    /// <summary>The primary key.</summary>
+    public IProperty Key => key;
+
+    public IdFormat Ids => ids;
+
+    /// <summary>The synced columns, without <c>id</c>. They are set once all tables exist, because they refer to tables.</summary>
+    public IReadOnlyList<RowColumn> Columns { get; set; } = [];
+
+    public TableQueries Queries => field ??= TableQueries.Create(this, scopes);
+
+    public bool CanAdd => definition.Create is not null;
+
+    public bool CanDelete => definition.CanDelete;
+
+    /// <summary>Returns the column with exactly this name in an item, or null.</summary>
+    public RowColumn? FindColumn(string jsonName) => Columns.FirstOrDefault(column => column.JsonName == jsonName);
+
+    /// <summary>Returns the id of a tracked row. A new row has its final id only after it is saved.</summary>
+    public string IdOf(EntityEntry row) => ids.ToText(row.Property(key.Name).CurrentValue!);
+
+    /// <summary>Returns a new entity from the app's factory. It requires <see cref="CanAdd"/>.</summary>
+    public object Create(string scope) => definition.Create!(scopes.Parse(scope)!);
+
+    /// <summary>Runs the app's rules, and returns the first reason, or null.</summary>
+    public async Task<string?> CheckAsync(RuleCall call)
+    {
+        foreach (var rule in definition.Rules)
+        {
+            if (await rule(call, scopes.Parse(call.Scope)!).ConfigureAwait(false) is { } reason) return reason;
+        }
+        return null;
+    }
+
+    /// <summary>The read-only property in which each item has its primary key.</summary>
+    public const string IdName = "id";
+}
+
+/// <summary>One row in one scope. <paramref name="Values"/> has the C# values of the table's columns, in their order.</summary>
+internal sealed record RowData(RowTable Table, string Scope, string Id, object?[] Values);

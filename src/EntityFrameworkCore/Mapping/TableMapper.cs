@@ -1,0 +1,77 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Checks a family's declarations against the model, and builds its tables. It does not connect to the database.</summary>
+internal static class TableMapper
+{
+    /// <summary>Returns the tables, parents first.</summary>
+    /// <exception cref="InvalidOperationException">A table cannot be synced. The message names the entity and the cause.</exception>
+    public static IReadOnlyList<RowTable> Map(RowsDefinition rows, DbContext db)
+    {
+        if (db.Model.FindEntityType(typeof(HhsScope)) is null)
+        {
+            throw new InvalidOperationException($"AddRows(\"{rows.Family}\"): the model of {rows.ContextType.Name} lacks the package's tables. "
+                + "Call AddRowTables() in OnModelCreating, and add a migration.");
+        }
+        List<RowTable> tables = [];
+        foreach (var definition in rows.Tables) tables.Add(MapTable(rows, definition, db.Model, tables));
+        foreach (var table in tables) table.Columns = new ColumnMapper(rows, table, tables).Map();
+        foreach (var table in tables) RequireTranslation(rows, table, db);
+        return ParentsFirst(tables);
+    }
+
+    public static InvalidOperationException Error(RowsDefinition rows, TableDefinition table, string cause, Exception? inner = null) =>
+        new($"AddRows(\"{rows.Family}\") cannot sync {table.ClrType.Name}: {cause}", inner);
+
+    private static RowTable MapTable(RowsDefinition rows, TableDefinition table, IModel model, List<RowTable> earlier)
+    {
+        if (model.FindEntityType(table.ClrType) is not { } entity || entity.IsOwned())
+            throw Refuse($"it is not an entity of {rows.ContextType.Name}, or is an owned type. Pass an entity with its own key to Row.For.");
+        if (earlier.Any(other => other.EntityType == entity)) throw Refuse("it has two tables. Declare one, and combine the queries with Concat.");
+        if (earlier.Any(other => other.Name == table.Name)) throw Refuse($"two tables have the name '{table.Name}'. Pass another name to Table.");
+        if (table.Name.Length is 0 or > NameLengthMax || !table.Name.All(letter => char.IsLetterOrDigit(letter) || letter == '_'))
+            throw Refuse($"'{table.Name}' cannot be a table's name. Pass a name of 1 to {NameLengthMax} letters, digits or underscores to Table.");
+        if (entity.FindPrimaryKey() is not { } primaryKey) throw Refuse("it has no primary key.");
+        if (primaryKey.Properties is not [var key]) throw Refuse("it has a composite key. Only a key of one column is supported.");
+        var ids = IdFormat.Of(key)
+            ?? throw Refuse($"its key {key.Name} is a {key.ClrType.Name}. A key must be an int, long, Guid or string, or have a value converter to one.");
+        bool isWritable = table.Create is not null || table.CanDelete || table.Editable.Count > 0;
+        if (isWritable && entity.GetViewName() is not null && entity.GetTableName() is null) throw Refuse("it is a view, so devices can only read it.");
+        return new(table, entity, key, ids, rows.ScopeFormat);
+
+        InvalidOperationException Refuse(string cause) => Error(rows, table, cause);
+    }
+
+    private static void RequireTranslation(RowsDefinition rows, RowTable table, DbContext db)
+    {
+        try
+        {
+            table.Queries.Translate(db);
+        }
+        // This runs the app's query and its global filters, which can throw any exception.
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            throw Error(rows, table.Definition, $"EF Core cannot translate its query when that is filtered by scope and by key. {error.Message}", error);
+        }
+    }
+
+    // In a cycle of references, the table that was declared first comes last.
+    private static List<RowTable> ParentsFirst(List<RowTable> tables)
+    {
+        List<RowTable> ordered = [];
+        HashSet<RowTable> visited = [];
+        tables.ForEach(Visit);
+        return ordered;
+
+        void Visit(RowTable table)
+        {
+            if (!visited.Add(table)) return;
+            foreach (var parent in table.Columns.Select(column => column.Target).OfType<RowTable>()) Visit(parent);
+            ordered.Add(table);
+        }
+    }
+
+    private const int NameLengthMax = 64;
+}

@@ -1,0 +1,138 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Runs the app's query of one table, filtered by scopes and by rows.</summary>
+/// <remarks>
+/// Scopes and ids are sent as parameters, so EF Core compiles each query once. A text that is no valid scope or id matches nothing.
+/// The results are filtered again in memory, because the database's collation may ignore case or trailing spaces.
+/// </remarks>
+internal abstract class TableQueries
+{
+    public static TableQueries Create(RowTable table, IdFormat scopes) => (TableQueries)Activator.CreateInstance(
+        typeof(TableQueries<,,>).MakeGenericType(scopes.ClrType, table.Definition.ClrType, table.Key.ClrType), table, scopes)!;
+
+    /// <summary>Reads the synced columns of the scopes' rows, without tracking. Each row comes once for each of its scopes, in no fixed order.</summary>
+    public abstract Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel);
+
+    /// <summary>Reads the synced columns of one row, without tracking. Returns null if the scope does not have the row.</summary>
+    public abstract Task<RowData?> ReadOneAsync(DbContext db, string scope, string id, CancellationToken cancel);
+
+    /// <summary>Loads a whole entity with tracking. Returns null if the scope does not have the row.</summary>
+    public abstract Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel);
+
+    /// <summary>Returns the scopes that have any of the rows. With a collation that ignores case, it can include those of similar ids.</summary>
+    public abstract Task<HashSet<string>> ScopesOfAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel);
+
+    /// <summary>Returns the query for the scopes of at most <see cref="BatchSize"/> rows, or of all rows if <paramref name="ids"/> is null.</summary>
+    /// <remarks>The scopes have their declared type, and can repeat.</remarks>
+    public abstract IQueryable<object> ScopesQuery(DbContext db, IEnumerable<string>? ids);
+
+    /// <summary>Returns the SQL of each kind of query, without connecting. Throws if EF Core cannot translate one.</summary>
+    public abstract IReadOnlyList<string> Translate(DbContext db);
+
+    /// <summary>The most values in one <c>IN</c>. SQL Server allows 2,100 parameters.</summary>
+    public const int BatchSize = 500;
+}
+
+/// <inheritdoc/>
+internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdFormat scopeFormat) : TableQueries where TScope : notnull where TEntity : class
+{
+    private readonly Expression<Func<Row<TScope, TEntity>, object?[]>> _projection = ProjectionOf(table);
+
+    public override async Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel)
+    {
+        List<RowData> rows = [];
+        foreach (string[] batch in scopes.Distinct().Chunk(BatchSize))
+        {
+            var idsByScope = batch.ToDictionary(scope => scope, _ => new HashSet<string>());
+            await foreach (object?[] values in Columns(Filter(db, batch, null)).AsAsyncEnumerable().WithCancellation(cancel).ConfigureAwait(false))
+            {
+                var row = ToRow(values);
+                if (idsByScope.TryGetValue(row.Scope, out var ids) && ids.Add(row.Id)) rows.Add(row);
+            }
+        }
+        return rows;
+    }
+
+    public override async Task<RowData?> ReadOneAsync(DbContext db, string scope, string id, CancellationToken cancel)
+    {
+        var found = await Columns(Filter(db, [scope], [id])).ToListAsync(cancel).ConfigureAwait(false);
+        return found.Select(ToRow).FirstOrDefault(row => row.Scope == scope && row.Id == id);
+    }
+
+    public override async Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel)
+    {
+        var found = await Filter(db, [scope], [id]).AsTracking().ToListAsync(cancel).ConfigureAwait(false);
+        return found.Find(row => scopeFormat.ToText(row.Scope) == scope && table.IdOf(db.Entry(row.Entity)) == id)?.Entity;
+    }
+
+    public override async Task<HashSet<string>> ScopesOfAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel)
+    {
+        HashSet<string> scopes = [];
+        foreach (string[] batch in ids.Distinct().Chunk(BatchSize))
+            scopes.UnionWith((await ScopesQuery(db, batch).ToListAsync(cancel).ConfigureAwait(false)).Select(scopeFormat.ToText));
+        return scopes;
+    }
+
+    public override IQueryable<object> ScopesQuery(DbContext db, IEnumerable<string>? ids)
+    {
+        var scopes = Filter(db, null, ids).Where(HasScope).Select(row => row.Scope);
+        // The database's DISTINCT could merge two text scopes that differ only in case.
+        return (scopeFormat.IsText ? scopes : scopes.Distinct()).Select(scope => (object)scope);
+    }
+
+    public override IReadOnlyList<string> Translate(DbContext db)
+    {
+        string[] scopes = [scopeFormat.Sample], ids = [table.Ids.Sample];
+        IQueryable[] queries =
+            [Columns(Filter(db, scopes, null)), Columns(Filter(db, scopes, ids)), Filter(db, scopes, ids).AsTracking(), ScopesQuery(db, ids)];
+        return [.. queries.Select(query => query.ToQueryString())];
+    }
+
+    private IQueryable<Row<TScope, TEntity>> Filter(DbContext db, IEnumerable<string>? scopes, IEnumerable<string>? ids)
+    {
+        var declared = table.Definition.Query(db);
+        var rows = declared.Provider.CreateQuery<Row<TScope, TEntity>>(new RowForRewriter().Visit(declared.Expression));
+        // A left join can return a scope without a row.
+        rows = rows.Where(row => row.Entity != null);
+        if (scopes is not null)
+        {
+            List<TScope> scopeValues = [.. scopes.Select(scopeFormat.Parse).OfType<TScope>()];
+            rows = rows.Where(row => scopeValues.Contains(row.Scope));
+        }
+        if (ids is null) return rows;
+        List<TKey> idValues = [.. ids.Select(table.Ids.Parse).OfType<TKey>()];
+        string key = table.Key.Name;
+        return rows.Where(row => idValues.Contains(EF.Property<TKey>(row.Entity, key)));
+    }
+
+    private IQueryable<object?[]> Columns(IQueryable<Row<TScope, TEntity>> rows) => rows.AsNoTracking().Select(_projection);
+
+    private RowData ToRow(object?[] values) => new(table, scopeFormat.ToText(values[0]!), table.Ids.ToText(values[1]!), values[2..]);
+
+    // Builds: row => new object[] { row.Scope, row.Entity.Id, row.Entity.FirstColumn, ... }
+    private static Expression<Func<Row<TScope, TEntity>, object?[]>> ProjectionOf(RowTable table)
+    {
+        var row = Expression.Parameter(typeof(Row<TScope, TEntity>), "row");
+        var columns = table.Columns.Select(column => column.Property).Prepend(table.Key).Select(property =>
+            Expression.Call(typeof(EF), nameof(EF.Property), [property.ClrType], Expression.Property(row, EntityMember), Expression.Constant(property.Name)));
+        var values = columns.Prepend<Expression>(Expression.Property(row, ScopeMember)).Select(value => Expression.Convert(value, typeof(object)));
+        return Expression.Lambda<Func<Row<TScope, TEntity>, object?[]>>(Expression.NewArrayInit(typeof(object), values), row);
+    }
+
+    // Builds: row => (TScope?)row.Scope != null
+    private static Expression<Func<Row<TScope, TEntity>, bool>> CreateHasScope()
+    {
+        var row = Expression.Parameter(typeof(Row<TScope, TEntity>), "row");
+        Expression scope = Expression.Property(row, ScopeMember);
+        if (scope.Type.IsValueType) scope = Expression.Convert(scope, typeof(Nullable<>).MakeGenericType(scope.Type));
+        return Expression.Lambda<Func<Row<TScope, TEntity>, bool>>(Expression.NotEqual(scope, Expression.Constant(null, scope.Type)), row);
+    }
+
+    private static readonly PropertyInfo ScopeMember = RowForRewriter.ScopeOf(typeof(Row<TScope, TEntity>));
+    private static readonly PropertyInfo EntityMember = RowForRewriter.EntityOf(typeof(Row<TScope, TEntity>));
+    private static readonly Expression<Func<Row<TScope, TEntity>, bool>> HasScope = CreateHasScope();
+}

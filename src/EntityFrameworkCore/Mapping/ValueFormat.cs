@@ -1,0 +1,146 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Attachments;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Converts the values of one column to JSON and back, and compares them.</summary>
+/// <remarks>
+/// A plain type, such as a number, an enum or a list of texts, travels as it is, however the database stores it.
+/// A type of the app travels as the result of its value converter.
+/// </remarks>
+internal sealed class ValueFormat
+{
+    private readonly IProperty _property;
+    private readonly Type _plainType;
+    private readonly ValueConverter? _converter;
+    private readonly JsonSerializerOptions _options;
+
+    private ValueFormat(IProperty property, ValueConverter? converter)
+    {
+        (_property, _converter) = (property, converter);
+        _plainType = converter?.ProviderClrType ?? property.ClrType;
+        _options = ValueOptions.For(property.GetRelationalTypeMapping().StoreType);
+    }
+
+    /// <summary>Returns the format of a column, or null if its values cannot travel as JSON.</summary>
+    public static ValueFormat? Of(IProperty property)
+    {
+        if (IsPlain(property.ClrType)) return new(property, null);
+        var converter = property.GetValueConverter() ?? property.GetTypeMapping().Converter;
+        return converter is not null && !property.IsPrimitiveCollection && IsPlain(converter.ProviderClrType) ? new(property, converter) : null;
+    }
+
+    public JsonNode? ToJson(object? value) => ToPlain(value) is { } plain ? JsonSerializer.SerializeToNode(plain, _plainType, _options) : null;
+
+    /// <summary>Writes the same JSON as <see cref="ToJson"/>, without building a node.</summary>
+    public void Write(Utf8JsonWriter json, object? value)
+    {
+        if (ToPlain(value) is { } plain) JsonSerializer.Serialize(json, plain, _plainType, _options);
+        else json.WriteNullValue();
+    }
+
+    /// <summary>Reads a hostile value that is to be saved. Returns false with a reason for the user if the column cannot hold it.</summary>
+    public bool TryRead(JsonElement json, out object? value, [NotNullWhen(false)] out string? reason)
+    {
+        string? problem = TryConvert(json, out value) ? ProblemOf(value) : "has an invalid value";
+        reason = problem is null ? null : $"{_property.Name} {problem}.";
+        return reason is null;
+    }
+
+    /// <summary>Converts hostile JSON to the column's type, without the limits for saving. Use it for a value that a user has seen.</summary>
+    public bool TryConvert(JsonElement json, out object? value)
+    {
+        value = null;
+        if (json.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined) return true;
+        try
+        {
+            object? plain = json.Deserialize(_plainType, _options);
+            value = _converter is null ? plain : _converter.ConvertFromProvider(plain);
+            return true;
+        }
+        // The app's own type can validate its value with any exception.
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Compares two C# values of the column. 1.1 equals 1.10, the kind of a time is ignored, and collections are compared by element.</summary>
+    public bool AreEqual(object? left, object? right) => ArePlainEqual(ToPlain(left), ToPlain(right));
+
+    /// <summary>Returns true if hostile JSON stands for this C# value.</summary>
+    public bool Matches(object? value, JsonElement json) => TryConvert(json, out object? other) && AreEqual(value, other);
+
+    private object? ToPlain(object? value) => _converter is null || value is null ? value : _converter.ConvertToProvider(value);
+
+    private string? ProblemOf(object? value)
+    {
+        if (value is null) return _property.IsNullable ? null : "is required";
+        object? plain = ToPlain(value);
+        int? lengthMax = _property.GetMaxLength() is > 0 and var length ? length : null;
+        return plain switch
+        {
+            string text when text.Length > lengthMax => $"can have at most {lengthMax} characters",
+            byte[] bytes => bytes.Length > lengthMax ? $"can have at most {lengthMax} bytes" : null,
+            IEnumerable elements and not string => elements.Cast<object?>().Select(ProblemOfElement).FirstOrDefault(problem => problem is not null),
+            _ => ProblemOfScalar(plain),
+        };
+    }
+
+    private string? ProblemOfElement(object? element) =>
+        element is null && _property.GetElementType() is { IsNullable: false } ? "cannot contain null" : ProblemOfScalar(element);
+
+    // Some databases fail on these values with an error that looks like an outage, so no database gets them.
+    private static string? ProblemOfScalar(object? value) => value switch
+    {
+        string text when text.Contains('\0', StringComparison.Ordinal) => "cannot contain a NUL character",
+        '\0' => "cannot contain a NUL character",
+        double number when !double.IsFinite(number) => "must be a finite number",
+        float number when !float.IsFinite(number) => "must be a finite number",
+        Enum member when !IsDefined(member) => "has an invalid value",
+        _ => null,
+    };
+
+    // Flags that have no names are printed as a number.
+    private static bool IsDefined(Enum member) => member.GetType().IsDefined(typeof(FlagsAttribute), inherit: false)
+        ? member.ToString() is "0" or [not ('-' or (>= '0' and <= '9')), ..]
+        : Enum.IsDefined(member.GetType(), member);
+
+    private static bool ArePlainEqual(object? left, object? right) => (left, right) switch
+    {
+        (DateTime first, DateTime second) => ValueOptions.WithoutLocalKind(first) == ValueOptions.WithoutLocalKind(second),
+        (byte[] first, byte[] second) => first.AsSpan().SequenceEqual(second),
+        (IEnumerable first and not string, IEnumerable second) => first.Cast<object?>().SequenceEqual(second.Cast<object?>(), PlainComparer),
+        _ => Equals(left, right),
+    };
+
+    private static bool IsPlain(Type type) => IsScalar(type) || (ElementTypeOf(type) is { } element && IsScalar(element));
+
+    private static bool IsScalar(Type type)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        return type.IsPrimitive || type.IsEnum || ScalarTypes.Contains(type);
+    }
+
+    // A collection class of the app is not plain, because it may have no JSON form.
+    private static Type? ElementTypeOf(Type type)
+    {
+        if (type.IsSZArray) return type.GetElementType();
+        bool isStandard = type.Namespace?.StartsWith("System.Collections.", StringComparison.Ordinal) == true;
+        return isStandard && type.IsAssignableTo(typeof(IEnumerable)) && type.GenericTypeArguments is [var element] ? element : null;
+    }
+
+    private static readonly EqualityComparer<object?> PlainComparer = EqualityComparer<object?>.Create(ArePlainEqual);
+
+    private static readonly HashSet<Type> ScalarTypes =
+    [
+        typeof(string), typeof(decimal), typeof(Guid), typeof(byte[]), typeof(Attachment),
+        typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+    ];
+}

@@ -1,0 +1,85 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Reads and changes a family's rows in <see cref="HhsScope"/>: the versions of its scopes, and its pause.</summary>
+internal sealed partial class ScopeStore(RowFamily family)
+{
+    public Guid IdOf(string scope) => Hashes.Of(family.Name, scope);
+
+    /// <summary>Returns the query for the row of one scope, without tracking.</summary>
+    public IQueryable<HhsScope> Query(DbContext db, string scope)
+    {
+        var id = IdOf(scope);
+        return db.Set<HhsScope>().AsNoTracking().Where(row => row.Id == id);
+    }
+
+    /// <summary>Inserts a scope's row if it is missing. Call it outside of a transaction, with a context that has no unsaved changes.</summary>
+    public async Task EnsureAsync(DbContext db, string scope, CancellationToken cancel)
+    {
+        if (await Query(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return;
+        var entry = db.Add(new HhsScope { Id = IdOf(scope), FamilyId = family.Id, Family = family.Name, Scope = scope });
+        try
+        {
+            await db.SaveChangesAsync(cancel).ConfigureAwait(false);
+        }
+        catch (DbUpdateException)
+        {
+            // Another caller may have inserted the row at the same time.
+            if (!await Query(db, scope).AnyAsync(cancel).ConfigureAwait(false)) throw;
+        }
+        finally
+        {
+            entry.State = EntityState.Detached;
+        }
+    }
+
+    /// <summary>Returns whether a scope can be written and published. It changes nothing, so it can run in a transaction.</summary>
+    /// <remarks>Read the map's version before this call. The tables get each version first, so only a restore can put them behind.</remarks>
+    public async Task<ScopeStatus> StatusAsync(DbContext db, string scope, long mapVersion, CancellationToken cancel)
+    {
+        Guid scopeId = IdOf(scope), familyRowId = IdOf(FamilyRow);
+        var rows = await db.Set<HhsScope>().AsNoTracking().Where(row => row.Id == scopeId || row.Id == familyRowId).ToListAsync(cancel).ConfigureAwait(false);
+        if (rows.Any(row => row.PausedAt is not null)) return ScopeStatus.Paused;
+        return mapVersion > (rows.Find(row => row.Id == scopeId)?.Version ?? 0) ? ScopeStatus.Restored : ScopeStatus.Running;
+    }
+
+    /// <summary>Like <see cref="StatusAsync"/>, but pauses the family if the tables were restored. Call it outside of a transaction.</summary>
+    public async Task<bool> IsRunningAsync(DbContext db, string scope, long mapVersion, CancellationToken cancel)
+    {
+        var status = await StatusAsync(db, scope, mapVersion, cancel).ConfigureAwait(false);
+        if (status == ScopeStatus.Restored) await PauseAsync(db, $"the tables are older than the map '{family.Name}/{scope}'", cancel).ConfigureAwait(false);
+        return status == ScopeStatus.Running;
+    }
+
+    /// <summary>Pauses the family on all instances, and logs that, unless it is paused already. Call it outside of a transaction.</summary>
+    public async Task PauseAsync(DbContext db, string reason, CancellationToken cancel)
+    {
+        await EnsureAsync(db, FamilyRow, cancel).ConfigureAwait(false);
+        DateTime? now = family.UtcNow;
+        string stored = StorageModel.Fit(reason, StorageModel.ReasonLengthMax);
+        int paused = await Query(db, FamilyRow).Where(row => row.PausedAt == null)
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.PausedAt, now).SetProperty(row => row.PauseReason, stored), cancel).ConfigureAwait(false);
+        if (paused > 0) LogPaused(family.Log, family.Name, reason);
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The sync of '{Family}' is paused, because its tables seem to be restored from an older copy: {Reason}. "
+        + "Devices keep their rows, and their writes wait. Read RowSync.RestoreReportAsync, and then call RowSync.ResumeAsync.")]
+    private static partial void LogPaused(ILogger log, string family, string reason);
+
+    /// <summary>The <see cref="HhsScope.Scope"/> of the family's own row.</summary>
+    public const string FamilyRow = "";
+}
+
+/// <summary>Whether a scope can be written and published.</summary>
+internal enum ScopeStatus
+{
+    Running,
+
+    /// <summary>The whole family waits for <c>ResumeAsync</c>.</summary>
+    Paused,
+
+    /// <summary>The map is newer than the tables, and the family is not paused yet.</summary>
+    Restored,
+}

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.EntityFrameworkCore.Tests.Mapping;
+
+public sealed class StorageTests
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(Provider.Sqlite)]
+    [InlineData(Provider.Postgres)]
+    public async Task A_map_that_is_newer_than_the_tables_pauses_all_scopes(Provider provider)
+    {
+        using var database = new TestDatabase(provider);
+        await CareDb.SeedAsync(database);
+        await using var services = ShopDb.ServicesOf(database.Configure, hhs => CareDb.AddRows(hhs));
+        var family = services.GetRequiredService<RowFamily>();
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(async () =>
+        {
+            await using var session = family.OpenDb();
+            await family.Scopes.EnsureAsync(session.Db, "1", default);
+        })));
+        await using var db = database.Open<CareDb>();
+        await family.Scopes.Query(db, "1").ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, 5));
+
+        Assert.True(await family.Scopes.IsRunningAsync(db, "1", VersionMarker.VersionOf(VersionMarker.Create(5)), default));
+        Assert.True(await family.Scopes.IsRunningAsync(db, "2", VersionMarker.VersionOf(null), default));
+        Assert.False(await family.Scopes.IsRunningAsync(db, "1", VersionMarker.VersionOf(VersionMarker.Create(6)), default));
+        Assert.Equal(ScopeStatus.Paused, await family.Scopes.StatusAsync(db, "2", 0, default));
+    }
+
+    [Theory]
+    [InlineData("pool")]
+    [InlineData("factory")]
+    [InlineData("pooled factory")]
+    [InlineData("only a factory")]
+    public void Each_session_has_its_own_context_however_the_app_registers_it(string registration)
+    {
+        var services = new ServiceCollection();
+        if (registration == "pool") services.AddDbContextPool<CareDb>(db => db.UseSqlite());
+        else if (registration == "pooled factory") services.AddPooledDbContextFactory<CareDb>(db => db.UseSqlite());
+        else services.AddDbContextFactory<CareDb>(db => db.UseSqlite());
+        if (registration == "only a factory") services.Remove(services.Single(service => service.ServiceType == typeof(CareDb)));
+        CareDb.AddRows(services.AddHhs(_ => { }));
+        using var provider = services.BuildServiceProvider(validateScopes: true);
+        var family = provider.GetRequiredService<RowFamily>();
+        using DbSession first = family.OpenDb(), second = family.OpenDb();
+        Assert.NotSame(first.Db, second.Db);
+        Assert.Equal(3, family.Tables.Count);
+    }
+
+    [Fact]
+    public void The_hashes_in_the_tables_never_change() => Assert.Equal(new Guid("444d3856-b01d-02c1-389e-498d39993f10"), Hashes.Of("carers", "1", null));
+}
