@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Replay;
 using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
