@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Hhs.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace Hhs.EntityFrameworkCore;
@@ -56,4 +57,18 @@ public static class HhsRowsExtensions
         StorageModel.AddTo(model);
         return model;
     }
+
+    /// <summary>Adds a health check that fails while a family of rows is paused after a restore, or while its tables cannot be read.</summary>
+    /// <param name="checks">The host's health checks.</param>
+    /// <param name="name">The name of the check.</param>
+    /// <param name="failureStatus">The status to report then. The default keeps the app in service, so that you can reach it to resume.</param>
+    /// <param name="tags">Tags for filtering checks.</param>
+    public static IHealthChecksBuilder AddHhsRows(
+        this IHealthChecksBuilder checks, string name = "hhs-rows", HealthStatus failureStatus = HealthStatus.Degraded, IEnumerable<string>? tags = null)
+    {
+        ArgumentNullException.ThrowIfNull(checks);
+        return checks.Add(new(name, services => new RowsHealthCheck(services.GetServices<RowFamily>()), failureStatus, tags, HealthTimeout));
+    }
+
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(5);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -30,4 +31,17 @@ public sealed class RowSync
 
     /// <inheritdoc cref="RefreshAsync(string, CancellationToken)"/>
     public Task RefreshAsync(Guid scope, CancellationToken cancel = default) => RefreshAsync(scope.ToString(), cancel);
+
+    /// <summary>Returns whether the sync is paused because the tables were restored from an older copy, and the saved writes that they have lost.</summary>
+    /// <remarks>It first checks all maps, which loads them. So use it after a restore, and the health check for monitoring.</remarks>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<RestoreReport> RestoreReportAsync(CancellationToken cancel = default) => Restore.ReportAsync(cancel);
+
+    /// <summary>Ends the pause after a restore, on all instances. Devices then get the restored rows, and their waiting writes are applied.</summary>
+    /// <remarks>The lost writes are not applied again. They stay in the report, so that you can enter them yourself.</remarks>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The report is not complete yet. The message says why.</exception>
+    public Task ResumeAsync(CancellationToken cancel = default) => Restore.ResumeAsync(cancel);
+
+    private RestoreControl Restore => _family.Services.GetRequiredKeyedService<RestoreControl>(_family.Name);
 }

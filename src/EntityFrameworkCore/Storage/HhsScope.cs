@@ -1,7 +1,7 @@
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>The state of one scope, which all instances of the app share. The row with an empty <see cref="Scope"/> is that of the whole family.</summary>
-/// <remarks>You may query this table, but do not change it. All times are UTC.</remarks>
+/// <remarks>You may query this table, but change nothing except <see cref="PausedAt"/>. All times are UTC.</remarks>
 public class HhsScope
 {
     /// <summary>A hash of the family and the scope.</summary>
@@ -19,7 +19,7 @@ public class HhsScope
     /// <summary>Grows with each write of a device and each publication. If the map has a higher version, the tables were restored.</summary>
     public virtual long Version { get; set; }
 
-    /// <summary>The holder of the lease for comparing the scope. In the family's row, the lease is for following the feed.</summary>
+    /// <summary>The holder of the lease for comparing the scope.</summary>
     public virtual Guid? LeaseOwner { get; set; }
 
     /// <summary>When the lease expires, unless it is renewed.</summary>
@@ -31,10 +31,19 @@ public class HhsScope
     /// <summary>The cursor up to which the map's feed has been compared with the receipts.</summary>
     public virtual string? FeedCursor { get; set; }
 
-    /// <summary>When the map's history was last forgotten.</summary>
-    public virtual DateTime? ForgottenAt { get; set; }
+    /// <summary>The highest id of each table that the map has had up to that cursor, as JSON. After a restore, higher ids may be used again.</summary>
+    public virtual string? HighestIds { get; set; }
 
-    /// <summary>In the family's row, when the sync was paused because of restored tables. Null while it runs.</summary>
+    /// <summary>When the map's history is next forgotten, if the scope has changed by then.</summary>
+    public virtual DateTime? ForgetAt { get; set; }
+
+    /// <summary>The <see cref="Version"/> at which the map's history was last forgotten.</summary>
+    public virtual long ForgottenVersion { get; set; }
+
+    /// <summary>In the family's row, the time of the newest receipt that has been pruned.</summary>
+    public virtual DateTime? PrunedUntil { get; set; }
+
+    /// <summary>In the family's row, when the sync was paused because of restored tables. Setting it to null resumes the sync.</summary>
     public virtual DateTime? PausedAt { get; set; }
 
     /// <summary>In the family's row, the finding that paused the sync.</summary>

@@ -3,7 +3,7 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>The receipt of a device's change of one row. It keeps a resent write from being applied twice. You may query it, but do not change it.</summary>
 public class HhsWrite
 {
-    /// <summary>A hash of the map's name, the user, the write's id and the item's key.</summary>
+    /// <summary>A hash of the map's name, the write's id and the item's key.</summary>
     public virtual Guid Id { get; set; }
 
     /// <summary>A hash of the family's name.</summary>
@@ -48,4 +48,10 @@ public enum WriteOutcome
 
     /// <summary>The write was saved, but the tables have since been restored from an older copy.</summary>
     Lost = 2,
+
+    /// <summary>
+    /// Writes to the row may be lost: it differed from the restored tables, and its history was forgotten after the backup.
+    /// With an empty key, this marks such a scope.
+    /// </summary>
+    Unknown = 3,
 }

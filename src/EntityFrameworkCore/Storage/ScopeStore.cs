@@ -1,10 +1,9 @@
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Logging;
 
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Reads and changes a family's rows in <see cref="HhsScope"/>: the versions of its scopes, and its pause.</summary>
-internal sealed partial class ScopeStore(RowFamily family)
+internal sealed class ScopeStore(RowFamily family)
 {
     public Guid IdOf(string scope) => Hashes.Of(family.Name, scope);
 
@@ -61,12 +60,8 @@ internal sealed partial class ScopeStore(RowFamily family)
         string stored = StorageModel.Fit(reason, StorageModel.ReasonLengthMax);
         int paused = await Query(db, FamilyRow).Where(row => row.PausedAt == null)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.PausedAt, now).SetProperty(row => row.PauseReason, stored), cancel).ConfigureAwait(false);
-        if (paused > 0) LogPaused(family.Log, family.Name, reason);
+        if (paused > 0) RestoreLog.Paused(family.Log, family.Name, reason);
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "The sync of '{Family}' is paused, because its tables seem to be restored from an older copy: {Reason}. "
-        + "Devices keep their rows, and their writes wait. Read RowSync.RestoreReportAsync, and then call RowSync.ResumeAsync.")]
-    private static partial void LogPaused(ILogger log, string family, string reason);
 
     /// <summary>The <see cref="HhsScope.Scope"/> of the family's own row.</summary>
     public const string FamilyRow = "";

@@ -1,0 +1,44 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Implements the operator's calls after a restore: <see cref="RowSync.RestoreReportAsync"/> and <see cref="RowSync.ResumeAsync"/>.</summary>
+internal sealed class RestoreControl(RowFamily family, FeedFollower follower)
+{
+    public async Task<RestoreReport> ReportAsync(CancellationToken cancel)
+    {
+        bool isComplete = await follower.CatchUpAsync(cancel).ConfigureAwait(false);
+        using var session = family.OpenDb();
+        var state = await family.Scopes.Query(session.Db, ScopeStore.FamilyRow).FirstOrDefaultAsync(cancel).ConfigureAwait(false);
+        var findings = await session.Db.Set<HhsWrite>().AsNoTracking()
+            .Where(write => write.FamilyId == family.Id && (write.Outcome == WriteOutcome.Lost || write.Outcome == WriteOutcome.Unknown))
+            .OrderBy(write => write.Time).ToListAsync(cancel).ConfigureAwait(false);
+        var byOutcome = findings.ToLookup(write => write.Outcome);
+        return new()
+        {
+            PausedAt = state?.PausedAt,
+            Cause = state?.PausedAt is null ? null : state.PauseReason,
+            IsComplete = isComplete,
+            LostWrites = [.. byOutcome[WriteOutcome.Lost].Select(Findings.ToLostWrite)],
+            ForgottenScopes = [.. byOutcome[WriteOutcome.Unknown].Select(write => write.Scope).Distinct()],
+            DifferingRows = [.. byOutcome[WriteOutcome.Unknown].Where(write => write.Values is not null).Select(Findings.ToDifferingRow)],
+        };
+    }
+
+    public async Task ResumeAsync(CancellationToken cancel)
+    {
+        // An unchecked map would pause the family again at once.
+        if (!await follower.CatchUpAsync(cancel).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException(await follower.IsStoreRecoveringAsync(cancel).ConfigureAwait(false)
+                ? $"'{family.Name}' cannot resume while the Hhs store recovers from a restore. Wait for its devices, or call HhsStorage.EndRecoveryAsync."
+                : $"'{family.Name}' cannot resume yet, because some maps are not checked for lost writes. Look for errors in the log, and call again.");
+        }
+        using var session = family.OpenDb();
+        int resumed = await family.Scopes.Query(session.Db, ScopeStore.FamilyRow).Where(row => row.PausedAt != null)
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.PausedAt, (DateTime?)null), cancel).ConfigureAwait(false);
+        if (resumed == 0) return;
+        RestoreLog.Resumed(family.Log, family.Name);
+        await family.Comparer.CompareOpenAsync(cancel).ConfigureAwait(false);
+    }
+}
