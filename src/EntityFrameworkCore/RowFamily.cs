@@ -22,6 +22,7 @@ internal sealed class RowFamily
         Log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Hhs.EntityFrameworkCore");
         Keys = new(Id);
         Scopes = new(this);
+        Files = new(this);
         _tables = new(MapTables);
     }
 
@@ -43,6 +44,8 @@ internal sealed class RowFamily
     public KeyStore Keys { get; }
 
     public ScopeStore Scopes { get; }
+
+    public FileKeeper Files { get; }
 
     /// <summary>The tables, parents first.</summary>
     public IReadOnlyList<RowTable> Tables => _tables.Value;

@@ -21,6 +21,8 @@ internal sealed partial class HistorySchedule(RowFamily family, FeedFollower fol
         // A scope without a cursor has no map, and a comparison would create one.
         var scopes = await Due(db.Set<HhsScope>().Where(row => row.FamilyId == family.Id && row.FeedCursor != null))
             .OrderBy(row => row.ForgetAt).Select(row => row.Scope).ToListAsync(cancel).ConfigureAwait(false);
+        // Forgetting frees a map's unused files at once, also those that a row outside the map refers to.
+        if (scopes.Count > 0) await family.Files.KeepAsync(cancel).ConfigureAwait(false);
         foreach (string scope in scopes)
         {
             if (await follower.IsStoreRecoveringAsync(cancel).ConfigureAwait(false)) return;

@@ -7,13 +7,19 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
 {
     private readonly TableDefinition _declared = table.Definition;
 
+    /// <summary>Returns the column for <see cref="RowTable.SettableId"/>, or null.</summary>
+    public RowColumn? MapSettableId()
+    {
+        string name = table.Key.Name;
+        if (!IsNamedId(name) || !(_declared.Editable.Contains(name) || _declared.Addable.Contains(name))) return null;
+        var column = MapColumn(name);
+        return column.Target is null ? column : throw Refuse($"devices cannot set {name}, because it is both the key and a reference.");
+    }
+
     public List<RowColumn> Map()
     {
-        foreach (string name in _declared.Editable.Union(_declared.Addable))
-        {
-            if (IsKeyNamedId(name)) throw Refuse($"devices cannot set {name}, because it is the key. Let the database or the factory of CanAdd set it.");
-            if (!_declared.Columns.Contains(name)) throw Refuse($"devices can set {name}, but it is not synced. Add it to the columns of Table.");
-        }
+        if (_declared.Editable.Union(_declared.Addable).FirstOrDefault(name => !IsKeyNamedId(name) && !_declared.Columns.Contains(name)) is { } unsynced)
+            throw Refuse($"devices can set {unsynced}, but it is not synced. Add it to the columns of Table.");
         if (_declared.Merges.Keys.FirstOrDefault(name => !_declared.Editable.Contains(name)) is { } merged)
             throw Refuse($"{merged} has a merge function, but is not editable. Add it to CanEdit.");
         List<RowColumn> columns = [.. _declared.Columns.Where(name => !IsKeyNamedId(name)).Select(MapColumn)];
@@ -30,7 +36,8 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
     {
         var property = table.EntityType.FindProperty(name)
             ?? throw Refuse($"{name} is not a mapped scalar property. For a related entity, sync the foreign key, and give that entity its own table.");
-        if (IsNamedId(name)) throw Refuse($"{name} is not the key, but each item has its key in 'id'. Rename the property, or do not sync it.");
+        if (IsNamedId(name) && property != table.Key)
+            throw Refuse($"{name} is not the key, but each item has its key in 'id'. Rename the property, or do not sync it.");
         if (table.KeyPrefix.Length + ItemKeys.IdLengthMax + name.Length > KeyAndNameLengthMax)
             throw Refuse($"the names of the table and of {name} are too long together. Pass a shorter name to Table.");
         var format = ValueFormat.Of(property)
@@ -52,8 +59,8 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
         if (property == table.Key && isEdited) return "it is the key";
         if (property.IsConcurrencyToken) return "it is a concurrency token";
         if (property == table.EntityType.FindDiscriminatorProperty()) return "it is the discriminator";
-        bool isGenerated = property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)
-            || (property == table.Key && property.ValueGenerated != ValueGenerated.Never);
+        if (property == table.Key && property.ValueGenerated != ValueGenerated.Never) return "it is the key, and its value is generated";
+        bool isGenerated = property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate);
         if (isGenerated || property.GetBeforeSaveBehavior() != PropertySaveBehavior.Save) return "its value is generated";
         return isEdited && property.GetAfterSaveBehavior() != PropertySaveBehavior.Save ? "EF Core saves no change of it, as for an alternate key" : null;
     }

@@ -23,6 +23,9 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
     /// <summary>The synced columns, without <c>id</c>. They are set once all tables exist, because they refer to tables.</summary>
     public IReadOnlyList<RowColumn> Columns { get; set; } = [];
 
+    /// <summary>The key, if it is named <c>Id</c> and a device's new row may set it. A key with another name is one of the <see cref="Columns"/>.</summary>
+    public RowColumn? SettableId { get; set; }
+
     public TableQueries Queries => field ??= TableQueries.Create(this, scopes);
 
     public bool CanAdd => definition.Create is not null;

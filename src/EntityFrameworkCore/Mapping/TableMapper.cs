@@ -17,7 +17,11 @@ internal static class TableMapper
         }
         List<RowTable> tables = [];
         foreach (var definition in rows.Tables) tables.Add(MapTable(rows, definition, db.Model, tables));
-        foreach (var table in tables) table.Columns = new ColumnMapper(rows, table, tables).Map();
+        foreach (var table in tables)
+        {
+            var mapper = new ColumnMapper(rows, table, tables);
+            (table.Columns, table.SettableId) = (mapper.Map(), mapper.MapSettableId());
+        }
         foreach (var table in tables) RequireTranslation(rows, table, db);
         return ParentsFirst(tables);
     }

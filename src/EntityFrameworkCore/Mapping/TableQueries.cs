@@ -20,6 +20,9 @@ internal abstract class TableQueries
     /// <summary>Reads the synced columns of one row, without tracking. Returns null if the scope does not have the row.</summary>
     public abstract Task<RowData?> ReadOneAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
+    /// <summary>Returns those of the rows that the scope has.</summary>
+    public abstract Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel);
+
     /// <summary>Loads a whole entity with tracking. Returns null if the scope does not have the row.</summary>
     public abstract Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
@@ -61,6 +64,17 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
     {
         var found = await Columns(Filter(db, [scope], [id])).ToListAsync(cancel).ConfigureAwait(false);
         return found.Select(ToRow).FirstOrDefault(row => row.Scope == scope && row.Id == id);
+    }
+
+    public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel)
+    {
+        HashSet<string> present = [];
+        foreach (string[] batch in ids.Chunk(BatchSize))
+        {
+            var found = await Columns(Filter(db, [scope], batch)).ToListAsync(cancel).ConfigureAwait(false);
+            present.UnionWith(found.Select(ToRow).Where(row => row.Scope == scope).Select(row => row.Id));
+        }
+        return present;
     }
 
     public override async Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel)

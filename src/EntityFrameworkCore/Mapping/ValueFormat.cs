@@ -28,6 +28,9 @@ internal sealed class ValueFormat
         _options = ValueOptions.For(property.GetRelationalTypeMapping().StoreType);
     }
 
+    public bool IsNumber =>
+        (Nullable.GetUnderlyingType(_plainType) ?? _plainType) is { IsEnum: false } type && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
+
     /// <summary>Returns the format of a column, or null if its values cannot travel as JSON.</summary>
     public static ValueFormat? Of(IProperty property)
     {
@@ -48,10 +51,12 @@ internal sealed class ValueFormat
     /// <summary>Reads a hostile value that is to be saved. Returns false with a reason for the user if the column cannot hold it.</summary>
     public bool TryRead(JsonElement json, out object? value, [NotNullWhen(false)] out string? reason)
     {
-        string? problem = TryConvert(json, out value) ? ProblemOf(value) : "has an invalid value";
-        reason = problem is null ? null : $"{_property.Name} {problem}.";
+        reason = TryConvert(json, out value) ? WhyInvalid(value) : $"{_property.Name} has an invalid value.";
         return reason is null;
     }
+
+    /// <summary>Returns a reason for the user if the column cannot hold a C# value, or else null.</summary>
+    public string? WhyInvalid(object? value) => ProblemOf(value) is { } problem ? $"{_property.Name} {problem}." : null;
 
     /// <summary>Converts hostile JSON to the column's type, without the limits for saving. Use it for a value that a user has seen.</summary>
     public bool TryConvert(JsonElement json, out object? value)

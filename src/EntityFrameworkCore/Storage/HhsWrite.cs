@@ -27,8 +27,11 @@ public class HhsWrite
     /// <summary>Whether the tables have the write.</summary>
     public virtual WriteOutcome Outcome { get; set; }
 
-    /// <summary>A hash of the written values, which reveals a device that reuses a write's id.</summary>
-    public virtual Guid ValuesHash { get; set; }
+    /// <summary>Hashes of an applied write's user and values, which reveal a device that reuses a write's id.</summary>
+    public virtual string? Hashes { get; set; }
+
+    /// <summary>A hash of the map's name and the item's key, if a value was saved differently than the device wrote it, for example rounded.</summary>
+    public virtual Guid? AdjustedItem { get; set; }
 
     /// <summary>The reason that the user got for a refused write; otherwise null.</summary>
     public virtual string? Reason { get; set; }

@@ -17,6 +17,7 @@ internal static class StorageModel
         writes.Property(write => write.UserId).HasMaxLength(UserIdLengthMax);
         writes.Property(write => write.Reason).HasMaxLength(ReasonLengthMax);
         writes.HasIndex(write => new { write.FamilyId, write.Outcome, write.Time });
+        writes.HasIndex(write => write.AdjustedItem);
 
         var keys = Add<HhsKey>(model);
         keys.Property(key => key.ItemKey).HasMaxLength(NameLengthMax);

@@ -1,11 +1,25 @@
+using System.Security.Claims;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
 using Hhs.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Registers the check that applies devices' writes to the tables.</summary>
+/// <summary>Registers the check that applies devices' writes to the tables, and the map that keeps their files.</summary>
 internal static class WritingSetup
 {
     public static void Add(HhsBuilder maps, RowsDefinition rows)
     {
+        maps.Check(ApplyAsync, new() { OncePerWrite = true });
+        maps.AddMaps<KeptFile>(FileKeeper.FamilyOf(rows.Family)).Check((Change<KeptFile> _) => "Only the server can change this.");
+
+        Task<string?> ApplyAsync(Change<JsonObject> change, ClaimsPrincipal user, IServiceProvider services, CancellationToken cancel)
+        {
+            var family = services.GetRequiredKeyedService<RowFamily>(rows.Family);
+            return family.ScopeOf(change.Name) is { } scope
+                ? new WriteTransaction(new(family, scope, change, user, cancel)).RunAsync()
+                : Task.FromResult<string?>("This collection has no rows.");
+        }
     }
 }

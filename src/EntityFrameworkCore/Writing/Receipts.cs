@@ -1,0 +1,114 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Finds and creates the <see cref="HhsWrite"/> of one change. An applied change leaves only hashes, because its values can be personal data.</summary>
+internal sealed class Receipts(DeviceWrite write)
+{
+    private readonly Change<JsonObject> _change = write.Change;
+
+    /// <summary>Returns the hash which says that a device wrote one value to a column, and that the table then had another, such as a rounded one.</summary>
+    public static string AdjustmentOf(RowColumn column, JsonElement written, object? stored) =>
+        Hash("adjusted", column.JsonName, TextOf(written), column.Format.ToJson(stored)?.ToJsonString());
+
+    public Task<HhsWrite?> FindAsync(DbContext db)
+    {
+        var id = ReceiptId.Of(_change);
+        return db.Set<HhsWrite>().AsNoTracking().FirstOrDefaultAsync(receipt => receipt.Id == id, write.Cancel);
+    }
+
+    /// <summary>Returns true if an earlier write of this item has left a hash from <see cref="AdjustmentOf"/>.</summary>
+    public Task<bool> HasAdjustmentAsync(DbContext db, string adjustment)
+    {
+        Guid? item = ItemHash;
+        return db.Set<HhsWrite>().AnyAsync(receipt => receipt.AdjustedItem == item && receipt.Hashes!.Contains(adjustment), write.Cancel);
+    }
+
+    /// <summary>Returns the answer to a change that has a receipt: null to accept it, or else the reason.</summary>
+    public string? RepeatAnswer(HhsWrite earlier) => earlier.Outcome switch
+    {
+        WriteOutcome.Refused => earlier.Reason,
+        WriteOutcome.Applied when !IsRepetition(earlier.Hashes ?? "") => "Another write has already used this write's id.",
+        _ => null,
+    };
+
+    public HhsWrite Applied(IReadOnlyCollection<string> adjustments)
+    {
+        var receipt = Create(WriteOutcome.Applied);
+        var values = _change.Written.SelectMany(property => ValueHashesOf(property).Prepend(NameHashOf(property)));
+        receipt.Hashes = string.Join(' ', [AuthorHash, .. values, .. adjustments]);
+        receipt.AdjustedItem = adjustments.Count > 0 ? ItemHash : null;
+        return receipt;
+    }
+
+    /// <summary>Stores a refusal with the written values, and returns the answer. Call it after the write's transaction was rolled back.</summary>
+    public async Task<string?> RefuseAsync(DbContext db, string reason)
+    {
+        // A call that has timed out can still be running, and may have decided first.
+        if (await FindAsync(db).ConfigureAwait(false) is { } earlier) return RepeatAnswer(earlier);
+        var receipt = Create(WriteOutcome.Refused);
+        receipt.Reason = StorageModel.Fit(string.IsNullOrWhiteSpace(reason) ? "The server has refused this change." : reason, StorageModel.ReasonLengthMax);
+        receipt.Values = _change.IsRemoved ? null : ValuesAsJson();
+        db.Add(receipt);
+        await db.SaveChangesAsync(write.Cancel).ConfigureAwait(false);
+        return receipt.Reason;
+    }
+
+    private Guid ItemHash => Hashes.Of(_change.Name, _change.Key);
+
+    private string AuthorHash => Hash("author", _change.UserId, _change.IsRemoved ? "removal" : "values");
+
+    private HhsWrite Create(WriteOutcome outcome) => new()
+    {
+        Id = ReceiptId.Of(_change),
+        FamilyId = write.Family.Id,
+        Family = write.Family.Name,
+        Scope = write.Scope,
+        ItemKey = StorageModel.Fit(_change.Key, StorageModel.NameLengthMax),
+        UserId = _change.UserId is { } user ? StorageModel.Fit(user, StorageModel.UserIdLengthMax) : null,
+        Time = write.Family.UtcNow,
+        Outcome = outcome,
+    };
+
+    // A replay can have fewer properties than its original, or more if it writes the whole item. So each property is compared by itself.
+    private bool IsRepetition(string stored)
+    {
+        HashSet<string> hashes = [.. stored.Split(' ')];
+        return hashes.Contains(AuthorHash)
+            && _change.Written.All(property => hashes.Contains(NameHashOf(property)) ? hashes.Overlaps(ValueHashesOf(property)) : IsCarriedAlong(property));
+    }
+
+    private bool IsCarriedAlong(WrittenProperty property)
+    {
+        if (property.Value.ValueKind == JsonValueKind.Null) return true;
+        if (_change.Before is { } shown) return JsonNode.DeepEquals(shown[property.Name], JsonNode.Parse(TextOf(property.Value)));
+        return property.Name == RowTable.IdName || write.Family.TableOf(_change.Key)?.FindColumn(property.Name) is not null;
+    }
+
+    // The raw texts are copied, because a hostile string cannot always be decoded.
+    private string ValuesAsJson()
+    {
+        var properties = _change.Written.Select(property => $"{JsonSerializer.Serialize(property.Name)}:{TextOf(property.Value)}");
+        return StorageModel.Fit($"{{{string.Join(',', properties)}}}".Replace("\0", @"\u0000", StringComparison.Ordinal), int.MaxValue);
+    }
+
+    private static string NameHashOf(WrittenProperty property) => Hash("name", property.Name);
+
+    // The replay of an addition to a counter has the same amount, but can have another sum.
+    private static IEnumerable<string> ValueHashesOf(WrittenProperty property)
+    {
+        yield return Hash("value", property.Name, TextOf(property.Value));
+        if (NumberIn(property.Value) - NumberIn(property.Seen) is { } amount)
+            yield return Hash("amount", property.Name, amount.ToString("G10", CultureInfo.InvariantCulture));
+    }
+
+    private static double? NumberIn(JsonElement json) => double.TryParse(TextOf(json).Trim('"'), CultureInfo.InvariantCulture, out double number) ? number : null;
+
+    private static string TextOf(JsonElement json) => json.ValueKind == JsonValueKind.Undefined ? "null" : json.GetRawText();
+
+    private static string Hash(params ReadOnlySpan<string?> parts) => Hashes.Of(parts).ToString("N")[..16];
+}
