@@ -26,6 +26,9 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
     /// <summary>The key, if it is named <c>Id</c> and a device's new row may set it. A key with another name is one of the <see cref="Columns"/>.</summary>
     public RowColumn? SettableId { get; set; }
 
+    /// <summary>The columns that a device may set in a new row or by an edit.</summary>
+    public IEnumerable<RowColumn> SettableColumns => Columns.Append(SettableId).OfType<RowColumn>().Where(column => column.CanSetOnAdd || column.CanEdit);
+
     public TableQueries Queries => field ??= TableQueries.Create(this, scopes);
 
     public bool CanAdd => definition.Create is not null;

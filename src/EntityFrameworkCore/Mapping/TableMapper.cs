@@ -23,6 +23,7 @@ internal static class TableMapper
             (table.Columns, table.SettableId) = (mapper.Map(), mapper.MapSettableId());
         }
         foreach (var table in tables) RequireTranslation(rows, table, db);
+        foreach (var table in tables) RequireDeclaredReferences(rows, table, tables, db);
         return ParentsFirst(tables);
     }
 
@@ -58,6 +59,16 @@ internal static class TableMapper
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             throw Error(rows, table.Definition, $"EF Core cannot translate its query when that is filtered by scope and by key. {error.Message}", error);
+        }
+    }
+
+    private static void RequireDeclaredReferences(RowsDefinition rows, RowTable table, List<RowTable> tables, DbContext db)
+    {
+        foreach (var column in table.SettableColumns)
+        {
+            if (tables.Find(other => JoinFinder.ChoosesRows(table, column, other, db)) is not { } joined) continue;
+            throw Error(rows, table.Definition, $"devices cannot set {column.Name}, because the query of {joined.Name} joins on it, so a user could "
+                + "choose any rows for her scope. Declare it as a foreign key to a synced table, or let only the server set it.");
         }
     }
 

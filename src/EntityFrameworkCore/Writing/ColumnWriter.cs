@@ -35,8 +35,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             if (written.Value.ValueKind == JsonValueKind.Null && !column.Property.IsNullable) continue;
             await SetAsync(row, column, await ReadAsync(column, written.Value).ConfigureAwait(false)).ConfigureAwait(false);
         }
-        var settable = table.Columns.Append(table.SettableId).OfType<RowColumn>().Where(column => column.CanSetOnAdd);
-        if (settable.FirstOrDefault(column => IsMissing(row, column)) is { } missing) throw new WriteRefusedException($"{missing.Name} is required.");
+        if (table.SettableColumns.FirstOrDefault(column => IsMissing(row, column)) is { } missing)
+            throw new WriteRefusedException($"{missing.Name} is required.");
     }
 
     /// <summary>Merges each written property with the stored one. Returns false if the row stays as it is.</summary>
@@ -48,7 +48,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             // Resolving a conflict in the map writes the value that the user saw.
             if (!written.IsSeenErased && written.Value.GetRawText() == written.Seen.GetRawText()) continue;
             if (table.FindColumn(written.Name) is { } column) isChanged |= await MergeAsync(row, column, written).ConfigureAwait(false);
-            else if (!IsOwnId(row, written)) throw new WriteRefusedException($"You cannot change {written.Name}.");
+            else if (!KeepsId(row, written)) throw new WriteRefusedException($"You cannot change {written.Name}.");
         }
         return isChanged;
     }
@@ -141,8 +141,9 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         return column.Format.Matches(DefaultOf(column), json) || await MatchesAsync(column, row.Property(column.Property).CurrentValue, json).ConfigureAwait(false);
     }
 
-    private bool IsOwnId(EntityEntry row, WrittenProperty written) =>
-        written.Name == RowTable.IdName && written.Value.GetRawText().Trim('"') == table.IdOf(row);
+    // An app can save a copy of a new row that it made before the row got its id.
+    private bool KeepsId(EntityEntry row, WrittenProperty written) =>
+        written.Name == RowTable.IdName && written.Value.GetRawText() is var id && (EmptyValues.Contains(id) || id.Trim('"') == table.IdOf(row));
 
     // A required reference that nobody has set would refer to the row with the id 0.
     private static bool IsMissing(EntityEntry row, RowColumn column)
