@@ -200,6 +200,24 @@ public sealed class HhsBuilder
         return this;
     }
 
+    /// <summary>
+    /// Tells your code which collections of the family that was just registered are open on devices. Source: docs/server/many-collections.md.
+    /// </summary>
+    /// <remarks>
+    /// The callback runs when the first device on this instance opens a collection, and its token is cancelled when the last one has gone.
+    /// Devices wait for the callback's task, so it can fill the collection. They go on if it fails, or after ten seconds at most.
+    /// </remarks>
+    /// <param name="opened">Gets services from a scope that ends with its task, the collection's key, and the token.</param>
+    /// <exception cref="InvalidOperationException">The registration is not a family, or already has such a callback.</exception>
+    public HhsBuilder WhileOpen(Func<IServiceProvider, string, CancellationToken, Task> opened)
+    {
+        ArgumentNullException.ThrowIfNull(opened);
+        if (_registered is not { IsFamily: true } served) throw new InvalidOperationException("call WhileOpen on a family, such as the result of AddMaps");
+        if (served.WhileOpen is not null) throw new InvalidOperationException($"'{served.Name}' has a WhileOpen already: do all its work in one");
+        served.WhileOpen = opened;
+        return this;
+    }
+
     private static ServedName ItemsNamed<T>(string name, string kind, bool isFamily, JsonTypeInfo<T>? type) where T : notnull => new(name, kind, isFamily)
     {
         CreateReader = options => new ItemChangeReader<T>(new(isFamily ? ItemOptions.ForWeb(type) : type), isList: kind == "list", options),

@@ -29,6 +29,7 @@ internal sealed class LoginServer
         Decisions = new(host, _sockets);
         Repeater = new(this);
         Marks = new(host, OldData);
+        WhileOpen = new(host);
         OldData.Approving += Marks.StoreFirst;
         host.Recovery.Started += OldData.OnRecoveryStarted;
         host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);
@@ -45,6 +46,8 @@ internal sealed class LoginServer
     public DecisionRepeater Repeater { get; }
 
     public MarkIssuer Marks { get; }
+
+    public WhileOpenCalls WhileOpen { get; }
 
     public RecoveryMonitor Monitor => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 

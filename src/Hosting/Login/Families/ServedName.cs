@@ -33,6 +33,9 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     /// <summary>Lists the family's collections that a user's devices hold, or null. It is set only while the app registers its services.</summary>
     public KeepCallback? Keep { get; set; }
 
+    /// <summary>The app's callback for a collection that devices have opened, or null. It is set only while the app registers its services.</summary>
+    public Func<IServiceProvider, string, CancellationToken, Task>? WhileOpen { get; set; }
+
     public bool IsChecked => Rule is not null;
 
     /// <summary>False if the check may read its own collection, which would not show it the earlier items of the same entry.</summary>

@@ -58,6 +58,9 @@ internal interface ILoginHost : IServerObjects
     /// <summary>Begins a series of calls of the app's callbacks.</summary>
     IAppScope CreateScope();
 
+    /// <summary>Calls a family's <see cref="ServedName.WhileOpen"/> apart from the caller, in a scope of its own.</summary>
+    Task CallWhileOpenAsync(ServedName family, string name, CancellationToken closed) => Task.CompletedTask;
+
     /// <summary>Downloads a file from a device that does not sync its collection. Returns true if the file is then complete.</summary>
     Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel);
 

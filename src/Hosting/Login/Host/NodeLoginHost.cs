@@ -50,6 +50,12 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public IAppScope CreateScope() => new AppScope(new(services, Options.CallbackTimeout), _served.Callback!, Options.NamesMax);
 
+    public Task CallWhileOpenAsync(ServedName family, string name, CancellationToken closed) => StoreScheduler.RunOutsideAsync(() => Task.Run(async () =>
+    {
+        await using var scope = services.CreateAsyncScope();
+        await family.WhileOpen!(scope.ServiceProvider, name[(family.Name.Length + 1)..], closed).ConfigureAwait(false);
+    }, CancellationToken.None));
+
     public Task<bool> FetchFileAsync(KeyId device, ContentHash collection, SavedWrites.FileReference file, CancellationToken cancel) =>
         StoreScheduler.ResumeAsync(Node.Kept.FetchFromAsync(device, collection, file.Id, file.Size, cancel));
 

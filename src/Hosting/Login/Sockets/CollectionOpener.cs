@@ -79,6 +79,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         await ForEachAsync(openings, opening => FindAsync(opening, settled)).ConfigureAwait(false);
         openings.RemoveAll(opening => opening.IsReturning);
         await StoreRightsAsync(openings.FindAll(opening => opening is { Response: null, Failure: null })).ConfigureAwait(false);
+        await EnterWhileOpenAsync(openings).ConfigureAwait(false);
         await RespondAsync(openings).ConfigureAwait(false);
 
         var overtaken = new List<AccessDecision>();
@@ -165,6 +166,11 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
         opening.IsWaiting = rights.WaitingNames.Contains(request.Name);
         if (opening.Response is LoginMessage.Opened { Objects: [var id, ..] }) opening.EntryCount = rights.CountEntries(id);
     }
+
+    // The app's callback may write to the collection, so it runs only for one that exists and that the device gets.
+    private Task EnterWhileOpenAsync(List<Opening> openings) => Task.WhenAll(openings
+        .Where(opening => opening is { Type.WhileOpen: not null, Failure: null, Response: LoginMessage.Opened { Access: not Access.None } })
+        .Select(opening => socket.EnterWhileOpenAsync(opening.Type!, opening.Request.Name)));
 
     private async Task RespondAsync(List<Opening> openings)
     {

@@ -25,7 +25,7 @@ internal sealed class LoginSocket
         var host = server.Host;
         (_transport, _server, User) = (transport, server, login.User);
         _attachments = new(host);
-        Collections = new(transport);
+        Collections = new(transport, name => server.WhileOpen.Leave(this, name));
         Receipts = new(this, host);
         ShownReceipts = new(host.Options.NamesMax);
         Checks = new(this, host);
@@ -167,6 +167,9 @@ internal sealed class LoginSocket
         }
     }
 
+    /// <inheritdoc cref="WhileOpenCalls.EnterAsync"/>
+    public Task EnterWhileOpenAsync(ServedName family, string name) => _server.WhileOpen.EnterAsync(this, family, name);
+
     /// <summary>Notes a sync message that the next queued frame carries.</summary>
     public void OnSending(string topic, ReadOnlyMemory<byte> message)
     {
@@ -220,6 +223,7 @@ internal sealed class LoginSocket
         CatchUp.OnClosing();
         _isClosed = true;
         Collections.CloseAll();
+        _server.WhileOpen.LeaveAll(this);
     }
 
     // The requests are queued together, so that the queue cannot begin with only the first of them. Receipts do not pass the queue.

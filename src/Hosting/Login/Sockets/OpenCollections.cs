@@ -21,7 +21,9 @@ internal sealed record OpenCollection(LoginMessage.Open Request, LoginMessage.Op
 
 /// <summary>The collections that are open on one socket. It keeps the allow list of the socket's sync session equal to their objects.</summary>
 /// <remarks>Any thread may call this class. The allow list starts empty, and can only get uploads after <see cref="CloseAll"/>.</remarks>
-internal sealed class OpenCollections(ILoginTransport transport)
+/// <param name="transport">The socket's connection.</param>
+/// <param name="left">Called with each name that the device no longer syncs, except by <see cref="CloseAll"/>. The name may never have been open.</param>
+internal sealed class OpenCollections(ILoginTransport transport, Action<string> left)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _nameCounts = new(StringComparer.Ordinal);   // By topic, because an object can have several names.
@@ -49,10 +51,12 @@ internal sealed class OpenCollections(ILoginTransport transport)
             _byName = _byName.SetItems(collections.Select(collection => KeyValuePair.Create(collection.Request.Name, collection)));
             Publish(_topics.Union(added).Except(removed), [.. added, .. removed]);
         }
+        foreach (var denied in collections.Where(collection => collection.Response.Access == Access.None)) left(denied.Request.Name);
     }
 
     public void Remove(string name)
     {
+        left(name);
         lock (_lock)
         {
             if (!_byName.TryGetValue(name, out var collection)) return;

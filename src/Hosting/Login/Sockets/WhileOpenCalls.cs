@@ -1,0 +1,80 @@
+using Hhs.Model;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>Calls the app's <see cref="HhsBuilder.WhileOpen"/> when a collection gets its first socket, and cancels that call after the last.</summary>
+/// <remarks>Any thread may call this class. A name's token is cancelled before the next call for that name begins.</remarks>
+internal sealed partial class WhileOpenCalls(ILoginHost host)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Call> _calls = new(StringComparer.Ordinal);
+    private readonly Dictionary<LoginSocket, HashSet<string>> _names = [];
+
+    private TimeSpan WaitLimit => host.Options.CallbackTimeout is var timeout && timeout > TimeSpan.Zero && timeout < WaitMax ? timeout : WaitMax;
+
+    /// <summary>Notes that a socket opens a collection. The task never fails, and completes when the device can be answered.</summary>
+    public Task EnterAsync(LoginSocket socket, ServedName family, string name)
+    {
+        lock (_lock)
+        {
+            if (socket.IsClosed) return Task.CompletedTask;
+            if (!_names.TryGetValue(socket, out var names)) _names[socket] = names = new(StringComparer.Ordinal);
+            if (!_calls.TryGetValue(name, out var call))
+            {
+                var closed = new CancellationTokenSource();
+                _calls[name] = call = new(closed, Task.WhenAny(RunAsync(family, name, closed.Token), host.DelayAsync(WaitLimit)));
+            }
+            if (names.Add(name)) call.SocketCount++;
+            return call.Ready;
+        }
+    }
+
+    public void Leave(LoginSocket socket, string name)
+    {
+        lock (_lock)
+        {
+            if (_names.TryGetValue(socket, out var names) && names.Remove(name)) Release(name);
+        }
+    }
+
+    /// <summary>Call it after the socket has been marked as closed.</summary>
+    public void LeaveAll(LoginSocket socket)
+    {
+        lock (_lock)
+        {
+            if (!_names.Remove(socket, out var names)) return;
+            foreach (string name in names) Release(name);
+        }
+    }
+
+    private void Release(string name)
+    {
+        var call = _calls[name];
+        if (--call.SocketCount > 0) return;
+        _calls.Remove(name);
+        _ = call.Closed.CancelAsync();   // The app's handlers run on the thread pool, outside the lock.
+    }
+
+    private async Task RunAsync(ServedName family, string name, CancellationToken closed)
+    {
+        try
+        {
+            await host.CallWhileOpenAsync(family, name, closed).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            if (!closed.IsCancellationRequested) LogFailure(host.Log, failure, Reject.Excerpt(name));
+        }
+    }
+
+    private sealed record Call(CancellationTokenSource Closed, Task Ready)
+    {
+        public int SocketCount { get; set; }
+    }
+
+    [LoggerMessage(10, LogLevel.Error, "The WhileOpen of '{Name}' has failed. The device opens the collection anyway")]
+    private static partial void LogFailure(ILogger log, Exception failure, string name);
+
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
+}
