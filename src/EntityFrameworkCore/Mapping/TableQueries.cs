@@ -23,6 +23,9 @@ internal abstract class TableQueries
     /// <summary>Returns those of the rows that the scope has.</summary>
     public abstract Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel);
 
+    /// <summary>Reads only the ids of a scope's rows. With a collation that ignores case, it can include those of similar scopes.</summary>
+    public abstract Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel);
+
     /// <summary>Loads a whole entity with tracking. Returns null if the scope does not have the row.</summary>
     public abstract Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
@@ -75,6 +78,13 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
             present.UnionWith(found.Select(ToRow).Where(row => row.Scope == scope).Select(row => row.Id));
         }
         return present;
+    }
+
+    public override async Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel)
+    {
+        string key = table.Key.Name;
+        var ids = await Filter(db, [scope], null).Select(row => EF.Property<TKey>(row.Entity, key)).ToListAsync(cancel).ConfigureAwait(false);
+        return [.. ids.Select(id => table.Ids.ToText(id!))];
     }
 
     public override async Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel)

@@ -28,6 +28,9 @@ public class HhsScope
     /// <summary>Until when the scope counts as having a connected device.</summary>
     public virtual DateTime? OpenUntil { get; set; }
 
+    /// <summary>The instance that has set <see cref="OpenUntil"/>, or null if several have.</summary>
+    public virtual Guid? OpenOn { get; set; }
+
     /// <summary>The cursor up to which the map's feed has been compared with the receipts.</summary>
     public virtual string? FeedCursor { get; set; }
 

@@ -1,0 +1,98 @@
+using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Query;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Finds the scopes that some rows affect, by running a table's query for only those rows. It may return too many scopes.</summary>
+/// <param name="family">The family.</param>
+/// <param name="table">The table whose query runs.</param>
+/// <param name="path">The way from the query to the rows' entity, or null for the rows that the table shows.</param>
+internal sealed class ScopeLookup(RowFamily family, RowTable table, EntityPath? path)
+{
+    /// <summary>Returns the query for all scopes of a table, in which each set is an <see cref="EntityQueryRootExpression"/>.</summary>
+    public static Expression ExpressionOf(RowTable table, DbContext db) => new SetInliner().Visit(table.Queries.ScopesQuery(db, null).Expression)!;
+
+    public async Task<HashSet<string>> FindAsync(DbContext db, List<object?[]> keys, CancellationToken cancel)
+    {
+        if (path is null) return await table.Queries.ScopesOfAsync(db, keys.Select(key => table.Ids.ToText(key[0]!)), cancel).ConfigureAwait(false);
+        HashSet<string> scopes = [];
+        foreach (var batch in keys.Chunk(TableQueries.BatchSize))
+        {
+            var limited = new SetFilter(path.SetIndex, row => Reaches(row, 0, batch)).Visit(ExpressionOf(table, db));
+            var found = await db.Set<HhsScope>().AsQueryable().Provider.CreateQuery<object>(limited).ToListAsync(cancel).ConfigureAwait(false);
+            scopes.UnionWith(found.Select(family.Definition.ScopeFormat.ToText));
+        }
+        return scopes;
+    }
+
+    // Builds, for example: row.Team.Members.Any(member => ids.Contains(member.Id))
+    private Expression Reaches(Expression row, int step, object?[][] keys)
+    {
+        if (step == path!.Navigations.Count)
+            return path.Entity.FindPrimaryKey()!.Properties.Select((key, index) => IsIn(row, key, keys, index)).Aggregate(Expression.AndAlso);
+        var navigation = path.Navigations[step];
+        var owner = navigation.DeclaringEntityType.ClrType;
+        var next = PropertyOf(owner.IsAssignableFrom(row.Type) ? row : Expression.Convert(row, owner), navigation);
+        if (!navigation.IsCollection) return Reaches(next, step + 1, keys);
+        var element = Expression.Parameter(navigation.TargetEntityType.ClrType);
+        return Expression.Call(typeof(Enumerable), nameof(Enumerable.Any), [element.Type], next, Expression.Lambda(Reaches(element, step + 1, keys), element));
+    }
+
+    private static Expression IsIn(Expression row, IProperty column, object?[][] keys, int index)
+    {
+        var values = Array.CreateInstance(column.ClrType, keys.Length);
+        for (int at = 0; at < keys.Length; at++) values.SetValue(keys[at][index], at);
+        // EF Core makes a parameter of a field, so it compiles the query only once.
+        object box = Activator.CreateInstance(typeof(StrongBox<>).MakeGenericType(values.GetType()), [values])!;
+        var parameter = Expression.Field(Expression.Constant(box), nameof(StrongBox<>.Value));
+        return Expression.Call(typeof(Enumerable), nameof(Enumerable.Contains), [column.ClrType], parameter, PropertyOf(row, column));
+    }
+
+    private static MethodCallExpression PropertyOf(Expression row, IPropertyBase property) =>
+        Expression.Call(typeof(EF), nameof(EF.Property), [property.ClrType], row, Expression.Constant(property.Name));
+
+    // Adds a condition to one of a query's sets.
+    private sealed class SetFilter(int setIndex, Func<Expression, Expression> condition) : ExpressionVisitor
+    {
+        private int _index;
+
+        protected override Expression VisitExtension(Expression node)
+        {
+            if (node is not EntityQueryRootExpression set) return base.VisitExtension(node);
+            if (_index++ != setIndex) return node;
+            var row = Expression.Parameter(set.ElementType);
+            return Expression.Call(typeof(Queryable), nameof(Queryable.Where), [row.Type], set, Expression.Lambda(condition(row), row));
+        }
+
+        // The other half of a union does not depend on the set, and would return all its scopes.
+        protected override Expression VisitMethodCall(MethodCallExpression node)
+        {
+            var visited = base.VisitMethodCall(node);
+            bool isUnion = node.Method.DeclaringType == typeof(Queryable) && node.Method.Name is nameof(Queryable.Concat) or nameof(Queryable.Union);
+            var half = isUnion && visited is MethodCallExpression union ? union.Arguments.Except(node.Arguments).FirstOrDefault() : null;
+            return half is not null && node.Type.IsAssignableFrom(half.Type) ? half : visited;
+        }
+    }
+
+    // Within a lambda, a set or a reused query is only a captured variable or a call. This replaces it with its expression, as EF Core does.
+    private sealed class SetInliner : ExpressionVisitor
+    {
+        public override Expression? Visit(Expression? node)
+        {
+            if (node is not (MemberExpression or MethodCallExpression) || !node.Type.IsAssignableTo(typeof(IQueryable)) || !IsCaptured(node))
+                return base.Visit(node);
+            return Visit(Expression.Lambda<Func<IQueryable>>(node).Compile(preferInterpretation: true)().Expression);
+        }
+
+        private static bool IsCaptured(Expression? node) => node switch
+        {
+            null or ConstantExpression => true,
+            MemberExpression member => IsCaptured(member.Expression),
+            MethodCallExpression call => IsCaptured(call.Object) && call.Arguments.All(IsCaptured),
+            _ => false,
+        };
+    }
+}

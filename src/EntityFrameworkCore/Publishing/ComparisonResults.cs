@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The state of the tables that a scope's map was last made equal to.</summary>
+/// <param name="Version">The scope's version. Each write of a device and each publication of another instance raises it.</param>
+/// <param name="Rows">The hash of the scope's rows.</param>
+/// <param name="Recovery">The start of the server's latest recovery, in which devices can bring back older items.</param>
+internal sealed record Fingerprint(long Version, UInt128 Rows, DateTimeOffset? Recovery);
+
+/// <summary>The results of each scope's last comparison on this instance, which let a pass skip the scope. Any thread may call it.</summary>
+/// <remarks>A result expires, which frees its memory, and lets a pass repair a map that other code has changed.</remarks>
+internal sealed class ComparisonResults
+{
+    private readonly ConcurrentDictionary<string, Result> _results = new();
+
+    public bool IsCurrent(string scope, Fingerprint tables) => _results.GetValueOrDefault(scope)?.Published == tables;
+
+    /// <summary>Forgets a scope's fingerprint before a comparison. Returns the hashes of the items that the last one could not publish.</summary>
+    public IReadOnlySet<Guid> Begin(string scope)
+    {
+        if (!_results.TryGetValue(scope, out var last)) return new HashSet<Guid>();
+        _results[scope] = last with { Published = null };
+        return last.Unpublishable;
+    }
+
+    public void Set(string scope, Fingerprint? published, IReadOnlySet<Guid> unpublishable) =>
+        _results[scope] = new(published, unpublishable, Stopwatch.GetTimestamp());
+
+    public void RemoveExpired()
+    {
+        foreach (var expired in _results.Where(pair => Stopwatch.GetElapsedTime(pair.Value.Time) > ExpiresAfter)) _results.TryRemove(expired);
+    }
+
+    private sealed record Result(Fingerprint? Published, IReadOnlySet<Guid> Unpublishable, long Time);
+
+    private static readonly TimeSpan ExpiresAfter = TimeSpan.FromHours(1);
+}

@@ -1,0 +1,156 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The differences between one scope's map and its rows, and the writes that remove them. It serves one comparison.</summary>
+/// <remarks>
+/// It writes only the properties that differ, because each written property can conflict with a device's unsaved edit.
+/// An item that a device has changed since the map was read is left for the next comparison.
+/// </remarks>
+/// <param name="family">The family.</param>
+/// <param name="scope">The scope.</param>
+/// <param name="knownUnpublishable">The <see cref="Unpublishable"/> of the scope's last comparison. Those items are not tried or logged again.</param>
+internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnlySet<Guid> knownUnpublishable)
+{
+    private readonly IReplicatedMap<JsonObject> _map = family.Maps[scope];
+    private readonly List<Difference> _differences = [];
+    private readonly ConcurrentBag<Guid> _unpublishable = [];
+    private IReadOnlyDictionary<string, JsonObject> _shown = null!;
+
+    /// <summary>The version in the map's marker, as last read or written.</summary>
+    public long MapVersion { get; private set; }
+
+    public bool HasDifferences => _differences.Count > 0;
+
+    /// <summary>False if an item was left for the next comparison.</summary>
+    public bool IsComplete { get; private set; } = true;
+
+    /// <summary>The hashes of the items that the map cannot hold. Devices keep their last copy of such a row, if they have one.</summary>
+    public IReadOnlySet<Guid> Unpublishable => _unpublishable.ToHashSet();
+
+    public async Task ReadMapAsync(CancellationToken cancel)
+    {
+        _shown = await _map.ToDictionaryAsync(cancel).ConfigureAwait(false);
+        MapVersion = VersionMarker.VersionOf(_shown.GetValueOrDefault(VersionMarker.Key));
+    }
+
+    public async Task FindDifferencesAsync(DbContext db, ScopeRows rows, CancellationToken cancel)
+    {
+        HashSet<string> kept = [VersionMarker.Key];
+        foreach (var (key, wanted) in await RowItems.CreateAsync(family.Keys, db, rows.Rows, cancel).ConfigureAwait(false))
+        {
+            kept.Add(key);
+            var difference = new Difference(key, _shown.GetValueOrDefault(key), wanted);
+            if (RowItems.AreSame(wanted, difference.Shown)) continue;
+            if (knownUnpublishable.Count > 0 && knownUnpublishable.Contains(difference.Hash)) _unpublishable.Add(difference.Hash);
+            else _differences.Add(difference);
+        }
+        var unreadableKeys = await family.Keys.KeysOfAsync(db, rows.Unreadable.Select(row => (row.Table, row.Id)), cancel).ConfigureAwait(false);
+        foreach (var (table, id, error) in rows.Unreadable)
+        {
+            kept.Add(unreadableKeys[(table, id)]);
+            Skip(Hashes.Of(table.Name, id), table, id, error);
+        }
+        _differences.AddRange(_shown.Where(item => !kept.Contains(item.Key)).Select(item => new Difference(item.Key, item.Value, null)));
+    }
+
+    /// <summary>Raises the map's marker to a version that the tables have committed.</summary>
+    public async Task WriteMarkerAsync(long version, CancellationToken cancel)
+    {
+        if (version == MapVersion) return;
+        var marker = VersionMarker.Create(version);
+        if (MapVersion == 0) await _map.PutAsync(VersionMarker.Key, marker, cancel).ConfigureAwait(false);
+        else await _map.UpdateAsync(VersionMarker.Key, now => VersionMarker.VersionOf(now) < version ? marker : now, cancel).ConfigureAwait(false);
+        MapVersion = version;
+    }
+
+    /// <summary>Writes the marker, and then the items. Parents arrive before their children, and leave after them.</summary>
+    public async Task WriteAsync(long version, CancellationToken cancel)
+    {
+        await WriteMarkerAsync(version, cancel).ConfigureAwait(false);
+        var byTable = _differences.ToLookup(difference => family.TableOf(difference.Key));
+        foreach (var table in family.Tables)
+        {
+            foreach (var batch in byTable[table].Where(item => item.Shown is null).Chunk(BatchSize)) await AddAsync(table, batch, cancel).ConfigureAwait(false);
+            await ForEachAsync(byTable[table].Where(item => item is { Shown: not null, Wanted: not null }), ChangeAsync, cancel).ConfigureAwait(false);
+        }
+        // The items without a table are from a table that the app no longer declares.
+        foreach (var table in family.Tables.Reverse().Append(null))
+            await ForEachAsync(byTable[table].Where(item => item.Wanted is null), RemoveAsync, cancel).ConfigureAwait(false);
+    }
+
+    private async Task AddAsync(RowTable table, Difference[] items, CancellationToken cancel)
+    {
+        // A device's own addition may have reached the map by now. A second addition under that key would compete with the device's later edits.
+        HashSet<string> arrived = [];
+        foreach (var item in items.Where(item => ItemKeys.IsDeviceKey(table, item.Key)))
+        {
+            if (await _map.GetAsync(item.Key, cancel).ConfigureAwait(false) is not null) arrived.Add(item.Key);
+        }
+        if (arrived.Count > 0) IsComplete = false;
+        items = [.. items.Where(item => !arrived.Contains(item.Key))];
+        try
+        {
+            CountPublished(await _map.PutAsync(items.Select(item => KeyValuePair.Create(item.Key, item.Wanted!)), cancel).ConfigureAwait(false));
+        }
+        catch (HhsException error) when (IsAboutItem(error))
+        {
+            await ForEachAsync(items, (item, token) => _map.PutAsync(item.Key, item.Wanted!, token), cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ChangeAsync(Difference item, CancellationToken cancel)
+    {
+        var changed = item.Shown!.DeepClone().AsObject();
+        foreach (var (name, _) in item.Shown.Where(property => !item.Wanted!.ContainsKey(property.Key))) changed.Remove(name);
+        foreach (var (name, value) in item.Wanted!.Where(property => !RowItems.AreSame(property.Value, item.Shown[property.Key])))
+            changed[name] = value?.DeepClone();
+        var result = await _map.UpdateAsync(item.Key, now => JsonNode.DeepEquals(now, item.Shown) ? changed : now, cancel).ConfigureAwait(false);
+        if (result != changed) IsComplete = false;
+    }
+
+    private Task RemoveAsync(Difference item, CancellationToken cancel) => _map.RemoveAsync(item.Key, cancel);
+
+    // Concurrent writes share the store's commits.
+    private Task ForEachAsync(IEnumerable<Difference> items, Func<Difference, CancellationToken, Task> write, CancellationToken cancel) =>
+        Parallel.ForEachAsync(items.ToArray(), new ParallelOptions { MaxDegreeOfParallelism = WritesMax, CancellationToken = cancel }, async (item, token) =>
+        {
+            try
+            {
+                await write(item, token).ConfigureAwait(false);
+                CountPublished(1);
+            }
+            catch (HhsException error) when (item.Wanted is not null && IsAboutItem(error))
+            {
+                Skip(item.Hash, family.TableOf(item.Key)!, $"{item.Wanted[RowTable.IdName]}", error);
+            }
+        });
+
+    private void Skip(Guid hash, RowTable table, string id, Exception error)
+    {
+        _unpublishable.Add(hash);
+        if (!knownUnpublishable.Contains(hash)) LogUnpublishable(family.Log, error, table.Name, id, family.Name, scope);
+    }
+
+    private void CountPublished(int count) => PublishingMetrics.Published.Add(count, PublishingMetrics.TagOf(family));
+
+    private static bool IsAboutItem(HhsException error) =>
+        error.Why.Code == RejectCode.InvalidOperation && error.Message.Contains("cannot be stored", StringComparison.Ordinal);
+
+    private sealed record Difference(string Key, JsonObject? Shown, JsonObject? Wanted)
+    {
+        public Guid Hash => Hashes.Of(Key, Wanted?.ToJsonString());
+    }
+
+    [LoggerMessage(102, LogLevel.Error, "{Table} {Id} cannot be published to '{Family}/{Scope}'. "
+        + "Devices lack this row, or keep an older copy, until you correct it. The other rows are published")]
+    private static partial void LogUnpublishable(ILogger log, Exception error, string table, string id, string family, string scope);
+
+    private const int BatchSize = 1024, WritesMax = 16;
+}

@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Data.Common;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Reads and hashes the rows of scopes. A row that cannot be read does not keep it from reading the others.</summary>
+internal sealed class RowReader : IDisposable
+{
+    private readonly DbContext _db;
+    private readonly Dictionary<string, ScopeRows> _byScope;
+    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly Utf8JsonWriter _json;
+
+    private RowReader(DbContext db, string[] scopes) =>
+        (_db, _byScope, _json) = (db, scopes.ToDictionary(scope => scope, _ => new ScopeRows()), new(_buffer));
+
+    public static async Task<Dictionary<string, ScopeRows>> ReadAsync(RowFamily family, DbContext db, string[] scopes, CancellationToken cancel)
+    {
+        using var reader = new RowReader(db, scopes);
+        // The queries share no snapshot. With the children first, a row that is inserted meanwhile cannot lack its new parent.
+        foreach (var table in family.Tables.Reverse()) await reader.ReadAsync(table, scopes, cancel).ConfigureAwait(false);
+        return reader._byScope;
+    }
+
+    public void Dispose() => _json.Dispose();
+
+    private async Task ReadAsync(RowTable table, string[] scopes, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var row in await table.Queries.ReadAsync(_db, scopes, cancel).ConfigureAwait(false)) Add(row);
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            if (scopes is [var scope]) await ReadSinglyAsync(table, scope, cancel).ConfigureAwait(false);
+            else foreach (string[] half in scopes.Chunk((scopes.Length + 1) / 2)) await ReadAsync(table, half, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReadSinglyAsync(RowTable table, string scope, CancellationToken cancel)
+    {
+        foreach (string id in await table.Queries.IdsAsync(_db, scope, cancel).ConfigureAwait(false))
+        {
+            try
+            {
+                if (await table.Queries.ReadOneAsync(_db, scope, id, cancel).ConfigureAwait(false) is { } row) Add(row);
+            }
+            catch (Exception error) when (IsAboutValue(error))
+            {
+                AddUnreadable(table, scope, id, error);
+            }
+        }
+    }
+
+    private void Add(RowData row)
+    {
+        try
+        {
+            var rows = _byScope[row.Scope];
+            rows.Hash += HashOf(row);
+            rows.Rows.Add(row);
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            AddUnreadable(row.Table, row.Scope, row.Id, error);
+        }
+    }
+
+    private void AddUnreadable(RowTable table, string scope, string id, Exception error)
+    {
+        _byScope[scope].Hash += BinaryPrimitives.ReadUInt128LittleEndian(Hashes.Of(table.Name, id).ToByteArray());
+        _byScope[scope].Unreadable.Add((table, id, error));
+    }
+
+    private UInt128 HashOf(RowData row)
+    {
+        _json.Reset();
+        _buffer.ResetWrittenCount();
+        _json.WriteStartArray();
+        _json.WriteStringValue(row.Table.Name);
+        _json.WriteStringValue(row.Id);
+        for (int index = 0; index < row.Values.Length; index++) row.Table.Columns[index].Format.Write(_json, row.Values[index]);
+        _json.Flush();
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(_buffer.WrittenSpan, hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
+    }
+
+    // The app's converters can throw any exception, so only the signs of an outage are excluded.
+    private static bool IsAboutValue(Exception error) =>
+        error is not (DbException or IOException or TimeoutException or OperationCanceledException or OutOfMemoryException)
+        && (error.InnerException is null || IsAboutValue(error.InnerException));
+}

@@ -1,0 +1,13 @@
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The rows of one scope in all tables.</summary>
+internal sealed class ScopeRows
+{
+    public List<RowData> Rows { get; } = [];
+
+    /// <summary>The rows with a value that does not fit its C# type, or has no JSON form.</summary>
+    public List<(RowTable Table, string Id, Exception Error)> Unreadable { get; } = [];
+
+    /// <summary>The sum of the rows' hashes, so the order of the rows does not matter.</summary>
+    public UInt128 Hash { get; set; }
+}
