@@ -1,6 +1,7 @@
 using System.Data;
 using Hhs.Actors.Attachments;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -96,7 +97,8 @@ internal sealed class WriteTransaction(DeviceWrite write)
     private async Task<string?> WithNewDbAsync(Func<DbSession, Task<string?>> work)
     {
         var session = _family.OpenDb();
-        await using (session.ConfigureAwait(false)) return await work(session).ConfigureAwait(false);
+        var gate = _family.Services.GetRequiredService<SqliteWriteGate>();
+        await using (session.ConfigureAwait(false)) return await gate.RunAsync(session.Db, () => work(session), _cancel).ConfigureAwait(false);
     }
 
     // Nobody may change the row between its loading and its saving. On these two databases, Serializable would also abort the writes of unrelated scopes.
