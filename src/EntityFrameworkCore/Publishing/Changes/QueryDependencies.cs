@@ -37,7 +37,7 @@ internal sealed partial class QueryDependencies
 
     private static List<(IEntityType Entity, EntityUse Use)> UsesBy(RowFamily family, RowTable table, DbContext db)
     {
-        var own = table.EntityType.GetRootType();
+        var own = db.Model.FindEntityType(table.EntityType.Name)!.GetRootType();
         ScopeLookup[] ownRows = [new(family, table, null)];
         try
         {
