@@ -56,7 +56,8 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
 
     private static IEnumerable<IForeignKey> CascadesFrom(IEntityType type) => type.GetDerivedTypesInclusive()
         .SelectMany(each => each.GetReferencingForeignKeys()).Distinct()
-        .Where(foreignKey => foreignKey is { DeleteBehavior: DeleteBehavior.Cascade or DeleteBehavior.SetNull, IsOwnership: false } && !foreignKey.IsBaseLinking());
+        .Where(foreignKey => foreignKey is { DeleteBehavior: DeleteBehavior.Cascade or DeleteBehavior.SetNull, IsOwnership: false })
+        .Where(foreignKey => !foreignKey.IsBaseLinking());
 
     private static IEnumerable<IProperty> KeysOf(IEntityType type) => type.GetKeys().SelectMany(key => key.Properties).Distinct();
 
@@ -66,7 +67,8 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
     private async Task<List<FoundRow>> ReadKeysAsync<T>(IEntityType type, IReadOnlyList<IProperty> columns, object?[] values) where T : class
     {
         var rows = (type.HasSharedClrType ? db.Set<T>(type.Name) : db.Set<T>()).IgnoreQueryFilters().AsNoTracking();
-        foreach (var (name, value) in columns.Select(column => column.Name).Zip(values)) rows = rows.Where(row => Equals(EF.Property<object>(row, name), value));
+        foreach (var (name, value) in columns.Select(column => column.Name).Zip(values))
+            rows = rows.Where(row => Equals(EF.Property<object>(row, name), value));
         var (keys, entity) = (KeysOf(type).ToList(), Expression.Parameter(typeof(T), "row"));
         var reads = keys.Select(key => Expression.Call(typeof(EF), nameof(EF.Property), [key.ClrType], entity, Expression.Constant(key.Name)));
         var array = Expression.NewArrayInit(typeof(object), reads.Select(read => Expression.Convert(read, typeof(object))));

@@ -138,7 +138,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     {
         if (EmptyValues.Contains(json.GetRawText())) return true;
         if (column is null) return false;
-        return column.Format.Matches(DefaultOf(column), json) || await MatchesAsync(column, row.Property(column.Property).CurrentValue, json).ConfigureAwait(false);
+        return column.Format.Matches(DefaultOf(column), json)
+            || await MatchesAsync(column, row.Property(column.Property).CurrentValue, json).ConfigureAwait(false);
     }
 
     // An app can save a copy of a new row that it made before the row got its id.

@@ -35,7 +35,7 @@ internal sealed class FileKeeper(RowFamily family)
         _ => [],
     };
 
-    /// <summary>Returns true if each file is new to the server, was attached by the same user, or is in a row of the scope. Those files are then kept.</summary>
+    /// <summary>Returns true if each file is new to the server, was attached by the same user, or is in a row of the scope. It then keeps them.</summary>
     public async Task<bool> TryClaimAsync(DeviceWrite write, DbContext db, IEnumerable<Attachment> files)
     {
         var user = Hashes.Of(write.Change.UserId);
@@ -58,7 +58,7 @@ internal sealed class FileKeeper(RowFamily family)
         await family.Maps[scope].RemoveAsync(SharingKey, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Keeps the files of all rows, and releases the others. Call it daily, and before forgetting a history, which frees unused files at once.</summary>
+    /// <summary>Keeps the files of all rows, and releases the others. Call it daily, and before a history is forgotten.</summary>
     public async Task KeepAsync(CancellationToken cancel)
     {
         if (!Tables.Any()) return;
@@ -68,6 +68,23 @@ internal sealed class FileKeeper(RowFamily family)
         if (missing.Count > 0) await Kept.PutAsync(missing, cancel).ConfigureAwait(false);
         foreach (var (key, _) in kept.Where(file => !used.Contains(file.Key) && file.Value.Time < family.UtcNow - ClaimLifetime))
             await Kept.RemoveAsync(key, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the ids of the files that any row refers to.</summary>
+    public async Task<HashSet<string>> UsedKeysAsync(CancellationToken cancel)
+    {
+        HashSet<string> keys = [];
+        var session = family.OpenDb();
+        await using (session.ConfigureAwait(false))
+        {
+            foreach (var (table, column) in Tables.SelectMany(table => table.Columns.Where(HasFiles).Select(column => (table, column))))
+            {
+                var query = ValuesMethod.MakeGenericMethod(table.EntityType.ClrType, column.Property.ClrType).Invoke(null, [session.Db, column.Name]);
+                await foreach (object value in ((IAsyncEnumerable<object>)query!).WithCancellation(cancel).ConfigureAwait(false))
+                    keys.UnionWith(FilesIn(value).Select(KeyOf));
+            }
+        }
+        return keys;
     }
 
     // The core reports a reference with the size 0 as empty without looking, and fails for any other false size.
@@ -93,22 +110,6 @@ internal sealed class FileKeeper(RowFamily family)
             if (rows.SelectMany(row => row.Values).SelectMany(FilesIn).Any(other => other.Id == file.Id)) return true;
         }
         return false;
-    }
-
-    private async Task<HashSet<string>> UsedKeysAsync(CancellationToken cancel)
-    {
-        HashSet<string> keys = [];
-        var session = family.OpenDb();
-        await using (session.ConfigureAwait(false))
-        {
-            foreach (var (table, column) in Tables.SelectMany(table => table.Columns.Where(HasFiles).Select(column => (table, column))))
-            {
-                var query = ValuesMethod.MakeGenericMethod(table.EntityType.ClrType, column.Property.ClrType).Invoke(null, [session.Db, column.Name]);
-                await foreach (object value in ((IAsyncEnumerable<object>)query!).WithCancellation(cancel).ConfigureAwait(false))
-                    keys.UnionWith(FilesIn(value).Select(KeyOf));
-            }
-        }
-        return keys;
     }
 
     // A row that a global filter hides, such as a soft-deleted one, can come back.

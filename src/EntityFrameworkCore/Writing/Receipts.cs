@@ -6,7 +6,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Finds and creates the <see cref="HhsWrite"/> of one change. An applied change leaves only hashes, because its values can be personal data.</summary>
+/// <summary>Finds and creates the <see cref="HhsWrite"/> of one change. An applied change leaves only hashes, because values can be personal data.</summary>
 internal sealed class Receipts(DeviceWrite write)
 {
     private readonly Change<JsonObject> _change = write.Change;
@@ -106,7 +106,8 @@ internal sealed class Receipts(DeviceWrite write)
             yield return Hash("amount", property.Name, amount.ToString("G10", CultureInfo.InvariantCulture));
     }
 
-    private static double? NumberIn(JsonElement json) => double.TryParse(TextOf(json).Trim('"'), CultureInfo.InvariantCulture, out double number) ? number : null;
+    private static double? NumberIn(JsonElement json) =>
+        double.TryParse(TextOf(json).Trim('"'), CultureInfo.InvariantCulture, out double number) ? number : null;
 
     private static string TextOf(JsonElement json) => json.ValueKind == JsonValueKind.Undefined ? "null" : json.GetRawText();
 

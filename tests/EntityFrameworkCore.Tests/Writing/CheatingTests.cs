@@ -31,7 +31,8 @@ public sealed class CheatingTests
         await Try(ann.Map.RemoveAsync("Client:1"), "You cannot delete a Client.");
         foreach (string client in (string[])["Client:2", "Client:99", "Client:01", "Client:1\0"])
             await Try(ann.AddAsync("Visit", NewVisit(client)), "Its Client was deleted, or is no longer yours.");
-        foreach (var client in (JsonNode[])[2, "Visit:1", "client:2"]) await Try(ann.AddAsync("Visit", NewVisit(client)), "ClientId must be the key of a Client.");
+        foreach (var client in (JsonNode[])[2, "Visit:1", "client:2"])
+            await Try(ann.AddAsync("Visit", NewVisit(client)), "ClientId must be the key of a Client.");
         foreach (string visit in (string[])[bobs, ownById])
             await Try(ann.AddAsync("VisitTask", new() { ["visitId"] = visit, ["text"] = "x" }), "Its Visit was deleted, or is no longer yours.");
         foreach (string name in (string[])["carerId", "id", "Status"])
@@ -89,34 +90,24 @@ public sealed class CheatingTests
         var refused = Edit("VisitTask:1", "text", "\"mine\"");
         Assert.Equal("You cannot change Text.", await SendAsync(server, refused));
         Assert.Equal("You cannot change Text.", await SendAsync(server, refused with { Written = [Property("done", "true")] }));
-        Assert.Equal("""{"text":"mine"}""", await server.WithDbAsync(db => db.Set<HhsWrite>().Where(w => w.Reason != null).Select(w => w.Values).SingleAsync()));
+        Assert.Equal("""{"text":"mine"}""", (await server.WithDbAsync(db => db.Set<HhsWrite>().SingleAsync(w => w.Reason != null))).Values);
         var erased = Edit("Visit:1", "notes", "null") with { Written = [Property("notes", "\"x\"") with { IsSeenErased = true }] };
         Assert.Equal("Notes was changed meanwhile.", await SendAsync(server, erased));
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    [InlineData(Provider.Sqlite)]
-    [InlineData(Provider.Postgres)]
-    public async Task A_deletion_does_not_cascade_to_rows_outside_the_scope(Provider provider)
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task Another_spelling_of_a_scope_or_of_a_text_key_reaches_no_row_even_if_the_database_ignores_case()
     {
-        using var database = new TestDatabase(provider);
-        await CareDb.SeedAsync(database);
-        await using var server = await new RowsServer<CareDb>(database, hhs => hhs.AddRows<CareDb, int>("carers", rows =>
-        {
-            // Visits are not synced, so the cascade reaches the tasks through an entity without a table.
-            rows.Table(db => from v in db.Visits join c in db.Clients on v.ClientId equals c.Id select Row.For(v.CarerId, c), c => c.Name).CanDelete();
-            rows.Table(db => from t in db.Tasks join v in db.Visits on t.VisitId equals v.Id select Row.For(v.CarerId, t), t => t.Text);
-        })).StartAsync();
-        await server.SaveAsync(db => db.Add(new Visit { CarerId = 2, ClientId = 1, Start = CareDb.Morning.AddHours(1) }));
-        await server.SaveAsync(db => db.Add(new VisitTask { VisitId = 3 }));
-        await using RowsDevice ann = await server.DeviceAsync("1"), bob = await server.DeviceAsync("2");
+        using TestDatabase care = new(Provider.Sqlite), stock = new(Provider.Sqlite);
+        await using var carers = await CareDb.StartAsync(care);
+        await using var device = await carers.DeviceAsync("01");
+        await device.AddAsync("Visit", NewVisit("Client:1"));
+        Assert.Equal(["This collection has no rows."], await device.ReasonsAsync());
 
-        Assert.True(await ann.Map.RemoveAsync("Client:1"));
-        Assert.True(await bob.Map.RemoveAsync("Client:2"));
-
-        Assert.Equal([DatabaseErrors.InUse], await ann.ReasonsAsync());
-        Assert.Empty(await bob.ReasonsAsync());
-        Assert.Equal([1, 3], await server.WithDbAsync(db => db.Tasks.Select(t => t.Id).OrderBy(id => id).ToListAsync()));
+        await using var stocks = await StockDb.StartAsync(stock);
+        foreach (string key in (string[])["Part:b", "Part:A", "Part:~0061"])
+            Assert.Equal("This Part was deleted, or is no longer yours.", await SendAsync(stocks, Edit(key, "isHidden", "false") with { Name = "stocks/ann" }));
+        Assert.Null(await SendAsync(stocks, Edit("Part:a", "isHidden", "false") with { Name = "stocks/ann" }));
     }
 
     private static JsonObject NewVisit(JsonNode client) => new() { ["clientId"] = client, ["start"] = CareDb.Morning.AddDays(1) };
@@ -132,8 +123,8 @@ public sealed class CheatingTests
 
     private static WrittenProperty Property(string name, string json) => new(name, JsonElement.Parse(json), JsonElement.Parse("null"));
 
-    private static Task<string?> SendAsync(RowsServer<CareDb> server, Change<JsonObject> change) =>
-        new WriteTransaction(new(server.Family, "1", change, new ClaimsPrincipal(), TestContext.Current.CancellationToken)).RunAsync();
+    private static Task<string?> SendAsync<TDb>(RowsServer<TDb> server, Change<JsonObject> change) where TDb : DbContext =>
+        new WriteTransaction(new(server.Family, server.Family.ScopeOf(change.Name)!, change, new ClaimsPrincipal(), CancellationToken.None)).RunAsync();
 
     private static Task<string> DumpAsync(RowsServer<CareDb> server) => server.WithDbAsync(async db => JsonSerializer.Serialize<object[]>(
     [

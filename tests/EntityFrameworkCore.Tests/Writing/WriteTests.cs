@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
@@ -89,6 +90,31 @@ public sealed class WriteTests
             await ann.Peer.DismissRejectedAsync(ann.Name);
         }
     }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task Two_devices_add_to_a_counter_with_a_merge_function_and_cannot_add_to_the_id()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await StockDb.StartAsync(database);
+        await using RowsDevice phone = await server.DeviceAsync("ann"), tablet = await server.DeviceAsync("ann");
+        RowsDevice[] devices = [phone, tablet];
+        foreach (var device in devices)
+        {
+            await device.GoOfflineAsync();
+            var articles = device.Peer.Rows(device.Name).Table<Counted>("Article");
+            await articles.UpdateAsync("Article:1", article => article with { Count = article.Count + 1 });
+            await articles.UpdateAsync("Article:1", article => article with { Id = article.Id + 1 });
+            await articles.UpdateAsync("Article:1", article => article with { Count = article.Count + 1 });
+        }
+
+        foreach (var device in devices) Assert.Equal(["You cannot change id."], await device.ReasonsAsync());
+
+        Assert.Equal([4, 0], await server.WithDbAsync(db => db.Articles.OrderBy(a => a.Id).Select(a => a.Count).ToListAsync()));
+        await server.Sync.RefreshAsync("ann");
+        foreach (var device in devices) await device.SeesAsync("Article:1", "count", "4");
+    }
+
+    internal sealed record Counted([property: Counter] int Id, [property: Counter] int Count);
 
     private static async Task SetAsync(RowsDevice device, string key, params (string Property, JsonNode Value)[] writes)
     {
