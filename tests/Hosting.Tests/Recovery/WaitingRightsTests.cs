@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login;
 using Hhs.Peer;
+using Hhs.Peer.Login;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Recovery;
@@ -39,6 +40,28 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         await Eventually.Holds(() => eve.Heard.Any(message => message is LoginMessage.Gone), "wiped");
         await ann.SaveAsync("after");
         Assert.Equal(["after", "report", "secret"], await Server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revoked_device_rejects_no_write_and_keeps_its_copy_until_the_recovery_has_ended()
+    {
+        var (_, eve) = await SaveReportAfterBackupAsync(reachesAnn: true);
+        await (await eve.OpenAsync()).PutAsync("unsaved", new("unsaved"));
+        await _app.RestoreAsync(isDeclared: true);
+        await Server.Users.RevokeAsync("eve");
+        await _app.ConnectAsync(eve);
+        await eve.WhenAsync(state => state is { Status: SyncStatus.Expired, Access: Access.None });
+        await Eventually.Holds(async () => await Server.TitlesAsync() is ["report"], "the report is back");
+
+        await eve.LeaveAsync();
+        Assert.Empty((await eve.WhenAsync(_ => true)).RejectedWrites);
+        Assert.Contains("only copy", (await Assert.ThrowsAsync<HhsException>(() => eve.Peer.Login.Closer.CloseAsync(Board))).Message);
+        Assert.True(await eve.Peer.Loop.GetAsync(() => StoredCollection.ReadAll(eve.Peer.Journal).Single().State.IsAwaitingReport));
+
+        await _app.ConnectAsync(eve);
+        await _app.Storage.EndRecoveryAsync();
+        var final = await eve.WhenAsync(state => state.RejectedWrites.Count > 0);
+        Assert.Equal("unsaved", Assert.Single(final.RejectedWrites).Key);
     }
 
     [Theory(Timeout = Hang.Test)]

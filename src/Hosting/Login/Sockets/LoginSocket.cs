@@ -199,6 +199,12 @@ internal sealed class LoginSocket
         // A request that was running during a revocation must not report access afterwards.
         bool isQuestion = message is LoginMessage.ListWrites or LoginMessage.ShowGeneration;
         if (_isClosed && !isQuestion && message is not (LoginMessage.Decisions or LoginMessage.Saved or LoginMessage.Gone or LoginMessage.Ended)) return;
+        await SendEvenIfClosedAsync(message).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends a login message although the access may be withdrawn.</summary>
+    public async Task SendEvenIfClosedAsync(LoginMessage message)
+    {
         if (!await _transport.TrySendAsync(message).ConfigureAwait(false)) End("the device does not read");
     }
 

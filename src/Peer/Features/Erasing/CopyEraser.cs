@@ -37,6 +37,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         var state = collection.Stored with
         {
             Access = Access.None, Saved = Position.Empty, DismissedUpTo = 0, ReplacedKeys = 0, IsGone = true, HasForgottenGrant = false,
+            IsAwaitingReport = false,
         };
         var views = driver is { IsStored: true } ? OpenViews.Capture(driver.Machine, removed) : null;
         var error = Commit(new(id, removed, [],

@@ -496,7 +496,7 @@ internal sealed class LoginClient
 
     private void OnLoginRevoked()
     {
-        foreach (var collection in Collections.Values.Where(collection => collection.Access != Access.None))
+        foreach (var collection in Collections.Values)
         {
             collection.OnLoginRevoked();
             collection.Save();

@@ -103,8 +103,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     /// <summary>Whether this device has write access now, or had it earlier. A viewer counts too while it restores the server's data.</summary>
     public bool MayHaveWritten => Access == Access.Write || Keys.Ids.Count > 1 || _hasForgottenGrant || (Access == Access.Read && Answer.IsServerRestored);
 
+    /// <summary>Whether the login was revoked during a recovery, and the server has not said yet which writes are saved.</summary>
+    /// <remarks>Another device can still bring an unconfirmed write back, so that write is not rejected yet.</remarks>
+    public bool IsAwaitingReport { get; private set; }
+
     /// <summary>Whether a restored server may lack entries of this copy, and the user has no access to send them. Such a copy must stay.</summary>
-    public bool MayBeOnlyCopy => (_hasForgottenGrant && Access == Access.None) || Answer.Error == RecoveryTrouble.Access;
+    public bool MayBeOnlyCopy => (_hasForgottenGrant && Access == Access.None) || IsAwaitingReport || Answer.Error == RecoveryTrouble.Access;
 
     public WriterKeys Keys { get; } = new(name, objects.Identity);
 
@@ -167,6 +171,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     public StoredCollection StoredAs(ContentHash id) => new(id, Kind, Access, Keys.Ids.Count, DismissedUpTo, Saved)
     {
         ReplacedKeys = Keys.ReplacedCount, Generation = Generation, IsGone = IsGone, IncomingId = IncomingId, HasForgottenGrant = _hasForgottenGrant,
+        IsAwaitingReport = IsAwaitingReport,
     };
 
     // The following methods change the phase.
@@ -210,7 +215,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         // Without access, the server's mark is needed: a server also retires no key for a name that the app no longer registers.
         bool expectsNoGrant = opened.Access == Access.Read || opened.IsGrantUnknown;
         _hasForgottenGrant = expectsNoGrant && DescribeCopy() is { HasGrant: true } && HasPermissions();
-        Access = opened.Access;
+        (Access, IsAwaitingReport) = (opened.Access, false);
         if (Access != Access.Write) Keys.EndReplay();
     }
 
@@ -230,8 +235,13 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         else if (!retired.MayReplay && Keys.Replaced.Any(key => key.KeyId == retired.Writer)) Keys.EndReplay();
     }
 
+    /// <summary>Ends the access. A recovering server has sent its trouble first, and repeats the revocation after its report.</summary>
     public void OnLoginRevoked()
     {
+        bool isRecovering = Answer.Error == RecoveryTrouble.Access;
+        if (isRecovering) Answer.Reset();   // The trouble must not apply to the repeated revocation.
+        if (Access == Access.None && !IsAwaitingReport) return;
+        IsAwaitingReport = isRecovering;
         if (Access == Access.Write) Keys.Retire(mayReplay: false);
         (Access, _hasForgottenGrant) = (Access.None, false);
     }
@@ -305,6 +315,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         if (phase != CopyPhases.Of(stored)) throw new UnreachableException($"the stored state of '{name}' is not that of the phase {phase}");
         (Phase, Id, IncomingId, Kind, Generation) = (phase, stored.Id, stored.IncomingId, stored.Kind, stored.Generation);
         (Access, _hasForgottenGrant, DismissedUpTo, Saved) = (stored.Access, stored.HasForgottenGrant, stored.DismissedUpTo, stored.Saved);
+        IsAwaitingReport = stored.IsAwaitingReport;
         Keys.Load(stored.KeyCount, stored.ReplacedKeys);
         (_receipts, _grants) = (null, null);
         Published.Outdate();

@@ -20,6 +20,8 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
 
     public bool HasForgottenGrant { get; init; }
 
+    public bool IsAwaitingReport { get; init; }
+
     public static IEnumerable<(string Name, StoredCollection State)> ReadAll(IJournal journal)
     {
         foreach (var (key, value) in journal.Settings(Prefix))
@@ -34,12 +36,13 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
                 IsGone = bool.Parse(extra[2]),
                 IncomingId = extra.Length > 3 ? ContentHash.Parse(extra[3]) : null,
                 HasForgottenGrant = journal.TryGetSetting(ForgottenGrantPrefix + name, out _),
+                IsAwaitingReport = journal.TryGetSetting(AwaitedReportPrefix + name, out _),
             });
         }
     }
 
     public static (string Name, byte[]? Value)[] RemovalOf(string name) =>
-        [(Prefix + name, null), (ExtraPrefix + name, null), (ForgottenGrantPrefix + name, null)];
+        [(Prefix + name, null), (ExtraPrefix + name, null), (ForgottenGrantPrefix + name, null), (AwaitedReportPrefix + name, null)];
 
     public (string Name, byte[]? Value)[] ToSettings(string name)
     {
@@ -49,11 +52,12 @@ internal sealed record StoredCollection(ContentHash Id, string Kind, Access Acce
             (Prefix + name, Encoding.UTF8.GetBytes($"{Id} {Kind} {(int)Access} {KeyCount} {DismissedUpTo} {string.Join(' ', Saved)}")),
             (ExtraPrefix + name, extra == NoExtra ? null : Encoding.UTF8.GetBytes(extra)),
             (ForgottenGrantPrefix + name, HasForgottenGrant ? "1"u8.ToArray() : null),
+            (AwaitedReportPrefix + name, IsAwaitingReport ? "1"u8.ToArray() : null),
         ];
     }
 
     private static string[] Split(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span).Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private const string Prefix = StoreKeys.Login + "name/", ExtraPrefix = StoreKeys.Login + "copy/", NoExtra = "0 0 False";
-    private const string ForgottenGrantPrefix = StoreKeys.Login + "forgotten-grant/";
+    private const string ForgottenGrantPrefix = StoreKeys.Login + "forgotten-grant/", AwaitedReportPrefix = StoreKeys.Login + "awaited-report/";
 }

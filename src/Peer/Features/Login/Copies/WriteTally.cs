@@ -32,7 +32,7 @@ internal sealed class WriteTally(ServerCollection collection)
     {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
-        var receipted = collection.Access == Access.None ? collection.Receipts.Covered(log) : DagVersion.Empty;
+        var receipted = RejectsUnconfirmed ? collection.Receipts.Covered(log) : DagVersion.Empty;
         var isIgnored = collection.Rules.FindIgnored(target);
         UpdateRejected(target, IsRejected);
 
@@ -61,7 +61,7 @@ internal sealed class WriteTally(ServerCollection collection)
         bool IsRejected(int entry) =>
             RoleOf(entry) == KeyRole.Former
             && !collection.Refused.Repeated.Contains(log.HashOf(entry))
-            && (isIgnored(entry) || (collection.Access == Access.None && !log.Includes(saved, entry) && !log.Includes(receipted, entry)));
+            && (isIgnored(entry) || (RejectsUnconfirmed && !log.Includes(saved, entry) && !log.Includes(receipted, entry)));
     }
 
     /// <summary>Returns all rejected writes as of the last <see cref="ComputeState"/>: the refused ones, then those that are still in the log.</summary>
@@ -79,6 +79,8 @@ internal sealed class WriteTally(ServerCollection collection)
     public int EndOfRejected(ReplicatedObject target) => _rejected.Where(entry => collection.RoleOf(target, entry) != KeyRole.Foreign)
         .Concat(collection.Rules.FindRolledBack(target, collection.Keys.Ids).Select(each => each.Entry))
         .DefaultIfEmpty(-1).Max() + 1;
+
+    private bool RejectsUnconfirmed => collection is { Access: Access.None, IsAwaitingReport: false };
 
     private int CountItems(ReplicatedObject target, int entry)
     {
@@ -106,7 +108,7 @@ internal sealed class WriteTally(ServerCollection collection)
         bool mayHaveRejected = keys.Ids.Count > 1 || voided.Length > 0 || _rejected.Length > 0;
         if (!mayHaveRejected) return;
         var advances = authority is null ? null : log.PositionOf([.. authority.Advances(log.FrontierVersion)]);
-        var savedWithoutAccess = collection.Access == Access.None ? collection.Saved : null;
+        var savedWithoutAccess = RejectsUnconfirmed ? collection.Saved : null;
         var cacheKey = (keys.Ids.Count, keys.ReplacedCount, collection.Access, collection.DismissedUpTo, advances, voided, savedWithoutAccess);
         int reapplied = _reapplied.Count;
         if (_rejected is [var listed, ..]) _reapplied.SearchAfter(target, listed);
