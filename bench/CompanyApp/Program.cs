@@ -5,6 +5,7 @@ using Akka.Hosting.Configuration;
 using Hhs.Actors.Collections;
 using Hhs.Cluster;
 using Hhs.CompanyApp;
+using Hhs.CompanyApp.Care;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -23,6 +24,8 @@ var hhs = builder.Services.AddHhs(config.GetSection("Hhs"));
 hhs.AddMaps<Item>("catalogue");
 hhs.AddMaps<Item>("shared").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => SharedMapsOf(user));
 hhs.AddMaps<Item>("jobs").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => JobsOf(user));
+var care = config.GetSection("Care").Exists() ? new CareApp(config.GetSection("Care")) : null;
+care?.AddTo(builder.Services, hhs);
 builder.Services.Configure<HhsLoginOptions>(options => options.WebFolder = config["WebFolder"]);
 builder.Services.AddHealthChecks().AddHhs();
 if (config.GetSection("Hhs:Cluster").Exists()) JoinCluster();
@@ -38,6 +41,7 @@ app.MapHhs("/sync", (ClaimsPrincipal _, string name) => name.StartsWith("catalog
 app.MapHealthChecks("/ready");
 TestRoutes.Map(app);
 Pages.Map(app);
+care?.Map(app);
 
 await app.StartAsync();
 Console.WriteLine("listening");

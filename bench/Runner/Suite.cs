@@ -11,6 +11,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         new("writes", TimeoutMinutes: 5),
         new("backlog", TimeoutMinutes: 5),
         new("many", TimeoutMinutes: 15),
+        new("efcore", TimeoutMinutes: 15),
     ];
 
     private static readonly Step[] CompanyDeviceSteps =
@@ -59,6 +60,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("writes 2 2 2 --alone", TimeoutMinutes: 10),
             new("backlog 10 --no-tenth", TimeoutMinutes: 10),
             new("many 5 1", TimeoutMinutes: 10),
+            new("efcore 2 20 0", TimeoutMinutes: 10),
             new("first-sync 20 1 --app --no-tenth", TimeoutMinutes: 10),
             new("soak 1000 100 1000", TimeoutMinutes: 10),
         ]),

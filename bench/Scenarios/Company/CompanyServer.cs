@@ -13,7 +13,7 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
     private readonly PostgresProcesses? _databaseProcesses;
     private readonly ServerInstance[] _instances;
 
-    public CompanyServer(CompanyOptions options, int jobsPerUser = 0)
+    public CompanyServer(CompanyOptions options, int jobsPerUser = 0, (int Carers, int Groups)? care = null)
     {
         List<string> common = [$"--Jobs={jobsPerUser}", $"--WebFolder={Site.Folder ?? _folder.CreateSubdirectory("web").FullName}"];
         if (options.UsesPostgres)
@@ -22,6 +22,7 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
             _databaseProcesses = new(_database);
             common.AddRange("--Hhs:Journal:Provider=postgresql", $"--Hhs:Journal:PostgreSql:ConnectionString={_database.ConnectionString}");
         }
+        if (care is var (carers, groups)) common.AddRange($"--Care:Carers={carers}", $"--Care:Groups={groups}", CareDatabase);
         int seedPort = ServerInstance.FreePort();
         _instances = [.. Enumerable.Range(0, options.Instances).Select(CreateInstance)];
 
@@ -74,6 +75,9 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
         _database?.Dispose();
         _folder.Delete(recursive: true);
     }
+
+    private string CareDatabase =>
+        _database is null ? $"--Care:Sqlite=Data Source={At("care.db")}" : $"--Care:PostgreSql={_database.ConnectionString};Database=care;Maximum Pool Size=8";
 
     private string[] ClusterSettings(int port, int seedPort) =>
         [$"--Hhs:IdentityFile={At("identity.json")}", $"--Hhs:cluster:listen=127.0.0.1:{port}", $"--Hhs:cluster:seeds:0=127.0.0.1:{seedPort}"];
