@@ -13,7 +13,8 @@ const folder = 'api/dotnet';
 function linkTypes(line) {
   const [, task, types, namespace] = line.match(/^\| (.+) \| (`.+`) \| `([\w.]+)` \|$/) ?? [];
   if (!namespace) return line;
-  const links = types.replace(/`(\w+)(<\w+>)?`/g, (_, name, parameter) => `<xref:${namespace}.${name}${parameter ? '%601' : ''}>`);
+  const links = types.replace(/`(\w+)(<[\w, ]+>)?`/g, (_, name, parameters) =>
+    `<xref:${namespace}.${name}${parameters ? `%60${parameters.split(',').length}` : ''}>`);
   return `| ${task} | ${links} | \`${namespace}\` |`;
 }
 
