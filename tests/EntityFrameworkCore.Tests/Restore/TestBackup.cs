@@ -1,0 +1,55 @@
+using Hhs.Hosting.Tests;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace Hhs.EntityFrameworkCore.Tests;
+
+/// <summary>A copy of a test's database, with its sequences. It can be taken and put back while the app runs.</summary>
+internal sealed class TestBackup : IDisposable
+{
+    private readonly TestDatabase _database;
+    private readonly DataFolder _folder = new();
+    private readonly string _copy = $"backup_{Guid.NewGuid():N}";
+
+    public TestBackup(TestDatabase database)
+    {
+        _database = database;
+        if (database.Provider == Provider.Sqlite) CopySqlite(database.ConnectionString, SqliteCopy);
+        else
+        {
+            // PostgreSQL copies only a database that nobody uses.
+            RunPostgres(
+                $"alter database {database.Name} allow_connections false",
+                $"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{database.Name}'",
+                $"create database {_copy} template {database.Name}",
+                $"alter database {database.Name} allow_connections true");
+        }
+    }
+
+    private string SqliteCopy => $"Data Source={Path.Combine(_folder.Path, "backup.db")};Pooling=False";
+
+    public void Restore()
+    {
+        if (_database.Provider == Provider.Sqlite) CopySqlite(SqliteCopy, _database.ConnectionString);
+        else RunPostgres($"drop database {_database.Name} with (force)", $"create database {_database.Name} template {_copy}");
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static void CopySqlite(string from, string to)
+    {
+        using SqliteConnection source = new(from), target = new(to);
+        source.Open();
+        target.Open();
+        using var wait = new SqliteCommand($"pragma busy_timeout = {(int)Hang.Wait.TotalMilliseconds}", target);
+        wait.ExecuteNonQuery();
+        source.BackupDatabase(target);
+    }
+
+    private void RunPostgres(params string[] commands)
+    {
+        foreach (string command in commands) SharedPostgres.Server.Sql(command);
+        using var pooled = new NpgsqlConnection(_database.ConnectionString);
+        NpgsqlConnection.ClearPool(pooled);
+    }
+}
