@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Regularly forgets the histories that are due, prunes old receipts, and keeps the files of rows. It runs on every instance.</summary>
-/// <remarks>Both would erase the evidence of a restore. So while the family is paused, the service only repeats the operator's instructions.</remarks>
+/// <remarks>That would erase the evidence of a restore. So while the family is paused, the service only repeats the operator's instructions.</remarks>
 internal sealed partial class MaintenanceService(RowFamily family, FeedFollower follower) : BackgroundService
 {
     private readonly HistorySchedule _histories = new(family, follower);
