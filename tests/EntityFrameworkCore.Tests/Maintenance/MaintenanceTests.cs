@@ -1,6 +1,9 @@
 using System.Text;
+using Hhs.EntityFrameworkCore.Tests.Mapping;
+using Hhs.EntityFrameworkCore.Tests.Restore;
+using Microsoft.Extensions.DependencyInjection;
 
-namespace Hhs.EntityFrameworkCore.Tests;
+namespace Hhs.EntityFrameworkCore.Tests.Maintenance;
 
 /// <summary>Histories are forgotten on a schedule, and receipts are pruned.</summary>
 public sealed class MaintenanceTests
@@ -91,7 +94,7 @@ public sealed class MaintenanceTests
     public void The_scopes_are_spread_over_the_period()
     {
         using var services = ShopDb.ServicesOf(options => options.UseSqlite(), hhs => CareDb.AddRows(hhs));
-        var family = (RowFamily)services.GetService(typeof(RowFamily))!;
+        var family = services.GetRequiredService<RowFamily>();
         var now = family.UtcNow;
 
         var byDay = Enumerable.Range(1, 700).CountBy(scope => (HistorySchedule.NextTime(family, family.Scopes.IdOf($"{scope}")) - now).Days % 7).ToList();

@@ -2,7 +2,7 @@ using Hhs.Hosting;
 using Hhs.Hosting.Tests;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Hhs.EntityFrameworkCore.Tests;
+namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>The home-care app with an operator's tools: backups of both stores, and a clock that can jump ahead.</summary>
 internal sealed class CareApp : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Hhs.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Hhs.EntityFrameworkCore.Tests;
+namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>Nothing but a restore of the tables pauses the sync.</summary>
 [Trait("Category", "Long")]

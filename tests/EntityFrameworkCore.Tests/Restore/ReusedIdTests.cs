@@ -1,4 +1,4 @@
-namespace Hhs.EntityFrameworkCore.Tests;
+namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>Restored tables give out ids for the second time.</summary>
 [Trait("Category", "Long")]

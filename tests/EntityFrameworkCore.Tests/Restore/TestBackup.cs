@@ -2,7 +2,7 @@ using Hhs.Hosting.Tests;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
-namespace Hhs.EntityFrameworkCore.Tests;
+namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>A copy of a test's database, with its sequences. It can be taken and put back while the app runs.</summary>
 internal sealed class TestBackup : IDisposable
