@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -9,6 +10,7 @@ internal static class ReceiptPruning
     {
         if (family.Definition.KeepReceipts >= family.UtcNow - DateTime.UnixEpoch) return;
         var cutoff = family.UtcNow - family.Definition.KeepReceipts;
+        var gate = family.Services.GetRequiredService<SqliteWriteGate>();
         // The index has the outcome before the time.
         foreach (var outcome in Enum.GetValues<WriteOutcome>())
         {
@@ -19,7 +21,7 @@ internal static class ReceiptPruning
                 // The follower must know of the pruning before it can miss a receipt.
                 await RaisePrunedUntilAsync(family, db, last.Time, cancel).ConfigureAwait(false);
                 List<Guid> ids = [.. batch.Select(write => write.Id)];
-                await db.Set<HhsWrite>().Where(write => ids.Contains(write.Id)).ExecuteDeleteAsync(cancel).ConfigureAwait(false);
+                await gate.RunAsync(db, () => db.Set<HhsWrite>().Where(write => ids.Contains(write.Id)).ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -17,6 +18,8 @@ namespace Hhs.EntityFrameworkCore;
 /// </remarks>
 internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonObject> batch)
 {
+    private readonly SqliteWriteGate _gate = family.Services.GetRequiredService<SqliteWriteGate>();
+
     /// <summary>Returns false if the stored cursor does not fit the batch, because another follower is ahead or the tables were restored.</summary>
     public async Task<bool> RunAsync(CancellationToken cancel)
     {
@@ -41,7 +44,7 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
         if (isForgotten) findings.AddRange(await Findings.OfForgottenHistoryAsync(family, db, scope, cancel).ConfigureAwait(false));
         // The scope must stay behind its map until all its changes are checked, in case the pause ends too early.
         long version = batch.To == end ? Math.Max(mapVersion, row.Version) + 1 : 0;
-        if (!await StoreFindingsAsync(db, row, findings, version, cancel).ConfigureAwait(false)) return false;
+        if (!await _gate.RunAsync(db, () => StoreFindingsAsync(db, row, findings, version, cancel), cancel).ConfigureAwait(false)) return false;
 
         if (lost.Count > 0) RestoreLog.LostWrites(family.Log, lost.Count, batch.Name);
         if (isForgotten) RestoreLog.ForgottenHistory(family.Log, batch.Name);
@@ -74,7 +77,7 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
     private async Task<bool> PassAsync(DbContext db, HhsScope row, CancellationToken cancel)
     {
         string? highestIds = ReusedIds.RaiseHighest(family, row.HighestIds, batch.Changes);
-        if (!await TryCommitCursorAsync(db, row, highestIds, cancel).ConfigureAwait(false)) return false;
+        if (!await _gate.RunAsync(db, () => TryCommitCursorAsync(db, row, highestIds, cancel), cancel).ConfigureAwait(false)) return false;
         // The map commits a write after the tables, so an earlier comparison could not publish the stored row.
         if (batch.To != "" && (batch.IsReset || batch.Changes.Any(change => change.WriteId is not null))) family.Comparer.Request(scope);
         return true;
