@@ -18,8 +18,7 @@ internal sealed partial class HistorySchedule(RowFamily family, FeedFollower fol
 
     public async Task ForgetDueAsync(DbContext db, CancellationToken cancel)
     {
-        // A scope without a cursor has no map, and a comparison would create one.
-        var scopes = await Due(db.Set<HhsScope>().Where(row => row.FamilyId == family.Id && row.FeedCursor != null))
+        var scopes = await Due(db.Set<HhsScope>().Where(row => row.FamilyId == family.Id))
             .OrderBy(row => row.ForgetAt).Select(row => row.Scope).ToListAsync(cancel).ConfigureAwait(false);
         // Forgetting frees a map's unused files at once, also those that a row outside the map refers to.
         if (scopes.Count > 0) await family.Files.KeepAsync(cancel).ConfigureAwait(false);
@@ -43,6 +42,8 @@ internal sealed partial class HistorySchedule(RowFamily family, FeedFollower fol
 
     private async Task<bool> TryForgetAsync(DbContext db, string scope, CancellationToken cancel)
     {
+        // A comparison would create a deleted map again.
+        if (await family.Maps.CursorAsync(scope, cancel).ConfigureAwait(false) == "") return true;
         // A scope without a connected device can still have rows that have left it.
         if (!await family.Comparer.CompareAsync(scope, cancel).ConfigureAwait(false)) return false;
         var row = await family.Scopes.Query(db, scope).SingleAsync(cancel).ConfigureAwait(false);

@@ -21,7 +21,8 @@ internal static class ReceiptPruning
                 // The follower must know of the pruning before it can miss a receipt.
                 await RaisePrunedUntilAsync(family, db, last.Time, cancel).ConfigureAwait(false);
                 List<Guid> ids = [.. batch.Select(write => write.Id)];
-                await gate.RunAsync(db, () => db.Set<HhsWrite>().Where(write => ids.Contains(write.Id)).ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
+                var receipts = db.Set<HhsWrite>().Where(write => ids.Contains(write.Id));
+                await gate.RunAsync(db, () => receipts.ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
             }
         }
     }

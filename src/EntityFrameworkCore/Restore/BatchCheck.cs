@@ -29,8 +29,7 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
 
         using var session = family.OpenDb();
         var db = session.Db;
-        await family.Scopes.EnsureAsync(db, scope, cancel).ConfigureAwait(false);
-        var row = await family.Scopes.Query(db, scope).SingleAsync(cancel).ConfigureAwait(false);
+        var row = await ReadScopeAsync(db, mapVersion, cancel).ConfigureAwait(false);
         if ((row.FeedCursor ?? "") != batch.From) return (row.FeedCursor ?? "") == batch.To;
 
         bool isMapNewer = mapVersion > row.Version;
@@ -57,6 +56,15 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
         var present = await family.Maps[scope].GetAsync(VersionMarker.Key, cancel).ConfigureAwait(false);
         var written = batch.Changes.Where(change => change is { Key: VersionMarker.Key, WriteId: null }).Select(change => change.After);
         return written.Append(present).Max(VersionMarker.VersionOf);
+    }
+
+    private async Task<HhsScope> ReadScopeAsync(DbContext db, long mapVersion, CancellationToken cancel)
+    {
+        if (await family.Scopes.Query(db, scope).FirstOrDefaultAsync(cancel).ConfigureAwait(false) is { } row) return row;
+        // The instance that opens a new map is inserting its row. EF Core would log a second insert as an error.
+        if (mapVersion == 0) await Task.Delay(OpeningDelay, cancel).ConfigureAwait(false);
+        await family.Scopes.EnsureAsync(db, scope, cancel).ConfigureAwait(false);
+        return await family.Scopes.Query(db, scope).SingleAsync(cancel).ConfigureAwait(false);
     }
 
     private async Task<List<Change<JsonObject>>> FindLostWritesAsync(DbContext db, bool isMapNewer, CancellationToken cancel)
@@ -111,4 +119,5 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
     }
 
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromHours(1);
+    private static readonly TimeSpan OpeningDelay = TimeSpan.FromMilliseconds(250);
 }
