@@ -37,7 +37,8 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
         if (!isMapNewer && lost.Count == 0) return await PassAsync(db, row, cancel).ConfigureAwait(false);
 
         string reason = isMapNewer ? $"the tables are older than the map '{batch.Name}'" : $"the tables lack a saved write to '{batch.Name}'";
-        await family.Scopes.PauseAsync(db, reason, cancel).ConfigureAwait(false);
+        var passed = family.Scopes.Query(db, scope).Where(stored => (stored.FeedCursor ?? "") != batch.From);
+        await FamilyPause.BeginAsync(family, db, reason, passed, cancel).ConfigureAwait(false);
         List<HhsWrite> findings = [.. Findings.OfLostWrites(family, scope, lost)];
         bool isForgotten = isMapNewer && batch.MayHaveMissedChanges;
         if (isForgotten) findings.AddRange(await Findings.OfForgottenHistoryAsync(family, db, scope, cancel).ConfigureAwait(false));
@@ -111,7 +112,7 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
     {
         string? to = batch.To == "" ? null : batch.To;
         DateTime? firstForgetting = HistorySchedule.NextTime(family, row.Id);
-        var unchanged = family.Scopes.Query(db, scope).Where(stored => stored.FeedCursor == row.FeedCursor && stored.Version >= row.Version);
+        var unchanged = family.Scopes.Query(db, scope).Where(stored => (stored.FeedCursor ?? "") == batch.From && stored.Version >= row.Version);
         return await unchanged.ExecuteUpdateAsync(set => set
             .SetProperty(stored => stored.FeedCursor, to)
             .SetProperty(stored => stored.HighestIds, highestIds)

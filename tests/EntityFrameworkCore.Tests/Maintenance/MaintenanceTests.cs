@@ -1,6 +1,7 @@
 using System.Text;
 using Hhs.EntityFrameworkCore.Tests.Mapping;
 using Hhs.EntityFrameworkCore.Tests.Restore;
+using Hhs.Peer;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Maintenance;
@@ -15,21 +16,22 @@ public sealed class MaintenanceTests
     {
         await using var app = await CareApp.StartAsync(provider, rows => rows.CompareEvery = TimeSpan.FromMilliseconds(500));
         await app.ImportAsync(db => db.Clients.ExecuteUpdateAsync(set => set.SetProperty(c => c.Address, Secret)));
-        await using var ann = await app.DeviceAsync(1);
+        await using RowsDevice ann = await app.DeviceAsync(1), twin = await app.DeviceAsync(1);
+        Assert.True(await HasSecretAfterClosingAsync(twin));
         await ann.GoOfflineAsync();
         await app.ImportAsync(db => db.Visits.ExecuteUpdateAsync(set => set.SetProperty(v => v.CarerId, 2)));
-        Assert.True(HasSecret(ann));
 
         app.Skip(days: 7);
 
         await Eventually.Holds(() => app.Server.WithDbAsync(db => db.Set<HhsScope>().AnyAsync(row => row.ForgottenVersion > 0)), "the history is forgotten");
         ann.GoOnline();
         await ann.SeesAsync("Client:1", "address", null);
-        await Eventually.Holds(() => !HasSecret(ann), "the address has left the device's files");
+        await ann.Peer.SyncStatesAsync(ann.Name).FirstAsync(state => state.Status == SyncStatus.Online);
+        Assert.False(await HasSecretAfterClosingAsync(ann));
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task An_offline_write_across_a_forgetting_is_applied_once_or_refused_if_it_conflicts(Provider provider)
@@ -54,7 +56,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Only_a_changed_scope_that_is_due_is_forgotten_and_only_old_receipts_are_pruned()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);
@@ -72,7 +74,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task Maintenance_does_not_erase_the_evidence_of_a_restore()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);
@@ -113,19 +115,13 @@ public sealed class MaintenanceTests
 
     private static Task<int> CountReceiptsAsync(CareApp app) => app.Server.WithDbAsync(db => db.Set<HhsWrite>().CountAsync());
 
-    private static bool HasSecret(RowsDevice device) => Directory.GetFiles(device.Peer.Folder!, "*", SearchOption.AllDirectories).Any(file =>
+    // A running device locks its store.
+    private static async Task<bool> HasSecretAfterClosingAsync(RowsDevice device)
     {
-        try
-        {
-            if (new FileInfo(file).Length == 0) return false;
-            using var reader = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), Encoding.Latin1);
-            return reader.ReadToEnd().Contains(Secret, StringComparison.Ordinal);
-        }
-        catch (IOException)
-        {
-            return true;   // The device is replacing the file, so look again.
-        }
-    });
+        await device.Peer.DisposeAsync();
+        return Directory.GetFiles(device.Peer.Folder, "*", SearchOption.AllDirectories)
+            .Any(file => File.ReadAllText(file, Encoding.Latin1).Contains(Secret, StringComparison.Ordinal));
+    }
 
     private const string Secret = "Door code 4711-0815";
 }

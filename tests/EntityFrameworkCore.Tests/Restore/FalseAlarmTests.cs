@@ -4,10 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>Nothing but a restore of the tables pauses the sync.</summary>
-[Trait("Category", "Long")]
 public sealed class FalseAlarmTests
 {
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task Refusals_restarts_forgetting_pruning_and_deletions_raise_no_alarm(Provider provider)
@@ -49,6 +49,20 @@ public sealed class FalseAlarmTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_finding_that_was_handled_meanwhile_does_not_pause_the_resumed_sync_again()
+    {
+        await using var app = await CareApp.StartAsync(Provider.Sqlite);
+        await using var db = app.Database.Open<CareDb>();
+        var scopes = app.Server.Family.Scopes;
+        await scopes.EnsureAsync(db, "1", default);
+
+        await FamilyPause.BeginAsync(app.Server.Family, db, "a slow follower", handled: scopes.Query(db, "1"), default);
+
+        await app.AssertNoAlarmAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task The_writes_of_a_deleted_user_raise_no_alarm_when_they_are_read_again()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);
@@ -62,6 +76,7 @@ public sealed class FalseAlarmTests
     }
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite, false)]
     [InlineData(Provider.Sqlite, true)]
     [InlineData(Provider.Postgres, false)]

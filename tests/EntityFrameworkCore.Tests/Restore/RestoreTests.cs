@@ -10,8 +10,6 @@ public sealed class RestoreTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Sqlite, false)]
     [InlineData(Provider.Postgres, true)]
-    [InlineData(Provider.Sqlite, true)]
-    [InlineData(Provider.Postgres, false)]
     public async Task Restored_tables_pause_the_sync_and_their_lost_writes_are_reported(Provider provider, bool isRunning)
     {
         await using var app = await CareApp.StartAsync(provider);
@@ -56,7 +54,14 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData(Provider.Sqlite, true)]
+    [InlineData(Provider.Postgres, false)]
+    public Task Each_database_can_be_restored_with_the_app_stopped_or_running(Provider provider, bool isRunning) =>
+        Restored_tables_pause_the_sync_and_their_lost_writes_are_reported(provider, isRunning);
+
+    [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task An_operator_with_only_the_log_and_SQL_can_read_the_lost_writes_and_resume(Provider provider)
@@ -84,7 +89,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task After_a_restore_of_both_stores_the_writes_that_early_and_late_devices_bring_back_are_reported(Provider provider)
@@ -122,7 +127,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_restore_to_before_a_forgetting_reports_the_rows_that_differ(Provider provider)
@@ -150,7 +155,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_lost_write_is_reported_even_if_it_lost_a_conflict_in_the_map(Provider provider)
