@@ -170,7 +170,7 @@ public sealed class InterceptorTests
         released.TrySetResult();
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_save_on_one_instance_reaches_the_devices_of_both()
     {
         using var database = new TestDatabase(Provider.Postgres);
