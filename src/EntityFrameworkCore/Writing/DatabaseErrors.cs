@@ -49,7 +49,7 @@ internal static class DatabaseErrors
         return ReasonOfMySql(NumberOf(error, "MySqlException", "Number")) ?? ReasonOfSqlState(error.SqlState);
     }
 
-    // Source: sqlite.org/rescode.html. The lowest byte is the primary code: 18 is "too big", 19 "constraint" and 20 "mismatch".
+    // See sqlite.org/rescode.html. The lowest byte is the primary code: 18 is "too big", 19 "constraint" and 20 "mismatch".
     private static string? ReasonOfSqlite(int code) => code switch
     {
         1555 or 2067 => Duplicate,
@@ -79,7 +79,7 @@ internal static class DatabaseErrors
         _ => null,
     };
 
-    // Source: the SQL standard's classes, as in postgresql.org/docs/current/errcodes-appendix.html.
+    // These are the SQL standard's classes, as in postgresql.org/docs/current/errcodes-appendix.html.
     // A trigger raises the class P0 in PostgreSQL, 45 in MySQL, or a class of the app's own.
     private static string? ReasonOfSqlState(string? state) => state switch
     {
