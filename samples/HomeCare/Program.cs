@@ -39,6 +39,8 @@ builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddRows<CareDb,
 var app = builder.Build();
 app.MapHhs("/sync", (ClaimsPrincipal user, string name) =>
     name == $"carers/{user.FindFirstValue(ClaimTypes.NameIdentifier)}" ? Access.Write : Access.None).RequireAuthorization();
+app.MapGet("/restore", (RowSync sync) => sync.RestoreReportAsync()).RequireAuthorization(Office.Only);
+app.MapPost("/restore/resume", (RowSync sync) => sync.ResumeAsync()).RequireAuthorization(Office.Only);
 
 app.UseFileServer();
 app.MapOffice();
