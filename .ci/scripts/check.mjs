@@ -32,6 +32,7 @@ async function lint(files) {
   const languageOptions = { globals: { ...globals.browser, ...globals.worker, ...globals.node }, parserOptions: { ecmaFeatures: { jsx: true } } };
   const overrideConfig = [
     { ...js.configs.recommended, files: ['**/*.{js,mjs,jsx,ts,tsx}'], languageOptions },
+    { files: ['**/*.jsx'], languageOptions: { parser: typescriptEslint.parser } },   // ESLint's own parser does not count <Name /> as a use
     ...typescriptEslint.configs.recommended.map(config => ({ ...config, files: ['**/*.{ts,tsx}'] })),
   ];
   const eslint = new ESLint({ overrideConfigFile: true, overrideConfig });
