@@ -118,29 +118,12 @@ internal sealed class OpenScopes(RowFamily family, SqliteWriteGate gate, Failure
     {
         List<Guid> ids = [.. scopes.Select(family.Scopes.IdOf)];
         var rows = db.Set<HhsScope>().Where(row => ids.Contains(row.Id));
-        var present = await rows.Select(row => row.Scope).ToListAsync(cancel).ConfigureAwait(false);
-        await InsertAsync(db, [.. scopes.Except(present)], cancel).ConfigureAwait(false);
+        await family.Scopes.EnsureAsync(db, scopes, cancel).ConfigureAwait(false);
         DateTime? now = DateTime.UtcNow, until = now + ExpiresAfter;
         var instance = _instance;
         return await rows.ExecuteUpdateAsync(set => set
             .SetProperty(row => row.OpenOn, row => row.OpenUntil > now && row.OpenOn != instance ? null : instance)
             .SetProperty(row => row.OpenUntil, until), cancel).ConfigureAwait(false);
-    }
-
-    private async Task InsertAsync(DbContext db, string[] scopes, CancellationToken cancel)
-    {
-        if (scopes.Length == 0) return;
-        db.AddRange(scopes.Select(scope => new HhsScope { Id = family.Scopes.IdOf(scope), FamilyId = family.Id, Family = family.Name, Scope = scope }));
-        try
-        {
-            await db.SaveChangesAsync(cancel).ConfigureAwait(false);
-        }
-        catch (DbUpdateException)
-        {
-            // Another caller may have inserted one of the rows at the same time.
-            db.ChangeTracker.Clear();
-            foreach (string scope in scopes) await family.Scopes.EnsureAsync(db, scope, cancel).ConfigureAwait(false);
-        }
     }
 
     private IQueryable<HhsScope> Elsewhere(DbContext db)

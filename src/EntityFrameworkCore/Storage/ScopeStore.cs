@@ -5,6 +5,8 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>Reads and changes a family's rows in <see cref="HhsScope"/>: the versions of its scopes, and its pause.</summary>
 internal sealed class ScopeStore(RowFamily family)
 {
+    private readonly SemaphoreSlim _inserting = new(1);
+
     public Guid IdOf(string scope) => Hashes.Of(family.Name, scope);
 
     /// <summary>Returns the query for the row of one scope, without tracking.</summary>
@@ -17,21 +19,14 @@ internal sealed class ScopeStore(RowFamily family)
     /// <summary>Inserts a scope's row if it is missing. Call it outside of a transaction, with a context that has no unsaved changes.</summary>
     public async Task EnsureAsync(DbContext db, string scope, CancellationToken cancel)
     {
-        if (await Query(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return;
-        var entry = db.Add(new HhsScope { Id = IdOf(scope), FamilyId = family.Id, Family = family.Name, Scope = scope });
-        try
-        {
-            await db.SaveChangesAsync(cancel).ConfigureAwait(false);
-        }
-        catch (DbUpdateException)
-        {
-            // Another caller may have inserted the row at the same time.
-            if (!await Query(db, scope).AnyAsync(cancel).ConfigureAwait(false)) throw;
-        }
-        finally
-        {
-            entry.State = EntityState.Detached;
-        }
+        if (!await Query(db, scope).AnyAsync(cancel).ConfigureAwait(false)) await InsertMissingAsync(db, [scope], cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Inserts the missing rows of several scopes, under the same conditions as for one.</summary>
+    public async Task EnsureAsync(DbContext db, string[] scopes, CancellationToken cancel)
+    {
+        string[] missing = await FindMissingAsync(db, scopes, cancel).ConfigureAwait(false);
+        if (missing.Length > 0) await InsertMissingAsync(db, missing, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Returns whether a scope can be written and published. It changes nothing, so it can run in a transaction.</summary>
@@ -61,6 +56,49 @@ internal sealed class ScopeStore(RowFamily family)
         int paused = await Query(db, FamilyRow).Where(row => row.PausedAt == null)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.PausedAt, now).SetProperty(row => row.PauseReason, stored), cancel).ConfigureAwait(false);
         if (paused > 0) RestoreLog.Paused(family.Log, family.Name, reason);
+    }
+
+    // Several parts need a scope's row when its first device connects. They take turns, because EF Core logs each failed insert as an error.
+    private async Task InsertMissingAsync(DbContext db, string[] scopes, CancellationToken cancel)
+    {
+        await _inserting.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            string[] missing = await FindMissingAsync(db, scopes, cancel).ConfigureAwait(false);
+            while (missing.Length > 0) missing = await InsertAsync(db, missing, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _inserting.Release();
+        }
+    }
+
+    // Returns the scopes that are still missing, because another instance has inserted one of the others at the same time.
+    private async Task<string[]> InsertAsync(DbContext db, string[] scopes, CancellationToken cancel)
+    {
+        var entries = scopes.Select(scope => db.Add(new HhsScope { Id = IdOf(scope), FamilyId = family.Id, Family = family.Name, Scope = scope })).ToList();
+        try
+        {
+            await db.SaveChangesAsync(cancel).ConfigureAwait(false);
+            return [];
+        }
+        catch (DbUpdateException)
+        {
+            string[] missing = await FindMissingAsync(db, scopes, cancel).ConfigureAwait(false);
+            if (missing.Length == scopes.Length) throw;
+            return missing;
+        }
+        finally
+        {
+            foreach (var entry in entries) entry.State = EntityState.Detached;
+        }
+    }
+
+    private async Task<string[]> FindMissingAsync(DbContext db, string[] scopes, CancellationToken cancel)
+    {
+        List<Guid> ids = [.. scopes.Select(IdOf)];
+        var present = await db.Set<HhsScope>().Where(row => ids.Contains(row.Id)).Select(row => row.Id).ToHashSetAsync(cancel).ConfigureAwait(false);
+        return [.. scopes.Where(scope => !present.Contains(IdOf(scope)))];
     }
 
     /// <summary>The <see cref="HhsScope.Scope"/> of the family's own row.</summary>

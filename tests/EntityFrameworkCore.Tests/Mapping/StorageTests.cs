@@ -1,3 +1,5 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Mapping;
@@ -27,6 +29,26 @@ public sealed class StorageTests
         Assert.Equal(ScopeStatus.Paused, await family.Scopes.StatusAsync(db, "2", 0, default));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Callers_that_need_a_new_scope_at_once_insert_its_row_once_so_that_no_error_is_logged()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await CareDb.SeedAsync(database);
+        var barrier = new ReadBarrier(4);
+        await using var services = ShopDb.ServicesOf(options => database.Configure(options.AddInterceptors(barrier)), hhs => CareDb.AddRows(hhs));
+        var family = services.GetRequiredService<RowFamily>();
+        int inserts = 0;
+
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            await using var session = family.OpenDb();
+            session.Db.SavingChanges += (_, _) => Interlocked.Increment(ref inserts);
+            await family.Scopes.EnsureAsync(session.Db, "1", default);
+        }));
+
+        Assert.Equal(1, inserts);
+    }
+
     [Theory]
     [InlineData("pool")]
     [InlineData("factory")]
@@ -49,4 +71,18 @@ public sealed class StorageTests
 
     [Fact]
     public void The_hashes_in_the_tables_never_change() => Assert.Equal(new Guid("444d3856-b01d-02c1-389e-498d39993f10"), Hashes.Of("carers", "1", null));
+
+    // Holds the results of the first queries until all of them have run.
+    private sealed class ReadBarrier(int count) : DbCommandInterceptor
+    {
+        private readonly TaskCompletionSource _allRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override async ValueTask<DbDataReader> ReaderExecutedAsync(
+            DbCommand command, CommandExecutedEventData eventData, DbDataReader result, CancellationToken cancellationToken = default)
+        {
+            if (Interlocked.Decrement(ref count) == 0) _allRead.SetResult();
+            await _allRead.Task;
+            return result;
+        }
+    }
 }
