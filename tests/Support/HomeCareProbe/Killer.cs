@@ -8,13 +8,16 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Hhs.HomeCareProbe;
 
 /// <summary>Sends SIGKILL to this process when it has passed a point a given number of times.</summary>
-internal sealed class Killer : DbTransactionInterceptor
+internal sealed class Killer : DbTransactionInterceptor, IDbCommandInterceptor
 {
     /// <summary>A device's write and its receipt are about to be committed.</summary>
     public const string BeforeCommit = "before-commit";
 
     /// <summary>The tables have a device's write, but the map does not.</summary>
     public const string AfterCommit = "after-commit";
+
+    /// <summary>A publication has taken the lease and raised the scope's version, but has not written the map.</summary>
+    public const string Leased = "leased";
 
     /// <summary>The map has received the id of a row that a device has added.</summary>
     public const string Published = "published";
@@ -47,6 +50,14 @@ internal sealed class Killer : DbTransactionInterceptor
     {
         if (HasReceipt(eventData)) Pass(AfterCommit);
         return Task.CompletedTask;
+    }
+
+    public ValueTask<int> NonQueryExecutedAsync(
+        DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken = default)
+    {
+        bool isLease = command.CommandText.Contains("\"LeaseOwner\"", StringComparison.Ordinal);
+        if (isLease && result > 0 && command.CommandText.Contains("\"Version\" + 1", StringComparison.Ordinal)) Pass(Leased);
+        return ValueTask.FromResult(result);
     }
 
     private static bool HasReceipt(TransactionEventData commit) => commit.Context!.ChangeTracker.Entries<HhsWrite>().Any();

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.EntityFrameworkCore;
 using Hhs.HomeCareProbe;
-using Hhs.Hosting;
 using HomeCare;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
@@ -37,9 +36,6 @@ internal sealed class Probe : IHostingStartup, IStartupFilter
                 break;
             case ["forget", var carer]:
                 await maps.ForgetHistoryAsync(carer);
-                break;
-            case ["end-recovery"]:
-                await http.RequestServices.GetRequiredService<HhsStorage>().EndRecoveryAsync();
                 break;
             case ["crash", var point, var count]:
                 _killer.Arm(point, int.Parse(count, CultureInfo.InvariantCulture));
