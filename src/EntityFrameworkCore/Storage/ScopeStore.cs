@@ -43,19 +43,10 @@ internal sealed class ScopeStore(RowFamily family)
     public async Task<bool> IsRunningAsync(DbContext db, string scope, long mapVersion, CancellationToken cancel)
     {
         var status = await StatusAsync(db, scope, mapVersion, cancel).ConfigureAwait(false);
-        if (status == ScopeStatus.Restored) await PauseAsync(db, $"the tables are older than the map '{family.Name}/{scope}'", cancel).ConfigureAwait(false);
-        return status == ScopeStatus.Running;
-    }
-
-    /// <summary>Pauses the family on all instances, and logs that, unless it is paused already. Call it outside of a transaction.</summary>
-    public async Task PauseAsync(DbContext db, string reason, CancellationToken cancel)
-    {
-        await EnsureAsync(db, FamilyRow, cancel).ConfigureAwait(false);
-        DateTime? now = family.UtcNow;
-        string stored = StorageModel.Fit(reason, StorageModel.ReasonLengthMax);
-        int paused = await Query(db, FamilyRow).Where(row => row.PausedAt == null)
-            .ExecuteUpdateAsync(set => set.SetProperty(row => row.PausedAt, now).SetProperty(row => row.PauseReason, stored), cancel).ConfigureAwait(false);
-        if (paused > 0) RestoreLog.Paused(family.Log, family.Name, reason);
+        if (status != ScopeStatus.Restored) return status == ScopeStatus.Running;
+        var caughtUp = Query(db, scope).Where(row => row.Version >= mapVersion);
+        await FamilyPause.BeginAsync(family, db, $"the tables are older than the map '{family.Name}/{scope}'", caughtUp, cancel).ConfigureAwait(false);
+        return false;
     }
 
     // Several parts need a scope's row when its first device connects. They take turns, because EF Core logs each failed insert as an error.
