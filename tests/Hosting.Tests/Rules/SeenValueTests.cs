@@ -55,6 +55,23 @@ public sealed class SeenValueTests : OncePerWriteFixture
         Assert.Equal([true, true], Calls.Select(call => call.IsEdit));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("forgotten"), InlineData("new key")]
+    public async Task The_removal_of_a_row_that_has_left_the_map_is_rejected_in_a_replay(string cause)
+    {
+        await LeaveWithAsync("Visit:1", "plain", "last");
+        await OnDevice.RemoveAsync("Visit:1");
+        await OnDevice.RemoveAsync("plain");
+        await SetNoteAsync(OnDevice, "last", "mine");
+        await Task.WhenAll(OnServer.RemoveAsync("Visit:1"), OnServer.RemoveAsync("plain"));
+        await ForceReplayAsync(cause);
+
+        await ReturnAsync();
+        await Eventually.Holds(() => Calls.Any(call => call.Key == "last"), "the last write is checked");
+        await Eventually.Holds(async () => (await Ann.SavedAsync(Name)).Refused.Count > 0, "a write is rejected");
+        Assert.Equal("Visit:1", Assert.Single((await Ann.SavedAsync(Name)).Refused).Key);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_value_that_was_hidden_by_a_refused_write_does_not_count_as_seen_by_the_next_write()
     {

@@ -99,6 +99,6 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
             _isGone[intent.Key] = isGone = !exists && ItemHistory.Exists(record.View(before), intent.Key);
         bool needsItem = intent is ItemPut { Edit: not null } or KeyPlacement { IsMove: true };
         bool isRejected = (needsItem && !exists) || (isGone && intent is ItemPut or KeyPlacement);
-        return isRejected ? "the item no longer exists" : null;
+        return isRejected ? ItemIntentWriter.ItemIsGone : null;
     }
 }

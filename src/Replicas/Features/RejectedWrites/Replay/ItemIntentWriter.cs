@@ -43,7 +43,14 @@ internal static class ItemIntentWriter
     public static void Remove(IEnumerable<WriteIntent> intents, ReplayWriter writer)
     {
         var view = ((ReplicatedRecord)writer.Target).View(writer.At);
-        var present = intents.Where(intent => ItemHistory.Exists(view, intent.Key)).ToList();
+        var byExistence = intents.ToLookup(intent => ItemHistory.Exists(view, intent.Key));
+        foreach (var missing in byExistence[false])
+        {
+            // A table's row may only have left this map, and then it is still in the server's database.
+            bool isRow = MapTable.NameOf(missing.Key) != "";
+            if (isRow && missing is ItemRemoval { FollowsOwnAddition: false }) writer.Reject(missing, ItemIsGone);
+        }
+        var present = byExistence[true].ToList();
         if (present.Count > 0) writer.Write(RecordPayloads.Remove([.. present.Select(intent => ItemLayout.Field(intent.Key, ""))]), present);
     }
 
@@ -61,6 +68,8 @@ internal static class ItemIntentWriter
         foreach (var (name, value) in edit.Properties.Entries) fields.Add((ItemLayout.Field(edit.Key, name), value));
         return edit.Additions.Count == 0 ? null : AdditionMessages.Write(edit, stored, view.Numbers, fields);
     }
+
+    public const string ItemIsGone = "the item no longer exists";
 
     // An item with more properties than an entry has fields fits only if its main field takes most of them.
     private const int WideInlineCapacity = 16 << 10;

@@ -42,6 +42,9 @@ internal sealed record ItemPut(StoredItem Item, StoredItem? Edit, StoredItem? Be
 /// <summary>Removes an item of a map or list.</summary>
 internal sealed record ItemRemoval(string Key, StoredItem? Before) : ItemWriteIntent(Key, Before)
 {
+    /// <summary>True if the user has added the item herself, in a write of the same replay.</summary>
+    public bool FollowsOwnAddition { get; init; }
+
     public override RejectedWrite ToRejected(string reason) => new(Key, null, reason);
 }
 

@@ -62,7 +62,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Writes an operation with the original's time and author name. If the object refuses it, the intents that it stands for are rejected.</summary>
     public void Write(Literal.Map operation, IEnumerable<WriteIntent> intents, bool replacesUnseen = false)
     {
-        string nonce = replacesUnseen ? UnseenValues.WithMark(_nonce) : _nonce;
+        string nonce = replacesUnseen ? WriteIds.WithUnseenMark(_nonce) : _nonce;
         if (TryWrite(new ObjectMessages.Operation(operation.With(GuardedObject.Nonce, nonce))) is not { } refused) return;
         foreach (var intent in intents) Reject(intent, refused.Why.Detail);
     }

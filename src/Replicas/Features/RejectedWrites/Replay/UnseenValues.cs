@@ -1,7 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
@@ -24,29 +23,18 @@ internal sealed class UnseenValues(ReplicatedObject source, ReplayWriter writer)
     // For each field that an original has written, the value below its replay. It is null if the author has not seen that value.
     private readonly Dictionary<(ContentHash Original, string Field), Literal?> _seen = [];
 
-    /// <summary>Returns true if an entry has the mark, which is a blank before the stamp's name. Every reader of names drops that blank.</summary>
-    public static bool IsMarked(Literal.Map payload) =>
-        WriteIds.InReplay(payload) is not null && payload.Text(GuardedObject.Nonce)?.Split('~', 2) is [_, [' ', ..]];
-
-    /// <summary>Returns the nonce of a replay with the mark.</summary>
-    public static string WithMark(string nonce)
-    {
-        var stamp = Stamp.Read(nonce)!.Value;
-        return (stamp with { Name = $" {stamp.Name}" }).ToNonce();
-    }
-
     /// <summary>Returns an original's intent, with <see cref="ItemPut.ReplacesUnseen"/> set for a replay at the writer's present version.</summary>
     public WriteIntent Mark(int original, WriteIntent intent)
     {
+        if (intent is ItemRemoval removal) return removal with { FollowsOwnAddition = WasSeenEarlier(original, MainFieldOf(removal), ItemJson.Absent) };
         if (intent is not ItemPut put || writer.Target is not ReplicatedRecord target) return intent;
         var below = ItemHistory.FieldsOf(target, target.View(writer.At), put.Key);
-        bool wasMarked = IsMarked(source.Scope.PayloadOf(original));
+        bool wasMarked = WriteIds.HasUnseenMark(source.Scope.PayloadOf(original));
         bool replacesUnseen = wasMarked;
         if (below.Itself is null)
         {
             // An edit becomes an addition. That is what its author wants only if her own addition was refused.
-            string main = ItemLayout.Field(put.Key, "");
-            replacesUnseen = !Note(main, ItemJson.Absent, put.Edit is null);
+            replacesUnseen = !Note(MainFieldOf(put), ItemJson.Absent, put.Edit is null);
         }
         else if (put.Edit is null) replacesUnseen = true;
         else
@@ -75,6 +63,8 @@ internal sealed class UnseenValues(ReplicatedObject source, ReplayWriter writer)
         var previous = ((ReplicatedRecord)source).View(log.VersionOf(log.PrevOf(original))).Candidates(field);
         return previous.Any(write => value.Equals(_seen.GetValueOrDefault((write.Entry, field))));
     }
+
+    private static string MainFieldOf(WriteIntent intent) => ItemLayout.Field(intent.Key, "");
 
     private static bool AreSame(Literal value, Literal? other) => ValueMerge.IsEmpty(value) ? other is null || ValueMerge.IsEmpty(other) : value.Equals(other);
 }

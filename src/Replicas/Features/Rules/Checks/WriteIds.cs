@@ -28,6 +28,17 @@ internal static class WriteIds
     /// <summary>Returns the id that a replay carries, or null for the first entry of a write.</summary>
     public static string? InReplay(Literal.Map payload) => Stamp.In(payload)?.Prefix is [Marker, ..] id ? id : null;
 
+    /// <summary>Returns true if a replay replaces a value that its author has not seen. The mark is a blank before the stamp's name.</summary>
+    public static bool HasUnseenMark(Literal.Map payload) =>
+        InReplay(payload) is not null && payload.Text(GuardedObject.Nonce)?.Split('~', 2) is [_, [' ', ..]];
+
+    /// <summary>Returns the nonce of a replay with that mark. Every reader of names drops the blank.</summary>
+    public static string WithUnseenMark(string nonce)
+    {
+        var stamp = Stamp.Read(nonce)!.Value;
+        return (stamp with { Name = $" {stamp.Name}" }).ToNonce();
+    }
+
     /// <summary>Returns true if a restored server has signed an entry in place of a user's write: as a correction, or in a returned generation.</summary>
     public static bool IsServerReplay(ReplicatedObject source, int entry)
     {

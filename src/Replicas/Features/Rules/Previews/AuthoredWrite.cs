@@ -31,7 +31,7 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
         foreach (var (name, property) in write.Properties) values[name] = property.Value;
 
-        bool isSeenErased = UnseenValues.IsMarked(payload);
+        bool isSeenErased = WriteIds.HasUnseenMark(payload);
         KeyValuePair<string, Literal>[] seen = seenMain is null || isSeenErased ? [] : [.. values.Keys.Select(SeenPropertyOf)];
         bool isEdit = seenMain is not null || write.Main is null || isSeenErased;
         return new(id, isEdit, isSeenErased, JsonText.Write(Literal.Map.FromPairs([.. values])), JsonText.Write(Literal.Map.FromPairs(seen)));
@@ -39,7 +39,7 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         // A new main field also drops the properties of the former one, and shows those that a removed item has left behind.
         void AddWholeItem()
         {
-            foreach (string name in ValueMerge.NamesOf(seenMain as Literal.Map ?? Literal.Map.Empty)) values[name] = ItemLayout.Absent;
+            foreach (var (name, _) in (seenMain as Literal.Map ?? Literal.Map.Empty).Entries) values[name] = ItemLayout.Absent;
             ConflictCandidate[] main = [new(entry.Hash, null, write.Main)];
             var item = new ItemFields(field => field == mainField ? main : CandidatesOf(field), write.Key, PropertyNameIndex.NamesOf(record, write.Key));
             foreach (var (name, value) in item.Read()!.Properties.Entries) values[name] = value;
@@ -57,13 +57,13 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         var (values, seen) = ((Literal.Map)LiteralReader.ReadTrusted(Values), (Literal.Map)LiteralReader.ReadTrusted(Seen));
         WrittenProperty[] written =
         [
-            .. from name in ValueMerge.NamesOf(values).Order(StringComparer.Ordinal)
+            .. from name in values.Entries.ToArray().Select(member => member.Key).Order(StringComparer.Ordinal)
                select new WrittenProperty(name, ToJson(values[name]), ToJson(seen[name])) { IsSeenErased = IsSeenErased },
         ];
         return change with { WriteId = Id, IsEdit = IsEdit, Written = written };
     }
 
-    private static JsonElement ToJson(Literal? value) => value is null || ValueMerge.IsEmpty(value)
+    private static JsonElement ToJson(Literal? value) => value is null || value.Equals(ItemJson.Absent)
         ? JsonNull
         : JsonElement.Parse(ItemJson.Write(JsonText.Write(value)), new() { MaxDepth = Limits.JsonTextDepthMax });
 
