@@ -10,7 +10,7 @@ internal static class ReceiptPruning
     {
         if (family.Definition.KeepReceipts >= family.UtcNow - DateTime.UnixEpoch) return;
         var cutoff = family.UtcNow - family.Definition.KeepReceipts;
-        var gate = family.Services.GetRequiredService<SqliteWriteGate>();
+        var gate = family.Services.GetRequiredService<DbWriteGate>();
         // The index has the outcome before the time.
         foreach (var outcome in Enum.GetValues<WriteOutcome>())
         {

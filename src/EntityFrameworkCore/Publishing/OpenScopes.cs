@@ -7,7 +7,7 @@ namespace Hhs.EntityFrameworkCore;
 /// An instance announces a scope before it first reads the scope's rows, and looks for open scopes after a commit. So one of the two sees each change.
 /// An announcement is not withdrawn, but expires. Any thread may call this class.
 /// </remarks>
-internal sealed class OpenScopes(RowFamily family, SqliteWriteGate gate, FailureLog failures)
+internal sealed class OpenScopes(RowFamily family, DbWriteGate gate, FailureLog failures)
 {
     private readonly Guid? _instance = Guid.NewGuid();
     private readonly Lock _lock = new();

@@ -21,7 +21,7 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
 
     public Publisher(RowFamily family)
     {
-        var gate = family.Services.GetRequiredService<SqliteWriteGate>();
+        var gate = family.Services.GetRequiredService<DbWriteGate>();
         var (failures, results) = (new FailureLog(family), new ComparisonResults());
         _family = family;
         _open = new(family, gate, failures);

@@ -11,7 +11,7 @@ internal static class PublishingSetup
 {
     public static void Add<TDb>(HhsBuilder maps, RowsDefinition rows) where TDb : DbContext
     {
-        maps.Services.TryAddSingleton<SqliteWriteGate>();
+        maps.Services.TryAddSingleton<DbWriteGate>();
         maps.Services.AddKeyedSingleton(rows.Family, (services, _) => new Publisher(services.GetRequiredKeyedService<RowFamily>(rows.Family)));
         maps.Services.AddKeyedSingleton<IScopeComparer>(rows.Family, (services, _) => PublisherIn(services));
         maps.Services.AddSingleton<IHostedService>(PublisherIn);

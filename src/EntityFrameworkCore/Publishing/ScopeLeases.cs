@@ -4,7 +4,7 @@ namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Lets only one instance at a time write a scope's map. A lease is renewed while it is used, and expires after a crash.</summary>
 /// <remarks>Each lease has a new owner id, which stays in the row afterwards. So a taker can tell that no other publication has begun since its read.</remarks>
-internal sealed class ScopeLeases(RowFamily family, SqliteWriteGate gate)
+internal sealed class ScopeLeases(RowFamily family, DbWriteGate gate)
 {
     public static bool IsTaken(HhsScope row) => row.LeaseUntil > DateTime.UtcNow;
 
@@ -17,19 +17,18 @@ internal sealed class ScopeLeases(RowFamily family, SqliteWriteGate gate)
     public async Task<bool> TryPublishAsync(DbContext db, HhsScope seen, Func<long, Task> publish, CancellationToken cancel)
     {
         Guid? owner = Guid.NewGuid();
-        if (await gate.RunAsync(db, () => TakeAsync(db, seen, owner, cancel), cancel).ConfigureAwait(false) == 0) return false;
-        var own = family.Scopes.Query(db, seen.Scope).Where(row => row.LeaseOwner == owner);
+        if (await gate.RunAsync(db, seen.Scope, () => TakeAsync(db, seen, owner, cancel), cancel).ConfigureAwait(false) == 0) return false;
         var publication = publish(seen.Version + 1);
         int released;
         try
         {
             while (await Task.WhenAny(publication, Task.Delay(RenewEvery, CancellationToken.None)).ConfigureAwait(false) != publication)
-                await SetExpiryAsync(db, own, DateTime.UtcNow + Duration).ConfigureAwait(false);
+                await SetExpiryAsync(db, seen.Scope, owner, DateTime.UtcNow + Duration).ConfigureAwait(false);
         }
         finally
         {
             await publication.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            released = await SetExpiryAsync(db, own, null).ConfigureAwait(false);
+            released = await SetExpiryAsync(db, seen.Scope, owner, null).ConfigureAwait(false);
         }
         await publication.ConfigureAwait(false);
         return released > 0;
@@ -48,10 +47,11 @@ internal sealed class ScopeLeases(RowFamily family, SqliteWriteGate gate)
     }
 
     // It also runs while the host stops, so that the next instance need not wait for the expiry.
-    private async Task<int> SetExpiryAsync(DbContext db, IQueryable<HhsScope> own, DateTime? until)
+    private async Task<int> SetExpiryAsync(DbContext db, string scope, Guid? owner, DateTime? until)
     {
+        var own = family.Scopes.Query(db, scope).Where(row => row.LeaseOwner == owner);
         using var limit = new CancellationTokenSource(Duration);
-        return await gate.RunAsync(db, () => own.ExecuteUpdateAsync(set => set.SetProperty(row => row.LeaseUntil, until), limit.Token), limit.Token)
+        return await gate.RunAsync(db, scope, () => own.ExecuteUpdateAsync(set => set.SetProperty(row => row.LeaseUntil, until), limit.Token), limit.Token)
             .ConfigureAwait(false);
     }
 

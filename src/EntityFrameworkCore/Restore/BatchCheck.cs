@@ -18,7 +18,7 @@ namespace Hhs.EntityFrameworkCore;
 /// </remarks>
 internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonObject> batch)
 {
-    private readonly SqliteWriteGate _gate = family.Services.GetRequiredService<SqliteWriteGate>();
+    private readonly DbWriteGate _gate = family.Services.GetRequiredService<DbWriteGate>();
 
     /// <summary>Returns false if the stored cursor does not fit the batch, because another follower is ahead or the tables were restored.</summary>
     public async Task<bool> RunAsync(CancellationToken cancel)
@@ -86,7 +86,7 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
     private async Task<bool> PassAsync(DbContext db, HhsScope row, CancellationToken cancel)
     {
         string? highestIds = ReusedIds.RaiseHighest(family, row.HighestIds, batch.Changes);
-        if (!await _gate.RunAsync(db, () => TryCommitCursorAsync(db, row, highestIds, cancel), cancel).ConfigureAwait(false)) return false;
+        if (!await _gate.RunAsync(db, scope, () => TryCommitCursorAsync(db, row, highestIds, cancel), cancel).ConfigureAwait(false)) return false;
         // The map commits a write after the tables, so an earlier comparison could not publish the stored row.
         if (batch.To != "" && (batch.IsReset || batch.Changes.Any(change => change.WriteId is not null))) family.Comparer.Request(scope);
         return true;

@@ -97,8 +97,8 @@ internal sealed class WriteTransaction(DeviceWrite write)
     private async Task<string?> WithNewDbAsync(Func<DbSession, Task<string?>> work)
     {
         var session = _family.OpenDb();
-        var gate = _family.Services.GetRequiredService<SqliteWriteGate>();
-        await using (session.ConfigureAwait(false)) return await gate.RunAsync(session.Db, () => work(session), _cancel).ConfigureAwait(false);
+        var gate = _family.Services.GetRequiredService<DbWriteGate>();
+        await using (session.ConfigureAwait(false)) return await gate.RunAsync(session.Db, write.Scope, () => work(session), _cancel).ConfigureAwait(false);
     }
 
     // Nobody may change the row between its loading and its saving. On these two databases, Serializable would also abort the writes of unrelated scopes.

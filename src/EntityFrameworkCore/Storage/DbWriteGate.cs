@@ -1,13 +1,34 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Runs the package's writes to SQLite one at a time, with gaps for the app's own writes. Other databases need no such care.</summary>
-/// <remarks>SQLite has one lock for all writers, and no queue: a writer that finds it taken sleeps, and tries again. Calls must not be nested.</remarks>
-internal sealed class SqliteWriteGate
+/// <summary>Lets this instance's writes to the database take turns where they would disturb each other. Calls must not be nested.</summary>
+/// <remarks>
+/// SQLite has one lock for all writers, and no queue: a writer that finds it taken sleeps, and tries again.
+/// So all writes to SQLite run one at a time, with gaps for the app's own writes.
+/// </remarks>
+internal sealed class DbWriteGate
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _scopeTurns = new();
+
+    /// <summary>Runs a write of one scope's row.</summary>
+    /// <remarks>PostgreSQL aborts a device's transaction that meets another write of that row. It is repeated, but EF Core logs an error.</remarks>
+    public async Task<T> RunAsync<T>(DbContext db, string scope, Func<Task<T>> write, CancellationToken cancel)
+    {
+        var turn = _scopeTurns.GetOrAdd(scope, _ => new(1, 1));
+        await turn.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return await RunAsync(db, write, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
 
     public async Task<T> RunAsync<T>(DbContext db, Func<Task<T>> write, CancellationToken cancel)
     {
