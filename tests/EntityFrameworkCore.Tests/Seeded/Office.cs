@@ -9,9 +9,6 @@ internal sealed class Office(Deployment deployment, Script script)
     /// <summary>The names of the jobs that the office has tried to delete.</summary>
     public HashSet<string> DeletedJobs { get; } = [];
 
-    /// <summary>The names of the jobs that the office has tried to give to another worker.</summary>
-    public HashSet<string> MovedJobs { get; } = [];
-
     /// <summary>Creates the tables. They begin with each device's own job, which nobody else changes.</summary>
     public async Task FillAsync(IEnumerable<Device> devices)
     {
@@ -76,7 +73,6 @@ internal sealed class Office(Deployment deployment, Script script)
 
         Task<int> SetAsync(string table, object row, string name, string column, object value)
         {
-            if (column == nameof(Job.WorkerId)) MovedJobs.Add(name);
             db.Entry(row).Property(column).CurrentValue = value;
             return RunAsync($"sets {column} of {name} to {value}", $"update \"{table}\" set \"{column}\" = '{value}'", row);
         }

@@ -54,9 +54,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
             string[] saved = [.. removals.Where(of => of.Count() > rejected.Count(row => row.Key == of.Key && row.Item is null)).Select(of => of.First())];
             removed.UnionWith(saved);
 
-            // A limit: a device drops the removal of a row that its new copy lacks, also if the row has only left the scope.
-            var stayed = jobs.Where(job => !device.IsHistoryForgotten || !office.MovedJobs.Contains(job.Name));
-            var names = stayed.SelectMany(job => job.Steps.Select(step => step.Name).Append(job.Name));
+            var names = jobs.SelectMany(job => job.Steps.Select(step => step.Name).Append(job.Name));
             faults.AddRange(names.Intersect(saved).Select(row => $"the removal of {row} by {device} is neither applied nor rejected"));
         }
 
