@@ -205,7 +205,8 @@ public sealed class HhsBuilder
     /// </summary>
     /// <remarks>
     /// The callback runs when the first device on this instance opens a collection, and its token is cancelled when the last one has gone.
-    /// Devices wait for the callback's task, so it can fill the collection. They go on if it fails, or after ten seconds at most.
+    /// Devices wait for the callback's task, so it can fill the collection. They go on after ten seconds at most.
+    /// If it throws within that time, their opening fails, and the next request calls it again.
     /// </remarks>
     /// <param name="opened">Gets services from a scope that ends with its task, the collection's key, and the token.</param>
     /// <exception cref="InvalidOperationException">The registration is not a family, or already has such a callback.</exception>

@@ -32,11 +32,15 @@ internal sealed partial class FailureLog(RowFamily family)
         }
     }
 
-    [LoggerMessage(100, LogLevel.Error, "The rows of '{Family}' cannot be published. Devices keep the rows that they have, and the server tries again")]
+    [LoggerMessage(100, LogLevel.Error, "The rows of '{Family}' cannot be published. Devices keep the rows that they have, and the server tries again. "
+        + Advice)]
     private static partial void LogFailing(ILogger log, Exception error, string family);
 
     [LoggerMessage(101, LogLevel.Information, "The rows of '{Family}' are published again")]
     private static partial void LogRecovered(ILogger log, string family);
+
+    public const string Advice = "If the table HhsScope, HhsWrite or HhsKey is missing, add a migration and apply it. "
+        + "If your SaveChanges has thrown, note that it runs without an HttpContext, and also for these three entities.";
 
     private static readonly TimeSpan RepeatEvery = TimeSpan.FromMinutes(10);
 }

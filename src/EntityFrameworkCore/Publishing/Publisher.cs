@@ -43,13 +43,19 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
     // An app may call this while it seeds its tables before the start, when no loop would answer.
     public Task CompareOpenAsync(CancellationToken cancel) => ExecuteTask is null ? Task.CompletedTask : _pass.RunSoonAsync().WaitAsync(cancel);
 
-    /// <summary>Counts a scope as open until the token is cancelled. The task never fails, and completes after the first comparison.</summary>
+    /// <summary>Counts a scope as open until the token is cancelled. The task completes after the first comparison.</summary>
+    /// <exception cref="InvalidOperationException">The comparison has failed, and the scope was never published.</exception>
     public async Task OpenAsync(string key, CancellationToken closed)
     {
         if (!_family.IsScope(key)) return;
         _open.Add(key, closed);
         // The queue logs a failure, and tries again.
-        await ((Task)_queue.CompareAsync(key, Lane.Opening, evenIfClosed: false)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task comparison = _queue.CompareAsync(key, Lane.Opening, evenIfClosed: false);
+        await comparison.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (comparison.Exception?.InnerException is not { } error) return;
+        // A device would take the empty map for a scope without rows.
+        if (await _family.Maps[key].GetAsync(VersionMarker.Key, closed).ConfigureAwait(false) is null)
+            throw new InvalidOperationException($"This scope was never published, and cannot be now: {error.Message} {FailureLog.Advice}");
     }
 
     public override Task StartAsync(CancellationToken cancellationToken)

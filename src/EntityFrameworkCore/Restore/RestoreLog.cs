@@ -18,7 +18,8 @@ internal static partial class RestoreLog
     [LoggerMessage(143, LogLevel.Information, "The sync of '{Family}' has resumed. Devices now get the rows of the restored tables.")]
     public static partial void Resumed(ILogger log, string family);
 
-    [LoggerMessage(144, LogLevel.Warning, "The saved writes of '{Family}' cannot be compared with the tables now. This will be tried again.")]
+    [LoggerMessage(144, LogLevel.Warning, "The saved writes of '{Family}' cannot be compared with the tables now. This will be tried again. "
+        + FailureLog.Advice)]
     public static partial void CannotFollow(ILogger log, string family, Exception error);
 
     public const string Instructions = "Devices keep their rows, and their writes wait. "

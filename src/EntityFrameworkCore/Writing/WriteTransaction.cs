@@ -1,5 +1,6 @@
 using System.Data;
 using Hhs.Actors.Attachments;
+using Hhs.Model;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -85,13 +86,19 @@ internal sealed class WriteTransaction(DeviceWrite write)
     {
         var db = session.Db;
         if (await _receipts.FindAsync(db).ConfigureAwait(false) is { } earlier) return _receipts.RepeatAnswer(earlier);
-        var table = _family.TableOf(write.Change.Key) ?? throw new WriteRefusedException("There is no such table.");
+        var table = _family.TableOf(write.Change.Key) ?? throw new WriteRefusedException(NoSuchTable());
         var writer = new RowWriter(write, table, session);
         await writer.WriteAsync().ConfigureAwait(false);
         db.Add(_receipts.Applied(writer.Adjustments));
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
         _files.AddRange(writer.Files.Except(_files));
         return null;
+    }
+
+    private string NoSuchTable()
+    {
+        var names = _family.Tables.Select(table => table.Name).Order(StringComparer.Ordinal);
+        return $"There is no table '{Reject.Excerpt(write.Change.Key.Split(':')[0])}'. The tables are {string.Join(", ", names)}.";
     }
 
     private async Task<string?> WithNewDbAsync(Func<DbSession, Task<string?>> work)

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Hosting;
+using Hhs.Model;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
@@ -14,12 +15,19 @@ internal static class WritingSetup
         maps.Check(ApplyAsync, new() { OncePerWrite = true });
         maps.AddMaps<KeptFile>(FileKeeper.FamilyOf(rows.Family)).Check((Change<KeptFile> _) => "Only the server can change this.");
 
-        Task<string?> ApplyAsync(Change<JsonObject> change, ClaimsPrincipal user, IServiceProvider services, CancellationToken cancel)
+        async Task<string?> ApplyAsync(Change<JsonObject> change, ClaimsPrincipal user, IServiceProvider services, CancellationToken cancel)
         {
             var family = services.GetRequiredKeyedService<RowFamily>(rows.Family);
-            return family.ScopeOf(change.Name) is { } scope
-                ? new WriteTransaction(new(family, scope, change, user, cancel)).RunAsync()
-                : Task.FromResult<string?>("This collection has no rows.");
+            if (family.ScopeOf(change.Name) is not { } scope) return "This collection has no rows.";
+            try
+            {
+                return await new WriteTransaction(new(family, scope, change, user, cancel)).RunAsync().ConfigureAwait(false);
+            }
+            catch (Exception error) when (!cancel.IsCancellationRequested)
+            {
+                // The core's message names only the map.
+                throw new InvalidOperationException($"A device's write of '{Reject.Excerpt(change.Key)}' could not be applied to the tables.", error);
+            }
         }
     }
 }

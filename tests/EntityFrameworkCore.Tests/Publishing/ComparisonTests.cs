@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
+using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.EntityFrameworkCore.Tests.Publishing;
@@ -84,22 +86,43 @@ public sealed class ComparisonTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task An_outage_blocks_no_opening_is_logged_once_and_is_made_up_for()
+    public async Task An_outage_blocks_no_opening_of_a_published_scope_is_logged_once_and_is_made_up_for()
     {
         using var database = new TestDatabase(Provider.Sqlite);
         await using var server = await _sql.StartAsync(database);
+        var comparer = server.Services.GetRequiredKeyedService<IScopeComparer>("carers");
+        Assert.True(await comparer.CompareAsync("1", default));
+        Assert.True(await comparer.CompareAsync("2", default));
+        await using (var other = database.Open<CareDb>()) await other.Clients.ExecuteUpdateAsync(set => set.SetProperty(c => c.Name, "New"));
         _sql.BeforeQuery = _ => throw new IOException("The database is down.");
         await using var ann = await server.DeviceAsync("1");
         await using var bob = await server.DeviceAsync("2");
-        Assert.Empty(await ann.KeysAsync());
+        await ann.SeesAsync("Client:1", "name", "Client 1");
         await Assert.ThrowsAsync<IOException>(() => server.Sync.RefreshAsync(1));
         await Assert.ThrowsAsync<IOException>(() => server.Sync.RefreshAsync());
 
         _sql.BeforeQuery = _ => Task.CompletedTask;
-        await ann.SeesAsync("Client:1", "name", "Client 1");
-        await bob.SeesAsync("Client:2", "name", "Client 2");
+        await ann.SeesAsync("Client:1", "name", "New");
+        await bob.SeesAsync("Client:2", "name", "New");
         await Eventually.Holds(() => server.Log.Has("are published again"), "the end is logged");
         Assert.Single(server.Log.Lines, line => line.Text.StartsWith("The rows of 'carers' cannot be published", StringComparison.Ordinal));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_scope_that_was_never_published_does_not_open_until_the_migration_is_applied()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await _sql.StartAsync(database);
+        await using var other = database.Open<CareDb>();
+        await other.Database.ExecuteSqlAsync($"alter table HhsScope rename to Missing");
+        await using var ann = new RowsDevice("1", "carers/1", server.Port);
+
+        var error = await Assert.ThrowsAnyAsync<HhsException>(() => ann.Map.CountAsync());
+        Assert.Contains("cannot fill this collection", error.Message, StringComparison.Ordinal);
+        Assert.True(server.Log.Has("add a migration and apply it"));
+
+        await other.Database.ExecuteSqlAsync($"alter table Missing rename to HhsScope");
+        await ann.SeesAsync("Client:1", "name", "Client 1");
     }
 
     [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]

@@ -24,9 +24,9 @@ public sealed class CheatingTests
         List<string> expected = [];
         await Try(ann.Map.PutAsync("Visit:2", NewVisit("Client:1")), NeedsNewKey);
         await Try(ann.Map.PutAsync(bobs, NewVisit("Client:1")), NeedsNewKey);
-        await Try(ann.Map.PutAsync("visit:1", NewVisit("Client:1")), "There is no such table.");
-        await Try(ann.Map.PutAsync("Carer:1", new JsonObject { ["name"] = "x" }), "There is no such table.");
-        await Try(ann.SetAsync(VersionMarker.Key, "version", 1_000_000), "There is no such table.");
+        await Try(ann.Map.PutAsync("visit:1", NewVisit("Client:1")), NoTable("visit"));
+        await Try(ann.Map.PutAsync("Carer:1", new JsonObject { ["name"] = "x" }), NoTable("Carer"));
+        await Try(ann.SetAsync(VersionMarker.Key, "version", 1_000_000), NoTable("#version"));
         await Try(ann.AddAsync("Client", new() { ["name"] = "x" }), "You cannot add a Client.");
         await Try(ann.Map.RemoveAsync("Client:1"), "You cannot delete a Client.");
         foreach (string client in (string[])["Client:2", "Client:99", "Client:01", "Client:1\0"])
@@ -56,6 +56,8 @@ public sealed class CheatingTests
         await server.Sync.RefreshAsync(1);
         await ann.SyncAsync();
         Assert.Equal(["Client:1", "Visit:1", own, "VisitTask:1"], await ann.KeysAsync());
+
+        static string NoTable(string name) => $"There is no table '{name}'. The tables are Client, Visit, VisitTask.";
 
         async Task Try(Task write, string reason)
         {

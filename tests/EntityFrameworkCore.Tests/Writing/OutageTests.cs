@@ -18,6 +18,7 @@ public sealed class OutageTests
         await ann.SetAsync("Visit:1", "notes", "first");
         await ann.SetAsync("Visit:1", "notes", "second");
         await Eventually.Holds(() => server.Log.Has(CheckFailed), "the check has failed");
+        Assert.True(server.Log.Has("A device's write of 'Visit:1' could not be applied"));
         await SetDownAsync(database, isDown: false);
 
         Assert.Empty(await ann.ReasonsAsync());

@@ -7,7 +7,7 @@ public sealed class WriteTests
 {
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Sqlite)]
-    [InlineData(Provider.Postgres)]
+    [InlineData(Provider.Postgres, Traits = ["Category", "Long", "Category", "Release"])]
     public async Task Offline_writes_merge_by_property_and_pass_through_the_apps_rule_and_SaveChanges(Provider provider)
     {
         using var database = new TestDatabase(provider);

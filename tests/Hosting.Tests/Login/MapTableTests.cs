@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using System.Threading.Channels;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -15,6 +16,20 @@ public sealed partial class MapTableTests : IDisposable
     private readonly DataFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_table_whose_class_does_not_fit_its_rows_warns_once()
+    {
+        var warnings = Channel.CreateUnbounded<string>();
+        await using var peer = new HhsPeer { Folder = _folder.Path, Warn = warning => warnings.Writer.TryWrite(warning) };
+        await peer.Map<JsonObject>("rows").PutAsync([new("Visit:1", new() { ["notes"] = 1 }), new("Other:1", new() { ["notes"] = 1 })]);
+        var rows = peer.Rows("rows");
+
+        foreach (string table in (string[])["Visit", "Visit", "Other"]) Assert.Empty(await rows.Table(CareJson.Default.Visit, table).ToDictionaryAsync());
+
+        Assert.Contains("item 'Visit:1'", await warnings.Reader.ReadAsync());
+        Assert.Contains("item 'Other:1'", await warnings.Reader.ReadAsync());
+    }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_table_reads_only_its_own_items_and_refuses_writes_with_other_keys()

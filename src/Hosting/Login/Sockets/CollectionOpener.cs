@@ -170,7 +170,12 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     // The app's callback may write to the collection, so it runs only for one that exists and that the device gets.
     private Task EnterWhileOpenAsync(List<Opening> openings) => Task.WhenAll(openings
         .Where(opening => opening is { Type.WhileOpen: not null, Failure: null, Response: LoginMessage.Opened { Access: not Access.None } })
-        .Select(opening => socket.EnterWhileOpenAsync(opening.Type!, opening.Request.Name)));
+        .Select(EnterWhileOpenAsync));
+
+    private async Task EnterWhileOpenAsync(Opening opening)
+    {
+        if (!await socket.EnterWhileOpenAsync(opening.Type!, opening.Request.Name).ConfigureAwait(false)) opening.Failure = HhsException.Invalid(CannotFill);
+    }
 
     private async Task RespondAsync(List<Opening> openings)
     {
@@ -241,6 +246,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
     }
 
     private const int TriesMax = 8;
+    private const string CannotFill = "the server cannot fill this collection now. Its log has the cause";
     private const string OutOfDate = "this app is out of date: reload or update it. Your changes stay on this device until then";
     private const string Ahead = "the server was restored from a backup that is older than this copy: tell its operator. Your data stays on this device";
 }

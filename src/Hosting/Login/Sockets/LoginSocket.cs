@@ -168,7 +168,7 @@ internal sealed class LoginSocket
     }
 
     /// <inheritdoc cref="WhileOpenCalls.EnterAsync"/>
-    public Task EnterWhileOpenAsync(ServedName family, string name) => _server.WhileOpen.EnterAsync(this, family, name);
+    public Task<bool> EnterWhileOpenAsync(ServedName family, string name) => _server.WhileOpen.EnterAsync(this, family, name);
 
     /// <summary>Notes a sync message that the next queued frame carries.</summary>
     public void OnSending(string topic, ReadOnlyMemory<byte> message)

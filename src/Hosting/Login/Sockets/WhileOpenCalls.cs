@@ -14,16 +14,24 @@ internal sealed partial class WhileOpenCalls(ILoginHost host)
     private TimeSpan WaitLimit => host.Options.CallbackTimeout is var timeout && timeout > TimeSpan.Zero && timeout < WaitMax ? timeout : WaitMax;
 
     /// <summary>Notes that a socket opens a collection. The task never fails, and completes when the device can be answered.</summary>
-    public Task EnterAsync(LoginSocket socket, ServedName family, string name)
+    /// <returns>False if the callback has failed. The socket has then left, so that a later request calls the app again.</returns>
+    public async Task<bool> EnterAsync(LoginSocket socket, ServedName family, string name)
+    {
+        if (await Enter(socket, family, name).ConfigureAwait(false)) return true;
+        Leave(socket, name);
+        return false;
+    }
+
+    private Task<bool> Enter(LoginSocket socket, ServedName family, string name)
     {
         lock (_lock)
         {
-            if (socket.IsClosed) return Task.CompletedTask;
+            if (socket.IsClosed) return Task.FromResult(true);
             if (!_names.TryGetValue(socket, out var names)) _names[socket] = names = new(StringComparer.Ordinal);
             if (!_calls.TryGetValue(name, out var call))
             {
                 var closed = new CancellationTokenSource();
-                _calls[name] = call = new(closed, Task.WhenAny(RunAsync(family, name, closed.Token), host.DelayAsync(WaitLimit)));
+                _calls[name] = call = new(closed, WaitAsync(RunAsync(family, name, closed.Token)));
             }
             if (names.Add(name)) call.SocketCount++;
             return call.Ready;
@@ -56,24 +64,30 @@ internal sealed partial class WhileOpenCalls(ILoginHost host)
         _ = call.Closed.CancelAsync();   // The app's handlers run on the thread pool, outside the lock.
     }
 
-    private async Task RunAsync(ServedName family, string name, CancellationToken closed)
+    // A slow call counts as a success, because it goes on while the collection is open.
+    private async Task<bool> WaitAsync(Task<bool> call) =>
+        await Task.WhenAny(call, host.DelayAsync(WaitLimit)).ConfigureAwait(false) != call || await call.ConfigureAwait(false);
+
+    private async Task<bool> RunAsync(ServedName family, string name, CancellationToken closed)
     {
         try
         {
             await host.CallWhileOpenAsync(family, name, closed).ConfigureAwait(false);
+            return true;
         }
         catch (Exception failure)
         {
             if (!closed.IsCancellationRequested) LogFailure(host.Log, failure, Reject.Excerpt(name));
+            return false;
         }
     }
 
-    private sealed record Call(CancellationTokenSource Closed, Task Ready)
+    private sealed record Call(CancellationTokenSource Closed, Task<bool> Ready)
     {
         public int SocketCount { get; set; }
     }
 
-    [LoggerMessage(10, LogLevel.Error, "The WhileOpen of '{Name}' has failed. The device opens the collection anyway")]
+    [LoggerMessage(10, LogLevel.Error, "The WhileOpen of '{Name}' has failed. The device cannot open the collection now")]
     private static partial void LogFailure(ILogger log, Exception failure, string name);
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);

@@ -56,6 +56,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     /// <summary>The table that this instance shows, or null if it shows the whole map.</summary>
     internal MapTable? Table { get; init; }
 
+    /// <summary>Gets the reason when a read of many items leaves one out. It must not block or throw.</summary>
+    internal Action<string>? OnUnreadable { get; init; }
+
     // Methods that write items.
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
@@ -421,6 +424,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
             if (format.TryRead(item, out var value, out string why)) items.Add(item.Key, value);
             else unreadable.Add(item.Key, why);
         }
+        if (unreadable.Count > 0) OnUnreadable?.Invoke(unreadable.Values.First());
         return (items, unreadable);
     }
 

@@ -22,9 +22,15 @@ public sealed class ReplicatedRows
     private readonly AppSyncStates _states;
     private readonly CollectionObject _map;
     private readonly ConcurrentDictionary<(string Name, object Serializer), object> _tables = [];
+    private readonly ConcurrentDictionary<string, bool> _warnedTables = [];
+    private readonly AppWarnings _warnings;
 
-    internal ReplicatedRows(HhsPeer app, string name, INamedObjects objects) =>
+    internal ReplicatedRows(HhsPeer app, string name, INamedObjects objects)
+    {
         (_states, Name, _map) = (new(app), name, new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects));
+        _warnings = new(app.Warn);
+        _warnings.Release();
+    }
 
     /// <summary>The name of the map, such as <c>carers/1</c>.</summary>
     public string Name { get; }
@@ -76,7 +82,17 @@ public sealed class ReplicatedRows
     private ReplicatedMap<T> GetTable<T>(JsonTypeInfo<T>? type, string? name) where T : notnull
     {
         var (table, serializer) = (TableOf<T>(name), ItemSerializer<T>.ForWeb(type));
-        return (ReplicatedMap<T>)_tables.GetOrAdd((table.Name, serializer), _ => new ReplicatedMap<T>(_map, serializer) { Table = table });
+        return (ReplicatedMap<T>)_tables.GetOrAdd((table.Name, serializer), _ => new ReplicatedMap<T>(_map, serializer)
+        {
+            Table = table,
+            OnUnreadable = why => WarnOnce(table.Name, why),
+        });
+    }
+
+    // A class that does not fit the columns hides all rows, which would look like an empty table.
+    private void WarnOnce(string table, string why)
+    {
+        if (_warnedTables.TryAdd(table, true)) _warnings.Post($"rows of {table} in '{Name}' are left out, and UnreadableAsync lists them: {why}");
     }
 
     private static MapTable TableOf<T>(string? name)
