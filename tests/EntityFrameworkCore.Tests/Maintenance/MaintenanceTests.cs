@@ -12,9 +12,10 @@ public sealed class MaintenanceTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task A_row_that_left_the_scope_of_an_offline_device_leaves_its_files_after_the_schedule(Provider provider)
     {
-        await using var app = await CareApp.StartAsync(provider, rows => rows.CompareEvery = TimeSpan.FromMilliseconds(500));
+        await using var app = await CareApp.StartAsync(provider, rows => rows.CompareEvery = TimeSpan.FromMilliseconds(500), maintainsItself: true);
         await app.ImportAsync(db => db.Clients.ExecuteUpdateAsync(set => set.SetProperty(c => c.Address, Secret)));
         await using RowsDevice ann = await app.DeviceAsync(1), twin = await app.DeviceAsync(1);
         Assert.True(await HasSecretAfterClosingAsync(twin));
@@ -23,7 +24,11 @@ public sealed class MaintenanceTests
 
         app.Skip(days: 7);
 
-        await Eventually.Holds(() => app.Server.WithDbAsync(db => db.Set<HhsScope>().AnyAsync(row => row.ForgottenVersion > 0)), "the history is forgotten");
+        await Eventually.Holds(() =>
+        {
+            app.Skip(days: 0.01);   // An attempt that gives up is repeated ten minutes later.
+            return app.Server.WithDbAsync(db => db.Set<HhsScope>().AnyAsync(row => row.ForgottenVersion > 0));
+        }, "the history is forgotten");
         ann.GoOnline();
         await ann.SeesAsync("Client:1", "address", null);
         await ann.Peer.SyncStatesAsync(ann.Name).FirstAsync(state => state.Status == SyncStatus.Online);

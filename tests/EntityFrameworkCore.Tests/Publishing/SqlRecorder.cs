@@ -16,10 +16,15 @@ internal sealed class SqlRecorder : DbCommandInterceptor
     public int CountOf(string text) => Commands.Count(command => command.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Starts a server over the seeded tables, whose saves wait as long as it takes for their former scopes.</summary>
+    /// <remarks>It does not follow the feed, because that requests comparisons at unknown times, and tests count them.</remarks>
     public async Task<RowsServer<CareDb>> StartAsync(TestDatabase database)
     {
         await CareDb.SeedAsync(database);
-        var server = await new RowsServer<CareDb>(database, hhs => CareDb.AddRows(hhs)) { ConfigureDb = db => db.AddInterceptors(this) }.StartAsync();
+        var server = await new RowsServer<CareDb>(database, hhs => CareDb.AddRows(hhs))
+        {
+            Configure = builder => builder.Services.DoNotStart<FeedFollower>(),
+            ConfigureDb = db => db.AddInterceptors(this),
+        }.StartAsync();
         RouterOf(server).FormerWaitMax = Hang.Wait;
         return server;
     }

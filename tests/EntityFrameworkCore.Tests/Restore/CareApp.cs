@@ -12,7 +12,7 @@ internal sealed class CareApp : IAsyncDisposable
     private TestBackup? _backup;
     private string? _restored;
 
-    private CareApp(Provider provider, Action<RowsBuilder<CareDb, int>>? configure)
+    private CareApp(Provider provider, Action<RowsBuilder<CareDb, int>>? configure, bool maintainsItself)
     {
         Database = new(provider);
         Server = new(Database, hhs => CareDb.AddRows(hhs, configure))
@@ -20,6 +20,8 @@ internal sealed class CareApp : IAsyncDisposable
             Configure = builder =>
             {
                 builder.Services.AddSingleton<TimeProvider>(_clock).AddHealthChecks().AddHhsRows();
+                // A regular run could take a due scope away from MaintainAfterAsync.
+                if (!maintainsItself) builder.Services.DoNotStart<MaintenanceService>();
                 if (_restored is not null) builder.Configuration["Hhs:restored"] = _restored;
             },
         };
@@ -29,9 +31,9 @@ internal sealed class CareApp : IAsyncDisposable
 
     public RowsServer<CareDb> Server { get; }
 
-    public static async Task<CareApp> StartAsync(Provider provider, Action<RowsBuilder<CareDb, int>>? configure = null)
+    public static async Task<CareApp> StartAsync(Provider provider, Action<RowsBuilder<CareDb, int>>? configure = null, bool maintainsItself = false)
     {
-        var app = new CareApp(provider, configure);
+        var app = new CareApp(provider, configure, maintainsItself);
         await CareDb.SeedAsync(app.Database);
         await app.Server.StartAsync();
         return app;

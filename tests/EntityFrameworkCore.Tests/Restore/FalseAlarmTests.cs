@@ -7,7 +7,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Restore;
 public sealed class FalseAlarmTests
 {
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task Refusals_restarts_forgetting_pruning_and_deletions_raise_no_alarm(Provider provider)

@@ -76,7 +76,7 @@ public sealed class RestoreTests
         app.RestoreTables();
 
         await Eventually.Holds(() => app.Server.Log.Has("lack 1 saved writes to 'carers/1'"), "the idle app notices the restore");
-        Assert.True(app.Server.Log.Has("set PausedAt to NULL in the table HhsScope"));
+        await Eventually.Holds(() => app.Server.Log.Has("set PausedAt to NULL in the table HhsScope"), "the log says how to resume");
         await using var db = app.Database.Open<CareDb>();
         string values = await db.Database.SqlQueryRaw<string>("""select "Values" as "Value" from "HhsWrite" where "Outcome" = 2""").SingleAsync();
         Assert.Contains("""{"notes":"lost"}""", values);

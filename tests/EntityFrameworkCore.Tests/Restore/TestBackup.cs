@@ -20,7 +20,6 @@ internal sealed class TestBackup : IDisposable
             // PostgreSQL copies only a database that nobody uses.
             RunPostgres(
                 $"alter database {database.Name} allow_connections false",
-                $"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{database.Name}'",
                 $"create database {_copy} template {database.Name}",
                 $"alter database {database.Name} allow_connections true");
         }
@@ -48,8 +47,28 @@ internal sealed class TestBackup : IDisposable
 
     private void RunPostgres(params string[] commands)
     {
-        foreach (string command in commands) SharedPostgres.Server.Sql(command);
+        foreach (string command in commands) RunAlone(command);
         using var pooled = new NpgsqlConnection(_database.ConnectionString);
         NpgsqlConnection.ClearPool(pooled);
     }
+
+    // PostgreSQL waits only five seconds for other connections to end, and a connection that is just starting is not listed yet.
+    private void RunAlone(string command)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            SharedPostgres.Server.Sql($"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{_database.Name}'");
+            try
+            {
+                SharedPostgres.Server.Sql(command);
+                return;
+            }
+            catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.ObjectInUse && attempt < AttemptsMax)
+            {
+                // The next attempt ends the remaining connections.
+            }
+        }
+    }
+
+    private const int AttemptsMax = 50;
 }

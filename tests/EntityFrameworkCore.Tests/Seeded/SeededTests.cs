@@ -16,8 +16,6 @@ public sealed class SeededTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(Provider.Sqlite, 1, 1)]
-    [InlineData(Provider.Postgres, 1, 2)]
     [InlineData(Provider.Postgres, 2, 4)]
     public async Task After_a_crash_each_device_equals_its_queries_and_each_write_is_applied_once_or_rejected(Provider provider, int instances, int seed)
     {

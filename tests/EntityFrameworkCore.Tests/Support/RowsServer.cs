@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
 using Hhs.Actors.Collections;
@@ -101,7 +102,13 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
     public async Task<RowsDevice> DeviceAsync(string user, string? name = null)
     {
         var device = new RowsDevice(user, name ?? $"{Family.Name}/{user}", Port);
+        long start = Stopwatch.GetTimestamp();
         await device.Map.CountAsync();
+        await device.SyncAsync();
+        if (Stopwatch.GetElapsedTime(start) < OpeningWaitMax || Family.ScopeOf(device.Name) is not { } scope) return device;
+
+        // The opening may have stopped waiting for the rows. A test can have a database that is down.
+        await Sync.RefreshAsync(scope).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await device.SyncAsync();
         return device;
     }
@@ -137,6 +144,9 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
         Configure?.Invoke(builder);
         return builder;
     }
+
+    // A little below the time for which an opening waits for WhileOpen.
+    private static readonly TimeSpan OpeningWaitMax = TimeSpan.FromSeconds(9);
 }
 
 /// <summary>Takes a bearer token as the user's name.</summary>

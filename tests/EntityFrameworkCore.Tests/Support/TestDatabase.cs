@@ -26,7 +26,11 @@ internal sealed class TestDatabase : IDisposable
         }
         Name = $"test_{Guid.NewGuid():N}";
         SharedPostgres.Server.Sql($"create database {Name}");
-        ConnectionString = new NpgsqlConnectionStringBuilder(SharedPostgres.Server.ConnectionString) { Database = Name, MaxPoolSize = 10 }.ConnectionString;
+        int seconds = (int)Hang.Wait.TotalSeconds;
+        ConnectionString = new NpgsqlConnectionStringBuilder(SharedPostgres.Server.ConnectionString)
+        {
+            Database = Name, MaxPoolSize = 10, Timeout = seconds, CommandTimeout = seconds,
+        }.ConnectionString;
     }
 
     public Provider Provider { get; }

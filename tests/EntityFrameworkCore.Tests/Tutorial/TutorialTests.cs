@@ -1,3 +1,4 @@
+using Hhs.Hosting.Tests.Stress;
 using Microsoft.AspNetCore.Builder;
 
 namespace Hhs.EntityFrameworkCore.Tests.Tutorial;
@@ -8,7 +9,7 @@ public sealed class TutorialTests : IDisposable
 {
     private readonly TestDatabase _database = new(Provider.Sqlite);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hhs-tutorial-");
-    private string _url = "http://127.0.0.1:0";
+    private readonly PortForwarder _front = new();
 
     [Fact(Timeout = Hang.Test)]
     public async Task The_tutorial_client_saves_an_offline_note_and_a_new_visit_and_reports_the_note_on_a_reassigned_visit()
@@ -21,6 +22,7 @@ public sealed class TutorialTests : IDisposable
         await using (var app = await StartServerAsync())
         {
             await PrintsAsync("Visit:1: Client 1, Planned, no notes", "Visit:2: Client 1, Planned, no notes");
+            _front.ForwardTo(0);
             await app.StopAsync();
         }
 
@@ -38,20 +40,21 @@ public sealed class TutorialTests : IDisposable
 
     public void Dispose()
     {
+        _front.Dispose();
         _database.Dispose();
         _folder.Delete(recursive: true);
     }
 
     private async Task<WebApplication> StartServerAsync()
     {
-        var app = await TutorialServer.StartAsync($"urls={_url}", $"ConnectionStrings:Care={_database.ConnectionString}", "DemoPassword=change-me",
+        var app = await TutorialServer.StartAsync("urls=http://127.0.0.1:0", $"ConnectionStrings:Care={_database.ConnectionString}", "DemoPassword=change-me",
             $"Hhs:data-directory={Path.Combine(_folder.FullName, "server")}", "Logging:LogLevel:Default=Error");
-        _url = app.Urls.Single();
+        _front.ForwardTo(new Uri(app.Urls.Single()).Port);
         return app;
     }
 
     private Task<List<string>> RunDeviceAsync(params string[] command) =>
-        TutorialDevice.RunAsync([_url, "1", "change-me", Path.Combine(_folder.FullName, "device"), .. command]);
+        TutorialDevice.RunAsync([$"http://127.0.0.1:{_front.Port}", "1", "change-me", Path.Combine(_folder.FullName, "device"), .. command]);
 
     // On a slow machine, the client's own timeout can end a run before it has synced.
     private async Task PrintsAsync(params string[] starts) => await Eventually.Holds(

@@ -52,6 +52,7 @@ public sealed class SeenValueTests : OncePerWriteFixture
         await ForceReplayAsync("new key");
 
         await ReturnAsync();
+        await Eventually.Holds(() => Calls.Count >= 2, "both writes are checked");
         Assert.Equal([true, true], Calls.Select(call => call.IsEdit));
     }
 
