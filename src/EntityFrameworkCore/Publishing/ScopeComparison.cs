@@ -13,7 +13,7 @@ internal enum ComparisonOutcome
     /// <summary>The differences are published, but the tables or the map have changed meanwhile.</summary>
     Outdated,
 
-    /// <summary>Another instance is publishing, or a device is sending its backlog.</summary>
+    /// <summary>Another instance is publishing, or a device is sending its backlog, or the map is not checked for lost writes yet.</summary>
     Postponed,
 
     /// <summary>The family is paused, or the server recovers from a restore.</summary>
@@ -31,6 +31,7 @@ internal enum ComparisonOutcome
 internal sealed class ScopeComparison(RowFamily family, OpenScopes open, ComparisonResults results, ScopeLeases leases)
 {
     private readonly Backlogs _backlogs = new();
+    private readonly FirstComparisons _first = new(family);
 
     public async Task<ComparisonOutcome> RunAsync(string scope, bool evenIfClosed, CancellationToken cancel)
     {
@@ -67,6 +68,9 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
         if (later.Version < row.Version || later.LeaseOwner != row.LeaseOwner) return ComparisonOutcome.Postponed;
         bool haveDevicesWritten = later.Version > row.Version;
         if (haveDevicesWritten && _backlogs.Postpone(scope, later.Version)) return ComparisonOutcome.Postponed;
+        bool replacesRows = update is { HasDifferences: true, MapVersion: > 0 };
+        if (replacesRows && await _first.MustWaitAsync(later, cancel).ConfigureAwait(false)) return ComparisonOutcome.Postponed;
+        _first.End(scope);
 
         bool isCurrent = !haveDevicesWritten;
         if (update.HasDifferences)
