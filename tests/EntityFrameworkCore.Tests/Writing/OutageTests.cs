@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Npgsql;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
@@ -85,6 +86,9 @@ public sealed class OutageTests
         {
             SharedPostgres.Server.Sql($"alter database {database.Name} allow_connections {!isDown}");
             if (isDown) SharedPostgres.Server.Sql($"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{database.Name}'");
+            // The test's own next query must not get a connection that was ended.
+            using var connection = new NpgsqlConnection(database.ConnectionString);
+            if (!isDown) NpgsqlConnection.ClearPool(connection);
             return;
         }
         await using var db = database.Open<CareDb>();
