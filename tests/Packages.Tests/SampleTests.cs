@@ -12,6 +12,7 @@ public sealed partial class SampleTests(Packed packed)
     {
         ["docs/peer-to-peer/first-app.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
         ["docs/platforms/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
+        ["docs/start/efcore-tutorial.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", ""),
     };
 
     public static TheoryData<string> PartsOfApps => [.. Parts.Keys];

@@ -261,6 +261,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         {
             "Hhs" => HasCall(nameof(FamilyPageTests), "h", method),
             "MapFamily" => HasCall(nameof(FamilyPageTests), "family", method),
+            "ReplicatedMap" => HasCall(nameof(MapTablePageTests), "carers", method),
             "Space" => HasCall(nameof(CheckedPageTests), "shops", method),
             _ => false,
         };

@@ -64,7 +64,9 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
         await ClickAsync("main", "", "Dismiss");
         await LacksAsync("main", "Not saved");
         await ClickAsync("main", "", "Log out");
-        await ShowsAsync("button", "Log in as Carer B");
+        await LogInAsync("Carer B");
+        await ShowsAsync("main", "Visit 2: Client 2", "Visit 3: Client 3");
+        await LacksAsync("main", "Client 1");
     }
 
     // As "dotnet run" does, but with the libraries that are installed for all tests.

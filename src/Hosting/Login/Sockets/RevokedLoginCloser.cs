@@ -48,7 +48,7 @@ internal sealed partial class RevokedLoginCloser(LoginSocket socket, LoginServer
     {
         foreach (var request in Requests) socket.Upload.Start(request);
         // Otherwise the device would take the first Ended as final, and reject the writes whose receipts it has missed.
-        foreach (var request in Requests)
+        foreach (var request in Requests.Where(request => request.Copy is not null))
             await socket.SendEvenIfClosedAsync(new LoginMessage.Trouble(request.Name, RecoveryTrouble.Access)).ConfigureAwait(false);
         await socket.SendAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         Interlocked.Exchange(ref _isWaiting, 1);

@@ -76,12 +76,8 @@ public abstract class GuardedObject : ReplicatedObject
     {
         if (Authority is null) return DescribeOperation(WithoutEnvelope(payload), entry);
         if (payload.Text("action") == ObjectAuthority.RefAdvance) return Authority.Describe(payload);
-        var described = DescribeOperation(WithoutEnvelope(payload), entry);
-        Tag[] own = described as Tag[] ?? [.. described];
-        var tags = new Tag[1 + own.Length];
-        tags[0] = Authority.TagOfAuthor(payload);
-        for (int i = 0; i < own.Length; i++) tags[i + 1] = own[i];
-        return tags;
+        // The tags stay lazy, because a partial copy reads only the first ones of an operation that is not validated yet.
+        return DescribeOperation(WithoutEnvelope(payload), entry).Prepend(Authority.TagOfAuthor(payload));
     }
 
     /// <summary>Returns the payload to append on top of a version: the operation with a nonce, and with a signature if the object has permissions.</summary>

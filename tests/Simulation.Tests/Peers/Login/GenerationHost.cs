@@ -33,7 +33,8 @@ internal sealed class GenerationHost(ServerWorld world, LoopPeer peer, IServerOb
             foreach (var id in obsolete.Where(id => FrozenObjects.Contains(Journal, id)))
             {
                 // A restored store can lack the object. Without an allow list, a LoopPeer would request it from every device, which no login socket does.
-                if (!Journal.TryGetSetting(StoreKeys.Audience + id, out _)) peer.Replicas.AllowLists.Set(id, [Identity.KeyId]);
+                bool hasCurrentList = Journal.Contains(id, id) && Journal.TryGetSetting(StoreKeys.Audience + id, out _);
+                if (!hasCurrentList) peer.Replicas.AllowLists.Set(id, [Identity.KeyId]);
                 peer.Replicas.GetOrOpen(id);
             }
             return peer;
