@@ -4,6 +4,7 @@ WORKDIR /source
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY build build
 COPY hocon hocon
+COPY extensions extensions
 COPY src src
 # For the version, since .git is not here: docker build --build-arg COMMIT=$(git rev-parse HEAD) --build-arg COMMITS=$(git rev-list --count HEAD) .
 ARG COMMIT

@@ -249,7 +249,7 @@ public sealed partial class TidyTests
         ["Replicas/Features/Feed"] = "tests/Hosting.Tests/Feed",
         ["Replicas/Features/RejectedWrites"] = "tests/Hosting.Tests/RejectedWrites",
         ["Replicas/Features/Login"] = "tests/Hosting.Tests/Login",
-        ["Replicas/Features/Tables"] = "tests/Sql.Tests",
+        ["Replicas/Features/Tables"] = "extensions/Sql.Tests",
         ["Replicas/Objects/Messages"] = "tests/Actors.Tests/Node",
         ["Replicas/Disk"] = "tests/Actors.Tests/Features/Attachments",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
