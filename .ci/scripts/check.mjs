@@ -61,7 +61,7 @@ function checkTypes(files) {
 
 const exempt = new Set(readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').split(/\r?\n/));
 const scripts = findScripts('').filter(file => !exempt.has(file));
-const sources = scripts.filter(file => file.startsWith('src/'));
+const sources = scripts.filter(file => file.startsWith('src/') || /^extensions\/\w+\//.test(file));
 const problems = await lint(scripts) + checkTypes(sources);
 console.log(`${scripts.length} scripts linted, ${sources.length} type-checked, ${problems} problems`);
 process.exitCode = problems === 0 ? 0 : 1;

@@ -58,4 +58,5 @@ jobs:
           name: results-linux
           path: |
             tests/*/TestResults/*.trx
+            extensions/*/TestResults/*.trx
             artifacts/*.log

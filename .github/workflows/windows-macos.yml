@@ -33,4 +33,4 @@ jobs:
         if: failure()
         with:
           name: results-${{ matrix.system }}
-          path: tests/*/TestResults/*.trx
+          path: '*/*/TestResults/*.trx'

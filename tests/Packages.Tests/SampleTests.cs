@@ -64,7 +64,7 @@ public sealed partial class SampleTests(Packed packed)
     internal static string[] ProgramsOf(string document) => [.. Sample().Matches(Repository.Tests.Repository.Read(document)).Select(m => m.Groups["code"].Value)];
 
     // Apps of samples/ are run by SampleAppTests.
-    [GeneratedRegex(@"<!-- sample: tests/\S+ -->\n```csharp\n(?<code>using [\w.]+;.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(@"<!-- sample: (tests|extensions)/\S+ -->\n```csharp\n(?<code>using [\w.]+;.*?)```", RegexOptions.Singleline)]
     private static partial Regex Sample();
 
     [GeneratedRegex(@"```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]

@@ -15,7 +15,7 @@ public sealed class ActorThreadTests
     [Refuses("src/Actors/BadActor.cs", "class BadActor : HandlerActor { void Open() => Task.Run(() => Self.Tell(1)); }")]
     public void No_actor_uses_its_context_or_state_in_code_that_can_run_on_another_thread()
     {
-        var sources = Repository.Sources("src").Concat(Repository.Sources("samples")).Select(path => (Path: path, Text: Repository.Read(path)));
+        var sources = Repository.ProductSources.Concat(Repository.Sources("samples")).Select(path => (Path: path, Text: Repository.Read(path)));
         string[] found = [.. Faults(sources.Where(source => source.Text.Contains("Actor", StringComparison.Ordinal)))];
         Assert.True(found.Length == 0, $"copy it into a local or send a message; list a callee that stays on the thread:\n{string.Join('\n', found)}");
     }

@@ -30,8 +30,9 @@ public sealed partial class CommandTests
         Assert.Equal([], told.Where(t => !options.Contains(t.Option)).Select(t => $"{t.File}: {t.Option}"));
     }
 
-    private static IEnumerable<string> Texts() => Repository.Files.Where(f =>
-        f.EndsWith(".md", StringComparison.Ordinal) || f.EndsWith(".conf", StringComparison.Ordinal) || f is "docker-compose.yml" or "deploy/hhs.service" || (f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal)));
+    private static IEnumerable<string> Texts() => Repository.Files
+        .Where(f => Path.GetExtension(f) is ".md" or ".conf" || f is "docker-compose.yml" or "deploy/hhs.service")
+        .Concat(Repository.ProductSources);
 
     // CMD ["serve", ...] and command: ["serve", ...].
     private static IEnumerable<string[]> ContainerCalls() =>

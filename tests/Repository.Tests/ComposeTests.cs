@@ -27,10 +27,11 @@ public sealed partial class ComposeTests
 
     [Fact]
     [Refuses("Dockerfile", "", Instead = "COPY hocon hocon")]
+    [Refuses("Dockerfile", "", Instead = "COPY extensions extensions")]
     public void The_Dockerfile_copies_every_folder_that_the_projects_reference()
     {
         var copied = CopyLine().Matches(Dockerfile).SelectMany(m => m.Groups["from"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToHashSet();
-        foreach (string project in Repository.Files.Where(f => f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".csproj", StringComparison.Ordinal)).Some())
+        foreach (string project in Repository.ProductFiles.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)).Some())
         {
             string folder = Path.GetDirectoryName(Repository.At(project))!;
             var xml = XDocument.Parse(Repository.Read(project));

@@ -109,7 +109,7 @@ public sealed partial class DocumentTests
     public void Every_message_on_the_troubleshooting_pages_exists_in_the_code()
     {
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
-        string code = string.Concat(Repository.Sources("src").Concat(scripts).Select(Repository.Read));
+        string code = string.Concat(Repository.ProductSources.Concat(scripts).Select(Repository.Read));
         string[] pages = ["docs/peer-to-peer/troubleshooting.md", "docs/server/troubleshooting.md"];
         string[] messages = [.. pages.SelectMany(page => Repository.Read(page).Split('\n'))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
@@ -133,7 +133,7 @@ public sealed partial class DocumentTests
     [Refuses("src/Bad.cs", "meter.CreateCounter<long>(\"hhs.undocumented\")")]
     public void The_documented_metrics_match_the_metrics_in_the_code()
     {
-        var made = Repository.Sources("src").SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
+        var made = Repository.ProductSources.SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md").Split("## Instruments")[1], @"`(hhs\.[a-z._]+)`").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         Assert.Equal(made.Some(), documented);
         Assert.Contains($"`{HhsMeter.Name}`", Repository.Read("docs/operations/metrics.md"), StringComparison.Ordinal);
@@ -226,7 +226,7 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\.md\b|\bRFC \d|\(\d{4}\)|\bWHATWG\b|\bZIP-215\b")]
     private static partial Regex Citation();
 
-    [GeneratedRegex(@"`(?<path>(src|tests|docs|hocon|bench|build)/[\w./-]*[\w/])`")]
+    [GeneratedRegex(@"`(?<path>(src|extensions|tests|docs|hocon|bench|build)/[\w./-]*[\w/])`")]
     private static partial Regex NamedFile();
 
     [GeneratedRegex("`(?<text>[^`]+)`")]

@@ -52,9 +52,9 @@ public sealed partial class FolderTests
         }
     }
 
-    private static IEnumerable<string> Sources => Order.Select(folder => folder.Split('/')[0]).Distinct().SelectMany(project => Repository.Sources($"src/{project}")).Some();
+    private static IEnumerable<string> Sources => Order.Select(folder => folder.Split('/')[0]).Distinct().Select(Repository.ProjectFolder).SelectMany(Repository.Sources).Some();
 
-    private static string FolderOf(string path) => Path.GetDirectoryName(path)!.Replace('\\', '/')["src/".Length..];
+    private static string FolderOf(string path) => string.Join('/', path.Split('/')[1..^1]);
 
     /// <summary>A file names a type that is declared in <paramref name="Folder"/>.</summary>
     private sealed record Use(SourceFile File, string Name, string Folder)
@@ -79,7 +79,7 @@ public sealed partial class FolderTests
             (Path, Folder) = (path, FolderOf(path));
             Namespace = NamespaceLine().Match(code).Groups[1].Value;
             string project = Folder.Split('/')[0];
-            var ofProject = UsingItem().Matches(Repository.Read($"src/{project}/Hhs.{project}.csproj"));
+            var ofProject = UsingItem().Matches(Repository.Read($"{Repository.ProjectFolder(project)}/Hhs.{project}.csproj"));
             _usings = [.. UsingLine().Matches(code).Concat(ofProject).Select(m => m.Groups[1].Value)];
             Declared = [.. Declaration().Matches(code).Select(m => m.Groups[1].Value)];
             Named = [.. Name().Matches(UsingLine().Replace(code, "")).Select(m => m.Value).Distinct()];

@@ -40,8 +40,8 @@ public sealed class PublicApiTests
     }
 
     // Read from the projects, so that a new package cannot be forgotten here. The tool is no library.
-    internal static IEnumerable<string> Packages() => Repository.Files
-        .Where(file => file.StartsWith("src/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal))
+    internal static IEnumerable<string> Packages() => Repository.ProductFiles
+        .Where(file => file.EndsWith(".csproj", StringComparison.Ordinal))
         .Where(project => Repository.Read(project).Contains("Package.targets", StringComparison.Ordinal))
         .Select(project => Path.GetFileNameWithoutExtension(project))
         .Except(["Hhs.Node"])

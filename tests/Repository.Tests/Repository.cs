@@ -32,6 +32,25 @@ internal static partial class Repository
     public static IEnumerable<string> Sources(string folder) =>
         Files.Where(f => f.StartsWith(folder + "/", StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal));
 
+    /// <summary>The files of the packages and the tool: those in src, and those of the extensions without their tests.</summary>
+    public static IEnumerable<string> ProductFiles => Files.Where(f => f.Split('/')[0] is "src" or "extensions" && !IsTest(f));
+
+    /// <summary>The C# files among <see cref="ProductFiles"/>.</summary>
+    public static IEnumerable<string> ProductSources => ProductFiles.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
+
+    /// <summary>The C# files of all suites and their support code.</summary>
+    public static IEnumerable<string> TestSources => Files.Where(f => IsTest(f) && f.EndsWith(".cs", StringComparison.Ordinal));
+
+    public static bool IsTest(string path) => path.Split('/') switch
+    {
+        ["tests", ..] => true,
+        ["extensions", var project, _, ..] => project.EndsWith(".Tests", StringComparison.Ordinal),
+        _ => false,
+    };
+
+    /// <summary>The folder of a project such as <c>Model</c> or <c>Sql</c>.</summary>
+    public static string ProjectFolder(string project) => Directory.Exists(At($"extensions/{project}")) ? $"extensions/{project}" : $"src/{project}";
+
     /// <summary>The lines of a C# file without comments, so that a rule about code does not trip over prose.</summary>
     public static IEnumerable<(int Number, string Text)> Code(string path) =>
         Lines(path).Select((text, index) => (index + 1, Comment().Replace(text, "")));

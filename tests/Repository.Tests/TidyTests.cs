@@ -54,7 +54,7 @@ public sealed partial class TidyTests
     public void No_test_sleeps_for_a_fixed_time()
     {
         // The helper that looks again and again until something has happened needs a pause; nobody else does.
-        var found = Repository.Sources("tests").Some().Where(file => Path.GetFileName(file) != "Eventually.cs").SelectMany(file => Repository.Code(file)
+        var found = Repository.TestSources.Some().Where(file => Path.GetFileName(file) != "Eventually.cs").SelectMany(file => Repository.Code(file)
             .Where(line => Sleep().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "a test that sleeps is slow on a fast machine and fails on a slow one");
@@ -64,18 +64,17 @@ public sealed partial class TidyTests
     [Refuses("tests/Bad.cs", "[Fact(Time" + "out = 1000)]")]
     public void No_test_sets_a_timeout_of_its_own_instead_of_the_shared_one()
     {
-        var found = Repository.Sources("tests").Some().SelectMany(file => Repository.Code(file)
+        var found = Repository.TestSources.Some().SelectMany(file => Repository.Code(file)
             .Where(line => OwnLimit().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "a slow machine needs longer than that: write Timeout = Hang.Test");
     }
 
-    [Theory]
-    [InlineData("src")]
-    [InlineData("bench")]
-    [Refuses("src/Bad.cs", "x", Times = ColumnsMax + 1, For = "src")]
-    public void No_line_of_the_sources_is_too_long(string folder) =>
-        NoneOf(SourceLines(line => line.Length > ColumnsMax, folder), $"more than {ColumnsMax} columns: write one decision a line");
+    [Fact]
+    [Refuses("src/Bad.cs", "x", Times = ColumnsMax + 1)]
+    [Refuses("extensions/Sql/Bad.cs", "x", Times = ColumnsMax + 1)]
+    public void No_line_of_the_sources_is_too_long() =>
+        NoneOf(SourceLines(line => line.Length > ColumnsMax), $"more than {ColumnsMax} columns: write one decision a line");
 
     [Fact]
     [Refuses("Directory.Build.props", ";", Instead = ";Hhs.Files;")]
@@ -144,9 +143,9 @@ public sealed partial class TidyTests
         var found = new List<string>();
         foreach (var (project, allowed) in Layers)
         {
-            var references = XDocument.Parse(Repository.Read($"src/{project}/{(project == "Node" ? "Hhs.Node" : "Hhs." + project)}.csproj"))
-                .Descendants("ProjectReference").Select(r => ((string)r.Attribute("Include")!).Replace('\\', '/').Split('/')[1]);
-            found.AddRange(references.Except(allowed).Select(extra => $"src/{project} refers to {extra}"));
+            var references = XDocument.Parse(Repository.Read($"{Repository.ProjectFolder(project)}/Hhs.{project}.csproj"))
+                .Descendants("ProjectReference").Select(r => ((string)r.Attribute("Include")!).Replace('\\', '/').Split('/')[^2]);
+            found.AddRange(references.Except(allowed).Select(extra => $"{project} refers to {extra}"));
         }
         NoneOf(found, "Model knows nobody, Protocols knows Model, Replicas knows both, Actors knows the three, Cluster and Hosting know Actors, Node knows them all");
     }
@@ -196,8 +195,8 @@ public sealed partial class TidyTests
         }
     }
 
-    private static IEnumerable<string> SourceLines(Func<string, bool> isWrong, string folder = "src") =>
-        Repository.Sources(folder).Some().SelectMany(file => Repository.Lines(file)
+    private static IEnumerable<string> SourceLines(Func<string, bool> isWrong) =>
+        Repository.ProductSources.Concat(Repository.Sources("bench")).Some().SelectMany(file => Repository.Lines(file)
             .Select((text, index) => (text, index))
             .Where(line => isWrong(line.text))
             .Select(line => $"{file}:{line.index + 1}"));
@@ -214,7 +213,7 @@ public sealed partial class TidyTests
 
     private static bool IsKnown(string file, string host) =>
         Hosts.Contains(host) || host.EndsWith(".example", StringComparison.Ordinal)
-        || (file.StartsWith("tests/", StringComparison.Ordinal) && (!host.Contains('.', StringComparison.Ordinal) || PrivateAddress().IsMatch(host)));
+        || (Repository.IsTest(file) && (!host.Contains('.', StringComparison.Ordinal) || PrivateAddress().IsMatch(host)));
 
     private static readonly (string Project, string[] Allowed)[] Layers =
     [
@@ -311,7 +310,7 @@ public sealed partial class TidyTests
     [GeneratedRegex(@"(?<![\w.$}])/(root|work|home/\w+|Users/\w+)/|[A-Z]:\\Users\\")]
     private static partial Regex MachinePath();
 
-    [GeneratedRegex(@"\[src/\{(?<folders>[\w,]+)\}/\*\*\.cs\]\ndotnet_diagnostic\.IDE")]
+    [GeneratedRegex(@"\[\{src,extensions\}/\{(?<folders>[\w,]+)\}/\*\*\.cs\]\ndotnet_diagnostic\.IDE")]
     private static partial Regex StyleFolders();
 
     [GeneratedRegex("<StyleFailsBuild>;(?<projects>.*);<")]

@@ -110,7 +110,7 @@ public sealed partial class VisibleNameTests
     private static IReadOnlyList<(string Path, string Code)> ManualCode()
     {
         var pages = Repository.Files.Where(file => UsersPage().IsMatch(file)).Some().ToDictionary(page => page, Repository.Read);
-        var tested = Repository.Sources("tests").Where(file => file.Contains("/Samples/", StringComparison.Ordinal))
+        var tested = Repository.TestSources.Where(file => file.Contains("/Samples/", StringComparison.Ordinal))
             .Where(file => pages.Values.Any(text => text.Contains(file, StringComparison.Ordinal)));
         var quoted = pages.Select(page => (page.Key, string.Join('\n', Quoted().Matches(page.Value).Select(match => match.Groups["code"].Value))));
         var whole = Repository.Sources("samples").Concat(tested).Select(file => (file, Repository.Read(file)));
@@ -119,7 +119,7 @@ public sealed partial class VisibleNameTests
 
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    [GeneratedRegex(@"^(src/\w+/)?README\.md$|^docs/(?!protocol/|(architecture|internals/(decisions|folders|testing)|reference/glossary)\.md).*\.md$")]
+    [GeneratedRegex(@"^((src|extensions)/\w+/)?README\.md$|^docs/(?!protocol/|(architecture|internals/(decisions|folders|testing)|reference/glossary)\.md).*\.md$")]
     private static partial Regex UsersPage();
 
     [GeneratedRegex(@"^```csharp\n(?<code>(?s:.*?))^```|^```(?s:.*?)^```|`(?<code>[^`\n]+)`", RegexOptions.Multiline)]

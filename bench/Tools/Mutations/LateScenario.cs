@@ -27,7 +27,8 @@ internal static class LateScenario
 
             """;
         copy.Restore([new(Actor, $"{text[..at]}{pauses}{Handle}\n    {{\n        Pause(15);{text[(at + Handle.Length + "\n    {".Length)..]}")]);
-        return copy.Test($"tests/{project}.Tests");
+        string parent = project is "EntityFrameworkCore" or "Files" or "Sql" ? "extensions" : "tests";
+        return copy.Test($"{parent}/{project}.Tests");
     }
 
     private const string Actor = "src/Actors/HandlerActor.cs";

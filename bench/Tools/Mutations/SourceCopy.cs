@@ -63,7 +63,7 @@ internal sealed class SourceCopy
     /// <summary>The same; what it has printed.</summary>
     public string Print(params string[] scenario) => Call([Path.Combine(_world, "Hhs.Bench.dll"), .. scenario]);
 
-    private static readonly string[] Folders = ["src", "tests", "samples", "build", "hocon"];
+    private static readonly string[] Folders = ["src", "extensions", "tests", "samples", "build", "hocon"];
 
     private static IEnumerable<string> Sources(string root, string folder) => !Directory.Exists(Path.Combine(root, folder)) ? []
         : Directory.EnumerateFiles(Path.Combine(root, folder), "*", SearchOption.AllDirectories)

@@ -17,7 +17,7 @@ internal sealed class CareServer : IDisposable
     private CareServer(string folder, IEnumerable<string> settings)
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);
-        string built = Path.GetFullPath($"../../../../Support/HomeCareProbe/bin/{output.Parent!.Name}/{output.Name}", output.FullName);
+        string built = Path.GetFullPath($"../../../../../tests/Support/HomeCareProbe/bin/{output.Parent!.Name}/{output.Name}", output.FullName);
         File.Copy(Path.Combine(built, "appsettings.json"), Path.Combine(folder, "appsettings.json"), overwrite: true);
         _process = Process.Start(new ProcessStartInfo(Path.Combine(built, "Hhs.Samples.HomeCare"), ["urls=http://127.0.0.1:0", .. settings])
         {

@@ -11,7 +11,8 @@ public sealed partial class AdviceTests
     [Fact]
     public void Every_command_that_a_message_suggests_parses_without_errors()
     {
-        var advised = Directory.EnumerateFiles(Procedure.PathOf("src"), "*.cs", SearchOption.AllDirectories).SelectMany(File.ReadLines)
+        var advised = ((string[])["src", "extensions/Files", "extensions/Sql"])
+            .SelectMany(folder => Directory.EnumerateFiles(Procedure.PathOf(folder), "*.cs", SearchOption.AllDirectories)).SelectMany(File.ReadLines)
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
             .SelectMany(line => Advice().Matches(line)).Select(found => found.Groups["words"].Value).Distinct().ToList();
         Assert.True(advised.Count > 50, "messages advise more commands than these");

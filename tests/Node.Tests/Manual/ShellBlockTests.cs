@@ -63,7 +63,8 @@ public sealed class ShellBlockTests
         if (Environment.GetEnvironmentVariable("HHS_PAGE") is { Length: > 0 } one) return [one];
         string root = Procedure.PathOf("");
         var manual = Directory.EnumerateFiles(Procedure.PathOf("docs"), "*.md", SearchOption.AllDirectories);
-        var ofPackages = Directory.EnumerateDirectories(Procedure.PathOf("src")).SelectMany(project => Directory.EnumerateFiles(project, "*.md"));
+        var ofPackages = ((string[])["src", "extensions"]).Select(Procedure.PathOf).SelectMany(Directory.EnumerateDirectories)
+            .SelectMany(project => Directory.EnumerateFiles(project, "*.md"));
         return Directory.EnumerateFiles(root, "*.md").Concat(manual).Concat(ofPackages).Select(file => Path.GetRelativePath(root, file)).Order(StringComparer.Ordinal);
     }
 }
