@@ -43,13 +43,18 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - run: .ci/run
+      - name: .ci/run
+        env:
+          SINCE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        # A forced push or a schedule gives no commit of this clone. Then the recent commits count.
+        run: if git cat-file -e "$SINCE^{commit}" 2>/dev/null; then .ci/run "$SINCE"; else .ci/run; fi
       - name: All tests of Category=Release
         if: inputs.all-shares
         run: |
           apt-get install -y -qq --no-install-recommends firefox-esr webkit2gtk-driver xvfb   # .ci/run installs them only for their share
           .ci/released
           export HHS_RELEASED=$PWD/artifacts/released/hhs/hhs HHS_RELEASED_TAB=$PWD/artifacts/released/tab/wwwroot
+          export HHS_RELEASED_APP=$PWD/artifacts/released/app/Hhs.BoardApp
           export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
           dotnet test --no-build --logger trx --filter 'Category=Release&Category!=Soak'
       - uses: actions/upload-artifact@v6

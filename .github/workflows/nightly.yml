@@ -30,6 +30,9 @@ jobs:
           - { kind: lost devices, first: 340000000, count: 1500 }
           - { kind: attachments, first: 410000000, count: 2000 }
           - { kind: the last copy, first: 510000000, count: 10000 }
+          - { kind: a server with checks, first: 610000000, count: 1000 }
+          - { kind: a server that erases, first: 710000000, count: 1000 }
+          - { kind: users with several devices, first: 810000000, count: 1000 }
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:
