@@ -167,6 +167,8 @@ public sealed partial class TidyTests
     [InlineData("Protocols")]
     [InlineData("Replicas")]
     [InlineData("Actors")]
+    [InlineData("Peer")]
+    [InlineData("Hosting")]
     [Refuses("src/Model/Untested/Bad.cs", "", For = "Model")]
     public void Every_folder_of_sources_has_its_folder_of_tests(string project)
     {
@@ -179,10 +181,10 @@ public sealed partial class TidyTests
         foreach (string folder in folders)
         {
             string suite = project == "Replicas" ? "Actors" : project;   // Replicas needs a driver, so it is tested over a node
-            string tests = CoveredElsewhere.GetValueOrDefault($"{project}/{folder}", $"tests/{suite}.Tests/{folder}");
-            if (!Repository.Sources(tests).Any()) found.Add($"src/{project}/{folder}: no tests in {tests}");
+            bool isListed = ChangedFolderTests.Rows.Any(row => $"{prefix}{folder}/".StartsWith(row[0], StringComparison.Ordinal));
+            if (!isListed && !Repository.Sources($"tests/{suite}.Tests/{folder}").Any()) found.Add($"{prefix}{folder}");
         }
-        NoneOf(found, "tests mirror the sources, folder for folder");
+        NoneOf(found, "add a folder of the same name to the project's suite, or name the folder's tests in .ci/test-folders.txt");
     }
 
     private static IEnumerable<string> NoWarnWithoutComment(string file)
@@ -233,40 +235,6 @@ public sealed partial class TidyTests
 
     // A base class, and Akka's logger, which starts before any node.
     private static readonly string[] ActorsWithoutNote = ["src/Actors/HandlerActor.cs", "src/Actors/Telemetry/StderrLogger.cs"];
-
-    // Folders whose code is tested through another's tests, with the reason.
-    private static readonly Dictionary<string, string> CoveredElsewhere = new(StringComparer.Ordinal)
-    {
-        ["Model/Identity/Providers"] = "tests/Model.Tests/Identity",      // every provider against the same vectors
-        ["Model/Json/Converters"] = "tests/Model.Tests/Json",             // what the converters of all types share
-        ["Model/Admission"] = "tests/Model.Tests/Types",                  // each type's rules, through the replica that asks them
-        ["Model/Types/BuiltIn"] = "tests/Model.Tests/Types",
-        ["Model/Types/Rules"] = "tests/Model.Tests/Types",                // PayloadLimitTests
-        ["Model/Types/Set"] = "tests/Model.Tests/Types",                  // one folder of vector suites for all types
-        ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
-        ["Replicas/Compatibility"] = "tests/Repository.Tests",            // PublicApiTests
-        ["Replicas/Features/Feed"] = "tests/Hosting.Tests/Feed",
-        ["Replicas/Features/RejectedWrites"] = "tests/Hosting.Tests/RejectedWrites",
-        ["Replicas/Features/Login"] = "tests/Hosting.Tests/Login",
-        ["Replicas/Features/Tables"] = "extensions/Sql.Tests",
-        ["Replicas/Objects/Messages"] = "tests/Actors.Tests/Node",
-        ["Replicas/Disk"] = "tests/Actors.Tests/Features/Attachments",
-        ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
-        ["Replicas/Names"] = "tests/Actors.Tests/Node",
-        ["Replicas/Journal"] = "tests/Support/Contracts",                 // JournalContract
-        ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
-        ["Replicas/LocalDevice"] = "tests/Peer.Tests/LocalDevice",
-        ["Actors/Compatibility"] = "tests/Repository.Tests",              // PublicApiTests
-        ["Actors/Features/Feed"] = "tests/Hosting.Tests/Feed",
-        ["Actors/Features/Login"] = "tests/Hosting.Tests/Login",
-        ["Actors/Gossip"] = "tests/Actors.Tests/Node",                    // carries out what Protocols/Sync decides
-        ["Actors/Objects"] = "tests/Actors.Tests/Node",                   // seen through the facade
-        ["Actors/Mesh"] = "tests/Actors.Tests/Hostile",                   // what peers can do to it
-        ["Actors/Transport"] = "tests/Actors.Tests/Hostile",              // down to raw sockets
-        ["Actors/Singletons"] = "tests/Cluster.Tests",                    // what runs once matters where there are several nodes
-        ["Actors/Configuration"] = "tests/Repository.Tests",              // ReferenceConfTests
-        ["Actors/Settings"] = "tests/Repository.Tests",                   // ReferenceConfTests
-    };
 
     // Hosts that documents may name: this machine, all addresses of a container, and the sources of facts.
     private static readonly HashSet<string> Hosts = new(StringComparer.OrdinalIgnoreCase)
