@@ -93,7 +93,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!environment.IsOffline) StartAttachments();
         _objects.Refused += error => _connections.Pause(error);
         if (environment.IsOffline) return;
-        if (journal is IReportsLostEntries store) store.EntriesLost += id => Loop.Post(() => OnEntriesLost(id));
+        if (journal.Persistent is { } store) store.EntriesLost += id => Loop.Post(() => OnEntriesLost(id));
         _objects.Recovery.Reloaded += _connections.RestartSync;
         // If the user has logged in to an app's server before, create the login client now. That client chooses the key that signs writes.
         // It must exist before the app's first write, which may come before the next login.

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal;
@@ -13,8 +12,8 @@ namespace Hhs.Actors.Journal;
 /// So a single append is not delayed, and under load all appends that arrived during one commit share the cost of the next.</para>
 /// <para>If a commit fails, none of its batches is acknowledged. After a transient error, such as a full disk, the next write tries again.
 /// After any other failure of the store, all later writes are refused.</para>
-/// <para>While no write is pending, the actor lets a store compact itself (<see cref="ICompactingJournal"/>), one block at a time.
-/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IInlineAppender"/>.</para>
+/// <para>While no write is pending, the actor lets a SQLite store compact itself, one block at a time.
+/// Reads do not use this actor, and a single entry can bypass it: see <see cref="SqliteJournal.TryAppendInline"/>.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
 {
@@ -67,7 +66,7 @@ namespace Hhs.Actors.Journal;
         Receive<JournalProtocol.Drain>(drain =>
         {
             while (_failed is null && _pending.Count > 0) CommitNext();
-            (_journal as IServerStore)?.Release(drain.ObjectId);
+            _journal.Server?.Release(drain.ObjectId);
             Sender.Tell(new JournalProtocol.Drained(drain.ObjectId));
         });
         Receive<JournalProtocol.WatchSizes>(_ => _watcher = Sender);
@@ -82,21 +81,21 @@ namespace Hhs.Actors.Journal;
             }
             // If compaction has fallen behind, run one step now although writes are waiting.
             // It normally runs only when the queue is empty, which never happens under steady load.
-            if (_journal is ICompactingJournal { IsCompactionBehind: true } behind) TryCompact(behind);
+            if (_journal.Sqlite is { IsCompactionBehind: true } behind) TryCompact(behind);
             Self.Tell(Flush.Instance);
         });
         Receive<Compact>(_ =>
         {
             _isCompactionScheduled = false;
-            if (_pending.Count == 0 && _journal is ICompactingJournal store && TryCompact(store)) ScheduleCompaction();
+            if (_pending.Count == 0 && _journal.Sqlite is { } store && TryCompact(store)) ScheduleCompaction();
         });
-        Receive<Probe>(_ => OnProbe((IMonitoredJournal)_journal));
+        Receive<Probe>(_ => OnProbe(_journal.Database!));
     }
 
     // Checks the store's health periodically, so that a failure is reported even while nothing is written.
     // This check is also needed to notice recovery.
     // A node with a failed store reports itself as not ready, so it gets no writes that could show that the store works again.
-    private void OnProbe(IMonitoredJournal store)
+    private void OnProbe(IDatabaseJournal store)
     {
         try
         {
@@ -117,7 +116,7 @@ namespace Hhs.Actors.Journal;
     // Only one probe is scheduled at a time. A probe blocks while the server is unreachable, so queued probes would delay the writes.
     private void ScheduleProbe()
     {
-        if (_journal is not IMonitoredJournal store) return;
+        if (_journal.Database is not { } store) return;
         _probeTimer?.Cancel();
         _probeTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(store.OutageReason is null
             ? ProbeInterval
@@ -136,12 +135,12 @@ namespace Hhs.Actors.Journal;
     // Schedules a compaction step through the mailbox, so that writes which have already arrived run first.
     private void ScheduleCompaction()
     {
-        if (_isCompactionScheduled || _journal is not ICompactingJournal) return;
+        if (_isCompactionScheduled || _journal.Sqlite is null) return;
         _isCompactionScheduled = true;
         Self.Tell(Compact.Instance);
     }
 
-    private bool TryCompact(ICompactingJournal store)
+    private bool TryCompact(SqliteJournal store)
     {
         try
         {
@@ -264,7 +263,7 @@ namespace Hhs.Actors.Journal;
         Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
         foreach (var pending in group)
             pending.Sender.Tell(new JournalProtocol.AppendFailed(pending.Append.Tag, cause.Fault, cause.Message) { IsTransient = true });
-        if (group.Count == 0 || _journal is IMonitoredJournal { OutageReason: not null }) ScheduleProbe();
+        if (group.Count == 0 || _journal.Database?.OutageReason is not null) ScheduleProbe();
     }
 
     // Handles a permanent store failure by refusing all further writes.

@@ -28,7 +28,7 @@ namespace Hhs.Actors.Journal;
         // Recover can move half of the user's recovery phrase from the store into a key file.
         // That file belongs in a node's folder, but a command can open a database from any folder.
         // So call Recover only if the store already knows where its key file goes.
-        if (journal is IRecoveryPhraseStore { RecoveryKey: not null }) new UserSetting(journal).Recover(log);
+        if (journal.Persistent?.RecoveryKey is not null) new UserSetting(journal).Recover(log);
         return journal;
     }
 
@@ -41,7 +41,7 @@ namespace Hhs.Actors.Journal;
     internal static IJournal OpenForNode(IJournal? given, JournalSettings settings, string? directory, Action<string> log, CancellationToken cancel)
     {
         var journal = given ?? OpenProvider(settings, directory, log, cancel);
-        if (journal is IRecoveryPhraseStore store) store.RecoveryKey ??= KeyFile.In(directory);
+        if (journal.Persistent is { } store) store.RecoveryKey ??= KeyFile.In(directory);
         new UserSetting(journal).Recover(log);
         return journal;
     }
@@ -57,7 +57,7 @@ namespace Hhs.Actors.Journal;
 
     private static IJournal WithLog(IJournal journal, Action<string>? log)
     {
-        if (journal is IServerStore store) store.Outage.Log = log;
+        if (journal.Server is { } store) store.Outage.Log = log;
         return journal;
     }
 

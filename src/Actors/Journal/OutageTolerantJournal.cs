@@ -19,7 +19,7 @@ internal sealed class OutageTolerantJournal : IJournal
     private OutageTolerantJournal(IServerStore store) => _store = store;
 
     /// <summary>Wraps the store if it uses a database server, and otherwise returns it unchanged.</summary>
-    public static IJournal Of(IJournal journal) => journal is IServerStore store ? new OutageTolerantJournal(store) : journal;
+    public static IJournal Of(IJournal journal) => journal.Server is { } store ? new OutageTolerantJournal(store) : journal;
 
     public JournalOpening Opening => _store.Opening;
 

@@ -1,4 +1,3 @@
-using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Actors.Journal;
 
@@ -13,7 +12,7 @@ internal static class QuarantineHealth
     {
         try
         {
-            if (journal is not IServerStore) return QuarantineSummary.Of(journal.Quarantine);
+            if (journal.Server is null) return QuarantineSummary.Of(journal.Quarantine);
             // A read blocks while the database server is unreachable, but a health probe must return quickly.
             return await Task.Run(() => QuarantineSummary.Of(journal.Quarantine), cancel).WaitAsync(ServerTimeout, cancel).ConfigureAwait(false);
         }

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
-using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Actors.Journal;
 
@@ -22,7 +21,7 @@ internal sealed class StoreScheduler(ActorSystem system, IJournal journal)
 {
     // The threads of the work that is running, or null outside such work.
     private static readonly AsyncLocal<MessageDispatcher?> Current = new();
-    private readonly MessageDispatcher? _threads = journal is IServerStore ? system.Dispatchers.Lookup(StoreThreads.Dispatcher) : null;
+    private readonly MessageDispatcher? _threads = journal.Server is not null ? system.Dispatchers.Lookup(StoreThreads.Dispatcher) : null;
 
     /// <summary>Starts work apart from the caller, like <see cref="Task.Run(Func{Task})"/>.</summary>
     public Task RunAsync(Func<Task> work) => _threads is null ? Task.Run(work) : SwitchAsync(() => WithResultAsync(work()));

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Actors.Journal;
 
@@ -28,7 +27,7 @@ internal static class StoreThreads
     /// <summary>Takes an actor that calls the store off the thread pool, if the store is on a database server.</summary>
     /// <remarks>Such actors have their own threads, so that loaded objects keep working while all loading threads wait.</remarks>
     public static Props OnStoreThreads(this Props props, IJournal? journal) =>
-        journal is IServerStore or OutageTolerantJournal ? props.WithDispatcher(ReadersDispatcher) : props;
+        journal?.Server is not null || journal is OutageTolerantJournal ? props.WithDispatcher(ReadersDispatcher) : props;
 
     public const string Dispatcher = "hhs.objects.dispatcher", ReadersDispatcher = "hhs.journal.readers.dispatcher";
 }

@@ -12,7 +12,6 @@ using Hhs.Actors.Audiences;
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
@@ -203,7 +202,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         await Device.StopAsync(async () =>
         {
             await _client.WaitForPendingCallsAsync().ConfigureAwait(false);
-            (Journal as IServerStore)?.Outage.EndWaits();
+            Journal.Server?.Outage.EndWaits();
         }).ConfigureAwait(false);
         await LastAttachmentWork.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
         // If the node owns the actor system, terminate the system instead of stopping the node first.
@@ -760,7 +759,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         return new(this, new(Journal, Identity, _settings.TypesWithRules, _client, AttachmentPeers, _settings.Clock, QueueAttachmentWork, Drop, LogFailure)
         {
             Settings = _settings.Attachments,
-            FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,
+            FreeBytes = () => Journal.Sqlite?.FreeBytes,
             Rank = RankOf(_settings),
             Forward = _ready.AttachmentEventSink.PassOn,
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,

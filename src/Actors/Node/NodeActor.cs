@@ -8,7 +8,6 @@ using Hhs.Actors.Audiences;
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
@@ -157,7 +156,7 @@ namespace Hhs.Actors.Node;
         bool isAppStore = _settings is { Store: null, IsCommandLine: false, IsOffline: false };
         if (directory is not null && isAppStore) _appStorePath = Path.Combine(directory, StoreName);
         if (_appStorePath is not null) StoreLock.WriteHolder(_appStorePath, isApp: true);
-        if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
+        if (_journal.Server is { } server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteWal.SetAsideMessage, log);
         if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing)
@@ -434,7 +433,7 @@ namespace Hhs.Actors.Node;
         // The readiness check lives here, and not in the command-line tool. So an app that embeds the node gets the same health check as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
-            string? storeError = _storeFailure ?? (_journal as IMonitoredJournal)?.OutageReason;
+            string? storeError = _storeFailure ?? _journal!.Database?.OutageReason;
             Sender.Tell(new NodeProtocol.Readiness(storeError ?? _settings.Singletons.WhyNotInCluster(Context.System)));
         });
         Receive<JournalProtocol.JournalFailed>(failed =>

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Spaces;
@@ -114,7 +113,7 @@ namespace Hhs.Actors.Objects;
     private void WaitForFreeSpace(JournalFault fault)
     {
         // If the cause is a database outage and not a full store, no pause is needed. The restarted actor cannot load the object until the database is back.
-        if (_services.Journal is IServerStore && fault != JournalFault.Full) return;
+        if (_services.Journal.Server is not null && fault != JournalFault.Full) return;
         _intake.Pause();
         Timers.StartSingleTimer(nameof(ResumeIntake), ResumeIntake.Instance, ResumeIntakeAfter);
     }
@@ -214,7 +213,7 @@ namespace Hhs.Actors.Objects;
     // can sync the object when the database is back. Any other error is rethrown.
     private void OnOpenFailed(Exception cause)
     {
-        bool isServerOutage = cause is JournalException { IsTransient: true } && _services.Journal is IServerStore;
+        bool isServerOutage = cause is JournalException { IsTransient: true } && _services.Journal.Server is not null;
         if (!isServerOutage) ExceptionDispatchInfo.Throw(cause);
         _outageReason = cause.Message;
         Stash.UnstashAll();
@@ -397,7 +396,7 @@ namespace Hhs.Actors.Objects;
         bool isSingleWrite = mayStoreInline && _storing.Count == 1 && HasNoBacklog;
         // Never write directly to the store on a relay. The relay tracks how much each object stores, and only the journal actor reports those sizes.
         bool storeInline = isSingleWrite && _services.Relay.IsNobody();
-        var store = storeInline ? _services.Journal as IInlineAppender : null;
+        var store = storeInline ? _services.Journal.Sqlite : null;
         if (store is not null && store.TryAppendInline(new(_id, _storing, _epoch))) OnStored();
         else Append();
     }
@@ -418,7 +417,7 @@ namespace Hhs.Actors.Objects;
     // The store fences only entries. For a setting that needs the same guarantee, this check fails like a fenced write.
     private static Action OwnershipCheck(IJournal journal, ContentHash id, Epoch epoch) => () =>
     {
-        if (journal is IServerStore store && !store.IsLatest(id, epoch))
+        if (journal.Server is { } store && !store.IsLatest(id, epoch))
             throw new NotStoredException(new(Tag: id, JournalFault.Fenced, "another node has taken the object over"));
     };
 

@@ -52,7 +52,7 @@ namespace Hhs.Actors.Objects;
         _passivated = new(services.Journal, services.IsOnDemand);
         _contradictions = new(_log);
         _ownership = new(_active, services.Settings);
-        _fencing = services is { IsShared: true, IsAppServer: true, Journal: IBatchJournal journal } ? new(journal) : null;
+        _fencing = services is { IsShared: true, IsAppServer: true } && services.Journal.Batches is { } batches ? new(batches) : null;
         Receive<ObjectsProtocol.Create>(OnCreate);
         Receive<ObjectsProtocol.Open>(open =>
         {
@@ -257,7 +257,7 @@ namespace Hhs.Actors.Objects;
     private void RefuseUnhandled(ContentHash id, IActorRef caller, ObjectProtocol.Refused refusal)
     {
         var journal = _services.Journal;
-        if (journal is IMonitoredJournal { OutageReason: not null })
+        if (journal.Database?.OutageReason is not null)
         {
             caller.Tell(refusal);
             return;

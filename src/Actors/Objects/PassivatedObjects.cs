@@ -23,7 +23,7 @@ internal sealed class PassivatedObjects(IJournal journal, bool isOnDemand)
         if (!isOnDemand) return _ids.Contains(id);
         try
         {
-            return journal is IMonitoredJournal { OutageReason: not null } || journal.TryGetSummary(id, out _);
+            return journal.Database?.OutageReason is not null || journal.TryGetSummary(id, out _);
         }
         catch (JournalException)
         {

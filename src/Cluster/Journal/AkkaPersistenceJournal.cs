@@ -32,7 +32,7 @@ namespace Hhs.Cluster.Journal;
 /// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
 /// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/internals/decisions.md.</para>
 /// </remarks>
-internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
+internal sealed class AkkaPersistenceJournal : IPersistentJournal, IServerStore
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;
@@ -81,7 +81,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     Outage IServerStore.Outage => _streams.Outage;
 
-    void IMonitoredJournal.CheckHealth(bool write)
+    void IDatabaseJournal.CheckHealth(bool write)
     {
         _table.Refresh();
         if (write) _committer.Put(ProbeKey, null);
@@ -305,7 +305,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     }
 
     // Drop has deleted the events of objects, so only those of earlier settings are left.
-    string? IScrubbingJournal.Scrub()
+    string? IDatabaseJournal.Scrub()
     {
         // Akka only marks the last deleted event of a stream, and keeps its content. So that event must be a harmless one.
         _tableSettings.Put("scrubbed", null);

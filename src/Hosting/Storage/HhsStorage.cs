@@ -95,10 +95,9 @@ public sealed class HhsStorage
         return files.InDoubt == 0 ? null : $"Attachments that stay, because they are in use or a damaged object may refer to them: {files.InDoubt}.";
     }
 
-    private static string? Scrub(IJournal journal) => journal switch
+    private static string? Scrub(IJournal journal)
     {
-        IScrubbingJournal database => database.Scrub(),
-        MemoryJournal => null,
-        _ => $"The store is a {journal.GetType().Name}, which this library cannot rewrite.",
-    };
+        if (journal.Database is { } database) return database.Scrub();
+        return journal is MemoryJournal ? null : $"The store is a {journal.GetType().Name}, which this library cannot rewrite.";
+    }
 }

@@ -18,7 +18,7 @@ namespace Hhs.Peer.Store;
 /// The class is thread-safe. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </para>
 /// </remarks>
-internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine, IReplacingJournal, IReportsLostEntries
+internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
 {
     private readonly Lock _lock = new();
     private readonly BlockFile _file;

@@ -49,7 +49,7 @@ internal sealed class ObjectLogs(BlockReader reader, Action<ContentHash, List<Co
         }
     }
 
-    /// <inheritdoc cref="IBlockJournal.TryReadPayload(ContentHash, ContentHash, long, out ReadOnlyMemory{byte})"/>
+    /// <inheritdoc cref="IPersistentJournal.TryReadPayload(ContentHash, ContentHash, long, out ReadOnlyMemory{byte})"/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
         payload = default;

@@ -24,31 +24,3 @@ internal interface IBatchJournal : IJournal
 
     const int BlockEntries = 64;
 }
-
-/// <summary>Extension methods that offer the members of <see cref="IBatchJournal"/> on every journal.</summary>
-internal static class BatchJournal
-{
-    /// <inheritdoc cref="IBatchJournal.GetSettings"/>
-    public static Dictionary<string, ReadOnlyMemory<byte>> GetSettings(this IJournal journal, IReadOnlyCollection<string> names)
-    {
-        if (journal is IBatchJournal batches) return batches.GetSettings(names);
-        var found = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
-        foreach (string name in names)
-        {
-            if (journal.TryGetSetting(name, out var value)) found[name] = value;
-        }
-        return found;
-    }
-
-    /// <inheritdoc cref="IBatchJournal.GetSummaries"/>
-    public static Dictionary<ContentHash, ObjectSummary> GetSummaries(this IJournal journal, IReadOnlyCollection<ContentHash> objectIds)
-    {
-        if (journal is IBatchJournal batches) return batches.GetSummaries(objectIds);
-        var found = new Dictionary<ContentHash, ObjectSummary>();
-        foreach (var id in objectIds)
-        {
-            if (journal.TryGetSummary(id, out var summary)) found[id] = summary;
-        }
-        return found;
-    }
-}

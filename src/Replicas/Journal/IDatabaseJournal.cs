@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A journal whose disk or database server can be temporarily unavailable, and that supports a health check.</summary>
-internal interface IMonitoredJournal : IJournal
+/// <summary>A node's database. Its disk or server can be temporarily unavailable, and its files keep deleted data until they are rewritten.</summary>
+internal interface IDatabaseJournal : IJournal
 {
     /// <summary>The reason why readers or writers are currently waiting for the store, or null if they are not.</summary>
     string? OutageReason => null;
@@ -10,4 +10,9 @@ internal interface IMonitoredJournal : IJournal
     /// <param name="write">True to make a real write, which is the only way to detect a full disk.</param>
     /// <exception cref="JournalException">The store is not writable.</exception>
     void CheckHealth(bool write);
+
+    /// <summary>Rewrites the store's files without the remains of dropped objects and old settings. It can be interrupted and repeated.</summary>
+    /// <returns>The work that is left to the operator, or null if there is none.</returns>
+    /// <exception cref="JournalException">Remains may be left, for example because the disk is full.</exception>
+    string? Scrub();
 }

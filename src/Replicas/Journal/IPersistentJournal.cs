@@ -1,8 +1,33 @@
+using Hhs.Model.Dag;
+
 namespace Hhs.Actors.Journal;
 
-/// <summary>A persistent store, which must be able to erase a recovery phrase securely. Source: docs/protocol/private.md.</summary>
-internal interface IRecoveryPhraseStore : IJournal
+/// <summary>A store that outlives its process. It loads logs quickly, keeps track of damage, and erases a recovery phrase securely.</summary>
+/// <remarks>Source of the members for the recovery phrase: docs/protocol/private.md.</remarks>
+internal interface IPersistentJournal : IJournal
 {
+    /// <summary>Reads an object's log from one consistent snapshot, for loading the object.</summary>
+    /// <remarks>
+    /// It works like <see cref="IJournal.ReadIndex"/>. A store that packs entries into blocks returns the blocks without unpacking them,
+    /// and quarantines damaged blocks before the call returns.
+    /// </remarks>
+    StoredLog ReadLog(ContentHash objectId) => new(StoredLogData.Empty, ReadIndex(objectId));
+
+    /// <summary>Reads a payload like <see cref="IJournal.TryReadPayload"/>. The entry's index in the log is a hint where to search first.</summary>
+    bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload) => TryReadPayload(objectId, entry, out payload);
+
+    /// <summary>Returns the number of the object's records in <see cref="IJournal.Quarantine"/>, without any I/O if the object has none.</summary>
+    /// <remarks>The count must be cheap, because it is part of an object's status, which is read often.</remarks>
+    int CountQuarantined(ContentHash objectId);
+
+    /// <summary>Raised on any thread with the id of an object whose entries were quarantined. The handler must not use the store.</summary>
+    /// <remarks>Only the stores of pages and apps raise it.</remarks>
+    event Action<ContentHash>? EntriesLost
+    {
+        add { }
+        remove { }
+    }
+
     /// <summary>The key file that is needed to decrypt the recovery phrase in the store. Null if the store has no folder for such a file.</summary>
     IKeyFile? RecoveryKey { get; set; }
 
@@ -22,22 +47,4 @@ internal interface IRecoveryPhraseStore : IJournal
     /// <summary>Erases earlier values of <see cref="StoreKeys.Person"/> from the store's files. It can be interrupted and repeated.</summary>
     /// <exception cref="JournalException">Some old values may remain, for example because the disk is full.</exception>
     void EraseOldValues();
-}
-
-/// <summary>
-/// A small key file outside the store, which can be destroyed independently of the database. Its methods throw <see cref="JournalException"/>.
-/// </summary>
-internal interface IKeyFile
-{
-    /// <summary>The file's name, for messages.</summary>
-    string Name { get; }
-
-    /// <summary>Returns the file's bytes, or an empty array if the file is missing. The result is truncated if the file is far too long.</summary>
-    byte[] Read();
-
-    /// <summary>Replaces the file's contents. They are durable when the call returns.</summary>
-    void Write(byte[] key);
-
-    /// <summary>Overwrites, flushes and deletes the file. A missing file is no error.</summary>
-    void Erase();
 }

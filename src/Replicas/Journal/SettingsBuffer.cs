@@ -48,7 +48,7 @@ internal sealed class SettingsBuffer(IJournal journal)
     /// <summary>Reads settings into the cache of a started buffer, if the store can read them all in one round trip.</summary>
     public void Prefetch(IEnumerable<string> names)
     {
-        if (!IsStarted || journal is not IBatchJournal batches) return;
+        if (!IsStarted || journal.Batches is not { } batches) return;
         string[] wanted = [.. names.Distinct()];
         var found = batches.GetSettings(wanted);
         foreach (string name in wanted) _cache.TryAdd(name, found.TryGetValue(name, out var value) ? value : Missing);

@@ -96,7 +96,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private bool TryReadAhead(ContentHash entry, int number, out ReadOnlyMemory<byte> json)
     {
         json = default;
-        if (journal is not IBatchJournal server) return false;
+        if (journal.Batches is not { } server) return false;
         int block = number / IBatchJournal.BlockEntries;
         if (Math.Abs(block - Interlocked.Exchange(ref _lastBlock, block)) > 1) return false;
         foreach (var (hash, payload) in server.ReadPayloadsAround(objectId, entry, payloadBytesMax: cachedBytesMax / IBatchJournal.BlockEntries / 8))

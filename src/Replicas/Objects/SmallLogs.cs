@@ -22,7 +22,7 @@ internal sealed class SmallLogs(IJournal journal)
     /// <summary>Reads the logs of the first topics, until they fill a batch. A log is null if it is large or cannot be read.</summary>
     public List<(string Topic, EncodedLog? Log)> Read(IReadOnlyList<string> topics)
     {
-        if (journal is IBatchJournal server) return ReadTogether(server, [.. topics.Take(BatchTopicsMax)]);
+        if (journal.Batches is { } server) return ReadTogether(server, [.. topics.Take(BatchTopicsMax)]);
         var (logs, bytes) = (new List<(string, EncodedLog?)>(), 0);
         foreach (string topic in topics)
         {

@@ -31,8 +31,7 @@ namespace Hhs.Actors.Journal;
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
-public sealed class SqliteJournal
-    : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore, IScrubbingJournal, IReplacingJournal
+public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IReplacingJournal
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();
@@ -246,8 +245,6 @@ public sealed class SqliteJournal
         }
     }
 
-    bool IInlineAppender.TryAppendInline(ObjectBatch batch) => TryAppendInline(batch);
-
     // The following methods read entries.
 
     /// <inheritdoc/>
@@ -266,7 +263,7 @@ public sealed class SqliteJournal
     }
 
     /// <inheritdoc/>
-    StoredLog IBlockJournal.ReadLog(ContentHash objectId)
+    StoredLog IPersistentJournal.ReadLog(ContentHash objectId)
     {
         for (int attempt = 0; attempt < ReadAttemptsMax; attempt++)
         {
@@ -297,11 +294,11 @@ public sealed class SqliteJournal
     {
         // Guess the entry's position. An entry whose hash equals the object's id is the first one. Any other probably follows the entry that was read last.
         long likelyNumber = entry == objectId ? 0 : _payloads.NextNumber;
-        return ((IBlockJournal)this).TryReadPayload(objectId, entry, likelyNumber, out payload);
+        return ((IPersistentJournal)this).TryReadPayload(objectId, entry, likelyNumber, out payload);
     }
 
     /// <inheritdoc/>
-    bool IBlockJournal.TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
+    bool IPersistentJournal.TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
         using var locked = LockForLookup();
         payload = default;
@@ -357,7 +354,7 @@ public sealed class SqliteJournal
     }
 
     /// <inheritdoc/>
-    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _repair.CountQuarantined(objectId);
+    int IPersistentJournal.CountQuarantined(ContentHash objectId) => _repair.CountQuarantined(objectId);
 
     /// <inheritdoc/>
     public void ForgetQuarantine()
@@ -439,13 +436,13 @@ public sealed class SqliteJournal
         EndWriting();
     }
 
-    IKeyFile? IRecoveryPhraseStore.RecoveryKey
+    IKeyFile? IPersistentJournal.RecoveryKey
     {
         get => field ??= KeyFile.ForStore(_connections.Path);
         set;
     }
 
-    void IRecoveryPhraseStore.EraseOldValues()
+    void IPersistentJournal.EraseOldValues()
     {
         using var locked = _writeLock.EnterScope();
         BeginWriting();
@@ -453,9 +450,9 @@ public sealed class SqliteJournal
         else _diskSpace.EraseOldValues("The store is being rewritten once, to erase old copies of your recovery phrase");
     }
 
-    void IReplacingJournal.Scrub() => ((IScrubbingJournal)this).Scrub();
+    void IReplacingJournal.Scrub() => ((IDatabaseJournal)this).Scrub();
 
-    string? IScrubbingJournal.Scrub()
+    string? IDatabaseJournal.Scrub()
     {
         using var locked = _writeLock.EnterScope();
         BeginWriting();
@@ -467,6 +464,7 @@ public sealed class SqliteJournal
     // The following members compact the store, and report its free space and health.
 
     /// <summary>Compacts one block. Returns false if no object is waiting for compaction.</summary>
+    /// <exception cref="JournalException">The block was not compacted. Its entries are still stored as before.</exception>
     internal bool CompactOneBlock()
     {
         lock (_writeLock)
@@ -479,9 +477,8 @@ public sealed class SqliteJournal
         }
     }
 
-    bool ICompactingJournal.CompactOneBlock() => CompactOneBlock();
-
-    bool ICompactingJournal.IsCompactionBehind => _compactor.IsBehind;
+    /// <summary>Whether compaction is so far behind that the next commit should wait for one step.</summary>
+    internal bool IsCompactionBehind => _compactor.IsBehind;
 
     /// <summary>
     /// The bytes available for new data: the free disk space plus the unused space inside the database file, such as that of dropped
@@ -498,7 +495,7 @@ public sealed class SqliteJournal
         }
     }
 
-    void IMonitoredJournal.CheckHealth(bool write)
+    void IDatabaseJournal.CheckHealth(bool write)
     {
         lock (_writeLock)
         {

@@ -21,7 +21,7 @@ public sealed class AkkaOnPostgresScrubTests(SharedPostgres shared)
 
         journal.Drop(ObjectId(2));
         journal.PutSetting($"name/{Secret}", null);
-        Assert.Contains("VACUUM FULL", ((IScrubbingJournal)journal).Scrub(), StringComparison.Ordinal);
+        Assert.Contains("VACUUM FULL", ((IDatabaseJournal)journal).Scrub(), StringComparison.Ordinal);
 
         Assert.Equal(0, RowsWithSecret(database));
         Assert.Equal(5, journal.ReadIndex(ObjectId(1)).Count());

@@ -73,6 +73,8 @@ internal sealed class WatchedServerStore : IServerStore
     {
     }
 
+    public string? Scrub() => null;
+
     public void Dispose() => _memory.Dispose();
 
     private static string Callers() => string.Join(" < ", new StackTrace(skipFrames: 3).GetFrames()

@@ -29,7 +29,7 @@ public abstract class ScrubContract
         journal.Drop(ObjectId(2));
         journal.PutSetting($"name/{Secret}", null);
         Assert.NotEmpty(Search());
-        Assert.Null(((IScrubbingJournal)journal).Scrub());
+        Assert.Null(((IDatabaseJournal)journal).Scrub());
         Assert.Empty(Search());
 
         journal.Append(ObjectId(1), [.. kept[10..]]);

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// A journal on a database server. While the server is unreachable, each call retries for the time set in <c>give-up-after</c>, and then
 /// fails. The journal stays usable for later calls.
 /// </summary>
-internal interface IServerStore : IMonitoredJournal
+internal interface IServerStore : IDatabaseJournal
 {
     /// <summary>Tracks whether the server is unreachable.</summary>
     Outage Outage { get; }
@@ -17,5 +17,5 @@ internal interface IServerStore : IMonitoredJournal
     /// <summary>Asks the server whether an epoch is still the object's latest, so that no other writer has acquired the object since.</summary>
     bool IsLatest(ContentHash objectId, Epoch epoch);
 
-    string? IMonitoredJournal.OutageReason => Outage.Reason;
+    string? IDatabaseJournal.OutageReason => Outage.Reason;
 }

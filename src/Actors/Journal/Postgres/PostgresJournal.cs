@@ -20,7 +20,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class PostgresJournal
-    : IJournal, IServerStore, IBatchJournal, ICountsQuarantine, IRecoveryPhraseStore, IScrubbingJournal
+    : IJournal, IPersistentJournal, IServerStore, IBatchJournal
 {
     private readonly PostgresConnections _connections;
     private readonly Lock _writeLock = new();
@@ -72,7 +72,7 @@ namespace Hhs.Actors.Journal.Postgres;
 
     Outage IServerStore.Outage => _connections.Outage;
 
-    void IMonitoredJournal.CheckHealth(bool write) =>
+    void IDatabaseJournal.CheckHealth(bool write) =>
         _connections.Read(connection => write ? PostgresConnections.WaitForStandbys(connection) : connection.Execute("SELECT 1"));
 
     /// <summary>Closes the connections. Calls that are waiting to retry fail, but a running statement is not cancelled.</summary>
@@ -289,7 +289,7 @@ namespace Hhs.Actors.Journal.Postgres;
     });
 
     /// <inheritdoc/>
-    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _acquired.TryGetValue(objectId, out var acquired) && !acquired.AnyQuarantined
+    int IPersistentJournal.CountQuarantined(ContentHash objectId) => _acquired.TryGetValue(objectId, out var acquired) && !acquired.AnyQuarantined
         ? 0
         : Read(connection => (int)(long)connection.Scalar("SELECT count(*) FROM quarantine WHERE object = $1", objectId.ToBytes())!);
 
@@ -321,16 +321,16 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => Read(connection => SettingRows.List(connection, prefix));
 
-    IKeyFile? IRecoveryPhraseStore.RecoveryKey { get; set; }
+    IKeyFile? IPersistentJournal.RecoveryKey { get; set; }
 
-    bool IRecoveryPhraseStore.TryReplaceSetting(string name, byte[]? before, byte[] value) =>
+    bool IPersistentJournal.TryReplaceSetting(string name, byte[]? before, byte[] value) =>
         Read(connection => SettingRows.TryReplace(connection, name, before, value));
 
     // Rewrites the settings table to erase old copies of the recovery phrase.
     // The server's write-ahead log still contains them until the server reuses its log files.
-    void IRecoveryPhraseStore.EraseOldValues() => Rewrite(["setting"], attemptsMax: 4);
+    void IPersistentJournal.EraseOldValues() => Rewrite(["setting"], attemptsMax: 4);
 
-    string? IScrubbingJournal.Scrub()
+    string? IDatabaseJournal.Scrub()
     {
         Rewrite(["quarantine", "setting", "entry", "payload"], attemptsMax: 8);
         return null;

@@ -40,7 +40,7 @@ internal sealed class NodeLoginHost(HhsNode node, IServiceProvider services) : N
 
     public Task<ServedCollection> FindAsync(string name) => _served.FindAsync(name);
 
-    public Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names) => Journal is IBatchJournal ? _served.FindSettled(Node, names) : [];
+    public Dictionary<string, ServedCollection> FindSettled(IEnumerable<string> names) => Journal.Batches is null ? [] : _served.FindSettled(Node, names);
 
     public Task<ServedCollection> CreateForDeviceAsync(string name) => _served.CreateForDeviceAsync(name);
 

@@ -49,7 +49,7 @@ internal sealed class CollectionOpener(LoginSocket socket, ILoginHost host)
 
     /// <summary>Reads the generations that <see cref="ReportDeletionAsync"/> needs in one query, if the store is a database server.</summary>
     public Dictionary<string, NameGeneration> PrefetchGenerations(IEnumerable<LoginMessage.Open> requests) =>
-        host.Journal is IBatchJournal ? _generations.Read(requests.Where(request => request.Copy is not null).Select(request => request.Name)) : [];
+        host.Journal.Batches is null ? [] : _generations.Read(requests.Where(request => request.Copy is not null).Select(request => request.Name));
 
     /// <inheritdoc cref="OpenResponder.ReportDeletionAsync"/>
     public Task<LoginMessage.Open> ReportDeletionAsync(LoginMessage.Open request, NameGeneration? prefetched) =>

@@ -300,7 +300,7 @@ internal sealed class LoginRecords(IJournal journal, SettingsBuffer? settings = 
     // Moves and deletions change rights without the users' locks, so a right that has just changed must not be overwritten.
     private void ReplaceIfUnchanged(string key, string expected, string text)
     {
-        if (journal is IRecoveryPhraseStore atomic)
+        if (journal.Persistent is { } atomic)
             atomic.TryReplaceSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(text));
         else if (Get(key) == expected) Put(key, text);
     }

@@ -72,7 +72,7 @@ internal sealed class UserRights(ILoginHost host, ContentHash user)
     /// <summary>Reads the summaries that <see cref="ApplyAsync"/> needs for a batch in one query, if the store is a database server.</summary>
     public void PrefetchSummaries(IEnumerable<ServedCollection> collections)
     {
-        if (host.Journal is not IBatchJournal server) return;
+        if (host.Journal.Batches is not { } server) return;
         _summaries = server.GetSummaries([.. collections.SelectMany(collection => new[] { collection.Id, collection.Permissions }).OfType<ContentHash>()]);
     }
 

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;
 
@@ -15,7 +14,7 @@ namespace Hhs.Peer.App;
 /// <para>The class is thread-safe.</para>
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
-internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecoveryPhraseStore, IReplacingJournal, IReportsLostEntries
+internal sealed class DeviceJournal : IPersistentJournal, IReplacingJournal
 {
     private readonly Lock _closeLock = new();
     private readonly SqliteJournal _database;
@@ -56,7 +55,7 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
 
     public void Append(IReadOnlyList<ObjectBatch> batches) => Use(() => _database.Append(batches));
 
-    public void Replace(LogReplacement replacement) => Use(() => ((IReplacingJournal)_database).Replace(replacement));
+    public void Replace(LogReplacement replacement) => Use(() => _database.Replacing.Replace(replacement));
 
     public void Drop(ContentHash objectId) => Use(() => _database.Drop(objectId));
 
@@ -64,9 +63,9 @@ internal sealed class DeviceJournal : IBlockJournal, ICountsQuarantine, IRecover
 
     public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes) => Use(() => _database.PutSettings(changes));
 
-    public void Scrub() => Erase(((IReplacingJournal)_database).Scrub);
+    public void Scrub() => Erase(_database.Replacing.Scrub);
 
-    public void EraseOldValues() => Erase(((IRecoveryPhraseStore)_database).EraseOldValues);
+    public void EraseOldValues() => Erase(_database.Persistent!.EraseOldValues);
 
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => Use(() => _database.ObjectsFrom(number));
 

@@ -147,7 +147,7 @@ internal sealed class CopyEraser(OpenObjects objects, Connections connections, S
         }
     }
 
-    private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
+    private IReplacingJournal Journal => objects.Journal.Replacing;
 
     private IEnumerable<(string Name, byte[]? Value)> ContentSettingsOf(ContentHash id) =>
     [

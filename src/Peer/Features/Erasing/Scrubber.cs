@@ -58,7 +58,7 @@ internal sealed class Scrubber(OpenObjects objects, AttachmentManager attachment
         Start();
     }
 
-    private IReplacingJournal Journal => (IReplacingJournal)objects.Journal;
+    private IReplacingJournal Journal => objects.Journal.Replacing;
 
     private string NewNoteId()
     {

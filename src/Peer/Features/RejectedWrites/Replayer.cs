@@ -200,7 +200,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         ]);
         var views = OpenViews.Capture(driver.Machine, removed);
         collection.Voided.Exclude(removed, log);
-        if (OpenObjects.TryStore(() => ((IReplacingJournal)objects.Journal).Replace(replacement)) is { } error) return error;
+        if (OpenObjects.TryStore(() => objects.Journal.Replacing.Replace(replacement)) is { } error) return error;
 
         _lastReplayed = replacement.Added is [.., var last] ? last.Entry : default;
         collection.OnReplayed(dismissedUpTo, writer.Rejected);

@@ -129,7 +129,7 @@ internal sealed class UserSetting(IJournal journal)
     /// <param name="warn">Receives a warning if that fails. The store is usable anyway.</param>
     public void Recover(Action<string>? warn)
     {
-        if (journal is not IRecoveryPhraseStore) return;
+        if (journal.Persistent is null) return;
         try
         {
             if (Value is not { } stored) return;
@@ -167,7 +167,7 @@ internal sealed class UserSetting(IJournal journal)
         byte[]? bytes = Bytes();
         var before = Parse(bytes);
         if (change(before) is not { } next) return true;
-        if (journal is not IRecoveryPhraseStore store)
+        if (journal.Persistent is not { } store)
         {
             journal.PutSetting(StoreKeys.Person, JsonText.Write(next));
             return true;
@@ -190,7 +190,7 @@ internal sealed class UserSetting(IJournal journal)
     private void PurgeOldValues()
     {
         byte[]? bytes = Bytes();
-        if (journal is not IRecoveryPhraseStore store || Parse(bytes) is not { } stored || !HasOldValues(stored)) return;
+        if (journal.Persistent is not { } store || Parse(bytes) is not { } stored || !HasOldValues(stored)) return;
         store.EraseOldValues();
         lock (WriteLock)
         {
@@ -200,7 +200,7 @@ internal sealed class UserSetting(IJournal journal)
         }
     }
 
-    private bool HasOldValues(Literal.Map stored) => journal is IRecoveryPhraseStore && stored[IsClean] is null && stored[Secret] is null;
+    private bool HasOldValues(Literal.Map stored) => journal.Persistent is not null && stored[IsClean] is null && stored[Secret] is null;
 
     private bool NeedsSplit(Literal.Map stored) => StoreKeyFile is not null && Decode(stored.Text(Secret)) is not null;
 
@@ -214,7 +214,7 @@ internal sealed class UserSetting(IJournal journal)
         return MatchesKey(stored, key) || !IsKey(key);
     }
 
-    private IKeyFile? StoreKeyFile => (journal as IRecoveryPhraseStore)?.RecoveryKey;
+    private IKeyFile? StoreKeyFile => journal.Persistent?.RecoveryKey;
 
     private bool HasKey => StoreKeyFile is { } file && IsKey(file.Read());
 

@@ -10,11 +10,11 @@ namespace Hhs.Actors.Tests.Private;
 public abstract class PhraseContract : IDisposable
 {
     private readonly KeyInMemory _key = new();
-    private IRecoveryPhraseStore? _store;
+    private IPersistentJournal? _store;
 
     private protected SecretKey Identity { get; } = SecretKey.Generate(SystemRandom.Instance);
 
-    private protected IRecoveryPhraseStore Store => _store ??= With(_key);
+    private protected IPersistentJournal Store => _store ??= With(_key);
 
     /// <summary>Opens the test's store, or the same store once more.</summary>
     protected abstract IJournal Open();
@@ -115,9 +115,9 @@ public abstract class PhraseContract : IDisposable
         Assert.Empty(otherKey.Bytes);
     }
 
-    private IRecoveryPhraseStore With(IKeyFile key)
+    private IPersistentJournal With(IKeyFile key)
     {
-        var store = (IRecoveryPhraseStore)Open();
+        var store = (IPersistentJournal)Open();
         store.RecoveryKey = key;
         return store;
     }
@@ -149,7 +149,7 @@ public abstract class PhraseContract : IDisposable
 
     private bool Run(Stop stop, Action<IJournal> work)
     {
-        var journal = DispatchProxy.Create<IRecoveryPhraseStore, Stopping>();
+        var journal = DispatchProxy.Create<IPersistentJournal, Stopping>();
         (((Stopping)journal).Store, ((Stopping)journal).BeforeWrite, _key.BeforeWrite) = (Store, stop.Count, stop.Count);
         try
         {
@@ -180,7 +180,7 @@ public abstract class PhraseContract : IDisposable
     private class Stopping : DispatchProxy
 #pragma warning restore CA1852
     {
-        public IRecoveryPhraseStore? Store { get; set; }
+        public IPersistentJournal? Store { get; set; }
 
         public Action? BeforeWrite { get; set; }
 

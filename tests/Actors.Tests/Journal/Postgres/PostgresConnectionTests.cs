@@ -132,7 +132,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
         Assert.Contains("does not answer", told.Take(TestContext.Current.CancellationToken), StringComparison.Ordinal);
 
         Assert.False(writing.IsCompleted);
-        Assert.Contains("does not answer", ((IMonitoredJournal)journal).OutageReason, StringComparison.Ordinal);
+        Assert.Contains("does not answer", ((IDatabaseJournal)journal).OutageReason, StringComparison.Ordinal);
         journal.Dispose();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => writing);
         Assert.Empty(told);   // not that it answers again

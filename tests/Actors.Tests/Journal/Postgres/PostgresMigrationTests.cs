@@ -70,7 +70,7 @@ public sealed class PostgresMigrationTests(SharedPostgres shared)
         Fill(journal);
         journal.Drop(ObjectId(1));
         foreach (var (name, _) in journal.Settings("")) journal.PutSetting(name, null);
-        ((IScrubbingJournal)journal).Scrub();
+        ((IDatabaseJournal)journal).Scrub();
         Assert.Equal("", SampledColumns);
     }
 

@@ -15,7 +15,7 @@ public sealed class PostgresScrubTests(SharedPostgres shared) : ScrubContract
     [Trait("Category", "Long")]
     public void Scrubbing_deleted_data_fails_while_an_open_PostgreSQL_transaction_can_still_see_the_old_rows()
     {
-        using var journal = (IScrubbingJournal)Open();
+        using var journal = (IDatabaseJournal)Open();
         journal.Append(ObjectId(1), Entry(Secret));
         using var report = new NpgsqlConnection(shared.Server.ConnectionString + ";Pooling=false");
         report.Open();

@@ -38,7 +38,7 @@ public sealed class SqliteMissingFolderTests : IDisposable
         Assert.Contains("deleted or moved", Refused().Message, StringComparison.Ordinal);
         Assert.True(Assert.Throws<JournalException>(() => _journal.PutSetting("name", new byte[1])).IsTransient);
         Assert.Throws<JournalException>(() => _journal.Drop(ObjectId(1)));
-        Assert.Throws<JournalException>(() => ((IMonitoredJournal)_journal).CheckHealth(write: false));
+        Assert.Throws<JournalException>(() => ((IDatabaseJournal)_journal).CheckHealth(write: false));
 
         Assert.False(Directory.Exists(Folder));
         Assert.Equal(_chain[..10].Select(e => e.Entry), _journal.Names(ObjectId(1)));
@@ -62,7 +62,7 @@ public sealed class SqliteMissingFolderTests : IDisposable
         Refused();
         Directory.Move(Folder + "2", Folder);
 
-        ((IMonitoredJournal)_journal).CheckHealth(write: false);
+        ((IDatabaseJournal)_journal).CheckHealth(write: false);
         GoesOn();
     }
 
@@ -75,7 +75,7 @@ public sealed class SqliteMissingFolderTests : IDisposable
         Directory.Move(Folder + "-older", Folder);
 
         Assert.Contains("lacks some of the stored entries", Refused(_chain[11]).Message, StringComparison.Ordinal);
-        Assert.Throws<JournalException>(() => ((IMonitoredJournal)_journal).CheckHealth(write: false));
+        Assert.Throws<JournalException>(() => ((IDatabaseJournal)_journal).CheckHealth(write: false));
         Directory.Move(Folder, Folder + "-older");
         Directory.Move(Folder + "-right", Folder);
 

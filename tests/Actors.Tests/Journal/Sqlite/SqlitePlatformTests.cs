@@ -59,7 +59,7 @@ public sealed class SqlitePlatformTests
         Directory.SetLastWriteTimeUtc(temporary, DateTime.UnixEpoch);
         string[] files = Directory.GetFiles(Path.GetDirectoryName(path)!);
 
-        ((IScrubbingJournal)journal).Scrub();
+        ((IDatabaseJournal)journal).Scrub();
 
         Assert.Equal(DateTime.UnixEpoch, Directory.GetLastWriteTimeUtc(temporary));
         Assert.Equal(files.Order(), Directory.GetFiles(Path.GetDirectoryName(path)!).Order());
@@ -84,7 +84,7 @@ public sealed class SqlitePlatformTests
         journal.Append([.. Enumerable.Range(0, 100).Select(number => new ObjectBatch(ObjectId(number), chain))]);
         raw.sqlite3_memory_highwater(1);
 
-        ((IScrubbingJournal)journal).Scrub();
+        ((IDatabaseJournal)journal).Scrub();
 
         Assert.InRange(raw.sqlite3_memory_highwater(0), 1, 6 << 20);
         Assert.Equal(10_000, journal.VerifyAll().Entries);

@@ -20,7 +20,7 @@ public sealed class SqliteScrubTests : ScrubContract, IDisposable
 
         journal.Drop(ObjectId(1));
         Assert.Contains(Search(), place => place.StartsWith("a compressed row", StringComparison.Ordinal));
-        ((IScrubbingJournal)journal).Scrub();
+        ((IDatabaseJournal)journal).Scrub();
         Assert.Empty(Search());
     }
 

@@ -294,7 +294,7 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         {
             [] => null,
             [(var key, { } value)] => OpenObjects.TryStore(() => objects.Settings.Put(key, value)),   // Earlier releases can read this form.
-            var changed => OpenObjects.TryStore(() => ((IReplacingJournal)Journal).Replace(LogReplacement.OfSettings(changed))),
+            var changed => OpenObjects.TryStore(() => Journal.Replacing.Replace(LogReplacement.OfSettings(changed))),
         };
     }
 

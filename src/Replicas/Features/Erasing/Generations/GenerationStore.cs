@@ -39,7 +39,7 @@ internal sealed class GenerationStore(IJournal journal)
     {
         if (!Holds(nameHash, expected)) return false;
         string key = Prefix + nameHash;
-        if (journal is IRecoveryPhraseStore atomic) return atomic.TryReplaceSetting(key, expected == First ? null : Encode(expected), Encode(next));
+        if (journal.Persistent is { } atomic) return atomic.TryReplaceSetting(key, expected == First ? null : Encode(expected), Encode(next));
         journal.PutSetting(key, Encode(next));
         return true;
     }
