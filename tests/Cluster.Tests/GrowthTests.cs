@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 
 namespace Hhs.Cluster.Tests;

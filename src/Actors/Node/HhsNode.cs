@@ -43,7 +43,6 @@ using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 using Hhs.Protocols.Invitation;
-using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Node;
 
@@ -76,15 +75,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     private readonly NodeProtocol.Ready _ready;
     private readonly HhsSettings _settings;
     private readonly bool _borrowed;
+    private readonly NodeAttachments _attachments;
     private bool _ownsSystem;
-    private readonly Lock _attachmentWorkLock = new();
-    private Task _lastAttachmentWork = Task.CompletedTask;
 
     private HhsNode(NodeClient link, NodeProtocol.Ready ready, HhsSettings settings, Device? borrowed = null)
     {
         (_client, _ready, _settings, _borrowed) = (link, ready, settings, borrowed is not null);
         Scheduler = new(link.System, ready.Journal);
-        Device = borrowed ?? NewDevice();
+        _attachments = new(link, ready, settings, Scheduler);
+        Device = borrowed ?? new(this, _attachments.CreateSetup(this));
         link.Facade ??= this;
     }
 
@@ -149,7 +148,11 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     private static async Task<HhsNode> StartNodeAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
-        if (!settings.IsOffline) ZeroMetrics.OfNode();
+        if (!settings.IsOffline)
+        {
+            ZeroMetrics.OfCore();
+            NodeFeatures.InitializeMetrics();
+        }
         var node = system.ActorOf(NodeActor.Props(settings with { StartCancellation = cancel }), "hhs");
         var link = new NodeClient(system, node, settings.Objects.FetchTimeout)
         {
@@ -161,7 +164,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
             if (answer is Status.Failure failure) throw failure.Cause;
             var started = new HhsNode(link, (NodeProtocol.Ready)answer, settings);
-            started.StartAttachmentManager();
+            started._attachments.Start(started.Kept);
             started.Device.Start(!settings.IsOffline, link.WhenStopped);
             return started;
         }
@@ -204,7 +207,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             await _client.WaitForPendingCallsAsync().ConfigureAwait(false);
             Journal.Server?.Outage.EndWaits();
         }).ConfigureAwait(false);
-        await LastAttachmentWork.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
+        await _attachments.LastWork.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
         // If the node owns the actor system, terminate the system instead of stopping the node first.
         // The system then leaves its cluster, if it has one, while the node can still hand its objects over to other nodes.
         // The node's actors stop with the system.
@@ -730,59 +733,12 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         _client.AskAsync<T>(id, message, cancel);
 
     /// <summary>Transfers attachments to and from the node's peers.</summary>
-    internal IAttachmentPeers AttachmentPeers => field ??= new NodeTransfers(_client, _ready.Joins, _settings.Singletons);
+    internal IAttachmentPeers AttachmentPeers => _attachments.Peers;
 
     /// <summary>
     /// Background task that downloads attachments, offers them to peers, and deletes them. Copies of this node made by <c>Borrow</c> use the same instance.
     /// </summary>
     internal AttachmentManager Kept => Device.Attachments;
-
-    // Returns the node's rank as a holder of attachments. A full device deletes a file only if a peer of higher rank has a copy.
-    // A relay ranks highest, and a node that accepts connections ranks second.
-    // The nodes of a cluster share one store and need the same rank, so they all count as accepting connections.
-    internal static CopyRank RankOf(HhsSettings settings)
-    {
-        if (settings.Relay.Enabled) return CopyRank.Relay;
-        bool acceptsConnections = settings.Listen.Count + settings.Via.Count > 0 || settings.Singletons.IsShared;
-        return acceptsConnections ? CopyRank.Listening : CopyRank.Dialling;
-    }
-
-    private Task LastAttachmentWork
-    {
-        get { lock (_attachmentWorkLock) return _lastAttachmentWork; }
-    }
-
-    private Device NewDevice()
-    {
-        Task Drop(ContentHash id) => _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
-        void LogFailure(Exception failure) => ((IDeviceHost)this).LogFailure("attachment upkeep failed and will be retried", failure);
-        return new(this, new(Journal, Identity, _settings.TypesWithRules, _client, AttachmentPeers, _settings.Clock, QueueAttachmentWork, Drop, LogFailure)
-        {
-            Settings = _settings.Attachments,
-            FreeBytes = () => Journal.Sqlite?.FreeBytes,
-            Rank = RankOf(_settings),
-            Forward = _ready.AttachmentEventSink.PassOn,
-            IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
-        });
-    }
-
-    private void StartAttachmentManager()
-    {
-        _client.WhenStopped.Register(Kept.Stop);
-        _ready.Joins.AttachmentRequested += Kept.OnPeerRequested;
-        if (!_settings.IsOffline) _ready.AttachmentEventSink.Attach(Kept);
-    }
-
-    private void QueueAttachmentWork(Action work)
-    {
-        lock (_attachmentWorkLock) _lastAttachmentWork = RunAfterAsync(_lastAttachmentWork);
-
-        async Task RunAfterAsync(Task earlier)
-        {
-            await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Scheduler.CallAsync(work).ConfigureAwait(false);
-        }
-    }
 
     // The following members handle partial copies and signed snapshots of objects. Source: docs/peer-to-peer/partial-sync.md.
 
@@ -812,8 +768,6 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     internal long FetchMax => _settings.Attachments.FetchMax;
 
-    internal void Accept(ILoginConnection connection) => _client.Node.Tell(new MeshActor.Accepted(connection));
-
     internal void NotifyOtherNodes(ISingletonMessage message)
     {
         foreach (var other in OtherNodes()) other.Tell(message);
@@ -825,13 +779,14 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Returns whether a name belongs to a family of the hosting app. If so, a missing collection is created, but a missing space is not.</summary>
     internal Task<bool> TryOpenInFamilyAsync(string name) => _settings.TryOpenInFamily?.Invoke(name) ?? Task.FromResult(false);
 
-    /// <summary>Subscribes to the ids of the objects that store new entries, on any node of the cluster.</summary>
-    internal GrowthSubscription WatchGrowth() => new(System, () => [_client.Node, .. OtherNodes()]);
-
     /// <summary>The tokens that end a stream, because the node or its host is stopping.</summary>
     internal CancellationToken[] StreamStopTokens => _client.PresenceStopTokens;
 
-    private IEnumerable<ActorSelection> OtherNodes() =>
+    /// <summary>The node's <see cref="NodeActor"/>.</summary>
+    internal IActorRef Actor => _client.Node;
+
+    /// <summary>Returns the <see cref="NodeActor"/> of each other node of the cluster.</summary>
+    internal IEnumerable<ActorSelection> OtherNodes() =>
         _settings.Singletons.OtherNodes(System).Select(other => System.ActorSelection(_client.Node.Path.ToStringWithAddress(other)));
 
     // The following members implement the interfaces through which the Device class uses this node.

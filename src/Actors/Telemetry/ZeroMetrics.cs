@@ -9,14 +9,10 @@ namespace Hhs.Actors.Telemetry;
 internal static class ZeroMetrics
 {
     /// <summary>Initializes a node's metrics. Call it before the store is opened. Only listeners that are already attached get the values.</summary>
-    public static void OfNode()
+    public static void OfCore()
     {
         JournalMetrics.Zero();
-        PartMetrics.Zero();
-        RelayMetrics.Zero();
-        SpaceMetrics.Zero();
         SyncMetrics.Zero();
-        TrackerMetrics.ZeroOfClient();
         TransportMetrics.Zero();
     }
 

@@ -1,0 +1,10 @@
+using Hhs.Actors.Mesh;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Connects a feed to a node.</summary>
+internal static class NodeFeed
+{
+    /// <summary>Subscribes to the ids of the objects that store new entries, on any node of the cluster.</summary>
+    public static GrowthSubscription WatchGrowth(this HhsNode node) => new(node.System, () => [node.Actor, .. node.OtherNodes()]);
+}
