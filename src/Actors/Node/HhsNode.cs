@@ -657,25 +657,25 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <exception cref="ArgumentOutOfRangeException">The node has no listening address with that index.</exception>
     public PeerAddress Address(int index = 0)
     {
-        if (Listening.Count == 0)
+        if (Peers.Listening.Count == 0)
             throw new InvalidOperationException("the node has no address, since it does not listen: give it one in HhsSettings.Listen (hhs.listen)");
         ArgumentOutOfRangeException.ThrowIfNegative(index);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Listening.Count);
-        return AddressesOf(Listening[index]).First();
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Peers.Listening.Count);
+        return AddressesOf(Peers.Listening[index]).First();
     }
 
     /// <summary>The addresses at which peers can dial this node's listeners.</summary>
-    internal IReadOnlyList<PeerAddress> Addresses => [.. Listening.SelectMany(AddressesOf).Distinct()];
+    internal IReadOnlyList<PeerAddress> Addresses => [.. Peers.Listening.SelectMany(AddressesOf).Distinct()];
 
     /// <summary>The addresses of this node to put into an invitation.</summary>
     internal IReadOnlyList<Uri> InvitationAddresses =>
-        DialableAddresses.ForInvitation(Listening, _settings.Announce, _settings.Tls, [.. Doors.Select(door => door.Endpoint)]);
+        DialableAddresses.ForInvitation(Peers.Listening, _settings.Announce, _settings.Tls, [.. Peers.Doors.Select(door => door.Endpoint)]);
 
     /// <summary>
     /// Whether the settings give an explicit address for peers to dial.
     /// Without one, the node can only offer the machine's own IP address, which may be unreachable from outside, as in a container.
     /// </summary>
-    internal bool HasExplicitAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
+    internal bool HasExplicitAddress => AnnouncedAddresses.Of(_settings.Announce, Peers.Listening, Peers.Doors).Count > 0;
 
     /// <summary>
     /// Waits up to three seconds for the peers that this node has dialled to send the addresses of further peers that sync the same objects (peer exchange).

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
@@ -9,7 +8,7 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Actors.Node;
 
 /// <summary>Lists, names and deletes a node's objects by their ids, and creates objects without a name.</summary>
-public sealed class NodeObjects
+public sealed partial class NodeObjects
 {
     private readonly HhsNode _node;
     private readonly NodeClient _client;
@@ -26,14 +25,6 @@ public sealed class NodeObjects
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>
     public Task<StoredObjectList> ListAsync() => ListAsync(CancellationToken.None);
-
-    /// <summary>
-    /// Lists the stored objects. This overload remains only for programs that were compiled against earlier releases.
-    /// Avoid it, because a JSON serializer can write its tuples as empty objects.
-    /// </summary>
-    [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
-    public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
-        await ListAsync((CancellationToken?)cancel).ConfigureAwait(false);
 
     /// <summary>Creates an empty object without a name.</summary>
     /// <typeparam name="THandle">The handle class for the object's type, such as <see cref="TextHandle"/>.</typeparam>

@@ -26,7 +26,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
 
     /// <summary>
     /// Whether the store is read-only and has the old schema without compressed blocks.
-    /// Each reading connection must then emulate the current schema with <see cref="SqliteSchema.Overlay"/>.
+    /// Each reading connection must then emulate the current schema with <see cref="SchemaOverlay"/>.
     /// </summary>
     internal bool NeedsOverlay { get; init; }
 
@@ -110,7 +110,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             ThrowIfReplaced();
             var mode = IsReadOnly ? SessionMode.ReadOnly : SessionMode.ReadWrite;
             session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
-            if (NeedsOverlay) SqliteSchema.Overlay(session);
+            if (NeedsOverlay) SchemaOverlay.Apply(session);
             session.Execute("PRAGMA query_only = 1");
         }
         return new(this, readers, session);

@@ -67,7 +67,7 @@ internal static class SqliteOpener
             // A read-only store cannot be migrated. But one old schema version can still be read, because it lacks only the compressed
             // blocks. Temporary tables make such a store look current.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
-            if (predatesBlocks) SqliteSchema.Overlay(reader);
+            if (predatesBlocks) SchemaOverlay.Apply(reader);
             int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);
             var connections = new SqliteConnections(path, lockFile, reader) { IsReadOnly = true, NeedsOverlay = predatesBlocks };
             return new(connections, migratedFrom, logSetAside: null, options);

@@ -37,7 +37,7 @@ internal static class SqliteSchema
     /// <summary>The first schema version that has blocks.</summary>
     internal const int BlocksSince = 5;
 
-    private const string BlockTable =
+    internal const string BlockTable =
         """
         CREATE TABLE block (place INTEGER PRIMARY KEY, bytes INTEGER NOT NULL, text_bytes INTEGER NOT NULL,
             names_checksum INTEGER NOT NULL, links_checksum INTEGER NOT NULL, texts_checksum INTEGER NOT NULL,
@@ -96,17 +96,6 @@ internal static class SqliteSchema
         });
         return found;
     }
-
-    /// <summary>
-    /// Lets this connection read an old, read-only store as if it had the current schema.
-    /// The store must be exactly one version too old for compressed blocks. This adds an empty temporary <c>block</c> table and a temporary view.
-    /// </summary>
-    internal static void Overlay(SqliteSession session) => session.Execute(
-        $"""
-        PRAGMA temp_store = MEMORY;
-        {BlockTable.Replace("CREATE TABLE", "CREATE TEMP TABLE", StringComparison.Ordinal)};
-        CREATE TEMP VIEW object AS SELECT id, hash, entries, next, frontier, bytes, 0 AS folded FROM main.object;
-        """);
 
     /// <summary>The ASCII bytes "hhsj" in the file header, by which tools such as file(1) can identify a store.</summary>
     internal const int ApplicationId = 0x6868736a;
