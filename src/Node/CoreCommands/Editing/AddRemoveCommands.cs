@@ -13,7 +13,7 @@ using Hhs.Node.Commands.Files;
 namespace Hhs.Node.Commands.Objects;
 
 /// <c>hhs add</c> and <c>hhs remove</c>: write or remove elements of a set, records of a log, or fields of a record.
-internal static class ElementCommands
+internal static class AddRemoveCommands
 {
     public static Command Add() => Make(
         "add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added",

@@ -33,7 +33,7 @@ internal static class ConflictCommands
         var command = new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject };
         return ObjectCommand.WithWriteAction(command, async (parsed, store, handle) =>
         {
-            if (handle.TypeId == SpaceType.Id) return await ReviewCommands.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
+            if (handle.TypeId == SpaceType.Id) return await ReviewCommand.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
             string choice = ParseChoice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
             string? subjectFilter = parsed.GetValue(subject);

@@ -25,7 +25,7 @@ internal static class InsertCommand
         var index = new Argument<int>("AT")
         {
             Description = "Index before which to insert: 0 for the beginning, -1 for the end",
-            CustomParser = EditCommands.IndexParser("AT", -1),
+            CustomParser = Indices.IndexParser("AT", -1),
         };
         var values = new Argument<string[]>("VALUE") { Description = "The text, or one or more items of a list", Arity = ArgumentArity.ZeroOrMore };
         var json = Values.JsonOption();
@@ -78,7 +78,7 @@ internal static class InsertCommand
         TextHandle text, int at, string all, ResumableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "characters", cancel);
-        int index = EditCommands.ResolveIndex(at, (await text.TextAsync()).Length);
+        int index = Indices.ResolveIndex(at, (await text.TextAsync()).Length);
         var entry = await text.InsertAsync(index, all, (part, operation) => parts.WriteAsync(part, part.Length, operation));
         return (entry, parts.Summary);
     }
@@ -87,7 +87,7 @@ internal static class InsertCommand
         SequenceHandle list, int at, Literal[] all, ResumableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "items", cancel);
-        int index = EditCommands.ResolveIndex(at, (await list.ItemsAsync()).Count);
+        int index = Indices.ResolveIndex(at, (await list.ItemsAsync()).Count);
         var entry = await list.InsertAsync(index, all, (part, operation) => parts.WriteAsync(new Literal.Array(part), part.Length, operation));
         return (entry, parts.Summary);
     }

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Node.Commands.Members;
 
 /// <c>hhs members OBJECT undo</c>: cancels membership changes that a thief or a malicious manager made, as if they had never been written.
-internal static class UndoCommand
+internal static class MembersUndoCommand
 {
     public static Command Make(Argument<string> target)
     {

@@ -6,7 +6,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Node.Commands.Objects;
 
 /// <summary><c>hhs undo</c>: reverts a change, or restores a version. <c>hhs restore</c> is for backups.</summary>
-internal static class RevertCommand
+internal static class UndoCommand
 {
     public static Command Make()
     {

@@ -9,7 +9,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Node.Commands.Objects;
 
 /// <summary>The commands that manage permissions: <c>hhs enroll</c>, <c>define</c>, <c>abolish</c>, <c>grant</c>, <c>revoke</c> and <c>advance</c>.</summary>
-internal static class CapsCommands
+internal static class PermissionCommands
 {
     public static Command Enroll()
     {

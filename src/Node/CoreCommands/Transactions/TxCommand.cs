@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 namespace Hhs.Node.Commands.Spaces;
 
 /// <c>hhs tx SPACE</c>: runs a transaction in a space.
-internal static class TransactCommand
+internal static class TxCommand
 {
     private static readonly Option<string?> File = Options.Path("--file", "FILE",
         "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads");
