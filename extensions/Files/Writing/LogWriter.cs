@@ -121,7 +121,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
             ulong record = NextRecordId(value!);
             if (_stored.Contains(record)) CountUnchanged();
             else if (_storedRows.TryMatch(row, value!)) CountRespelled(row.Line);
-            else if (_storedRows.TryMatchUnsigned(row)) RejectRow(row.Line, StoredRows.UnsignedReason);
+            else if (_storedRows.TryMatchUnsigned(row)) RejectRow(row.Line, UnsignedRows.Reason);
             else
             {
                 if (_byOthers.Contains(record) || _rowsByOthers.TryMatch(row, value!)) _duplicates++;

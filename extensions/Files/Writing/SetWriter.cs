@@ -41,7 +41,7 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
             if (!exists && row.Texts is not null) _storedElements ??= await ElementsAsync(cancel).ConfigureAwait(false);
             if (exists) CountUnchanged();
             else if (_storedElements?.TryMatch(row, element) == true) CountRespelled(row.Line);
-            else if (_storedElements?.TryMatchUnsigned(row) == true) RejectRow(row.Line, StoredRows.UnsignedReason);
+            else if (_storedElements?.TryMatchUnsigned(row) == true) RejectRow(row.Line, UnsignedRows.Reason);
             else missing.Add((row.Line, element));
         }
         if (set.TypeId != GrowSetType.Id)

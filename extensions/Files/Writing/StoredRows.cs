@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Hhs.Files.Reading;
 using Hhs.Files.Spelling;
 using Hhs.Model.Json;
@@ -15,7 +14,7 @@ namespace Hhs.Files.Writing;
 /// So a cell matches a stored value if the cell's text can be parsed as that value.
 /// </remarks>
 /// <param name="options">The import options.</param>
-internal sealed partial class StoredRows(ImportOptions options)
+internal sealed class StoredRows(ImportOptions options)
 {
     private readonly Dictionary<int, List<(Literal Value, int Count)>> _byHash = [];
     private readonly Dictionary<string, string> _plainNames = new(StringComparer.Ordinal);
@@ -47,21 +46,12 @@ internal sealed partial class StoredRows(ImportOptions options)
         return false;
     }
 
-    /// <summary>
-    /// Returns true if a row with a negative amount is already stored with that amount as a positive number.
-    /// Earlier releases overlooked the minus sign in cells such as –£5 and 5 €-. Each stored row matches only once.
-    /// </summary>
+    /// <summary>Returns true if an earlier release has stored the row without the minus of an amount. Each stored row matches only once.</summary>
     public bool TryMatchUnsigned(ImportRow row)
     {
-        if (_withUnits.Count == 0 || _byHash.Count == 0 || row is not { Fields: { } fields, Texts: { } texts }) return false;
-        KeyValuePair<string, Literal?>[] unsigned = [.. fields.Select((field, i) =>
-            field.Value is Literal.Number { Value: < 0 and var value } && !PlainMinus().IsMatch(texts[i]) ? new(field.Key, -value) : field)];
-        var earlier = row with { Fields = unsigned, Value = unsigned.Length == 1 ? unsigned[0].Value : null };
-        return !unsigned.SequenceEqual(fields) && TryMatch(earlier, earlier.AsValue!);
+        if (_withUnits.Count == 0 || _byHash.Count == 0) return false;
+        return UnsignedRows.AsImportedEarlier(row) is { } earlier && TryMatch(earlier, earlier.AsValue!);
     }
-
-    /// <summary>The error message for a row whose negative amount an earlier release has already imported as a positive number.</summary>
-    public const string UnsignedReason = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
 
     /// <summary>Returns the hashes that a stored row can have if it matches the given row of the file.</summary>
     public IEnumerable<int> HashesOf(ImportRow row, Literal value)
@@ -154,7 +144,4 @@ internal sealed partial class StoredRows(ImportOptions options)
     private bool HasUnits(string name) => _withUnits.Contains(PlainOf(name));
 
     private string PlainOf(string name) => _plainNames.TryGetValue(name, out string? plain) ? plain : _plainNames[name] = PropertyNames.Normalize(name);
-
-    [GeneratedRegex("^[^0-9]*[-−(]|[0-9][-−]")]
-    private static partial Regex PlainMinus();
 }

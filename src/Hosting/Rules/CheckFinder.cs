@@ -18,10 +18,13 @@ internal sealed class CheckFinder
     private readonly ServedName[] _checked;
     private readonly bool _isCluster;
     private readonly WriteQuota _quota;
-    private ILookup<ContentHash, string>? _olderNames;
+    private readonly OlderCollectionNames _olderNames;
 
-    private CheckFinder(IServiceProvider services, ServedName[] names, bool isCluster) =>
+    private CheckFinder(IServiceProvider services, ServedName[] names, bool isCluster)
+    {
         (_services, _checked, _isCluster, _quota) = (services, names, isCluster, new(services));
+        _olderNames = new(name => RuleOf(name) is not null);
+    }
 
     /// <summary>Returns the finder for the node's settings.</summary>
     /// <exception cref="InvalidOperationException">A check takes a service that is not registered.</exception>
@@ -49,15 +52,8 @@ internal sealed class CheckFinder
     private CollectionCheck? CheckOf(ContentHash id, IJournal journal)
     {
         var records = new LoginRecords(journal);
-        string? name = records.NameOf(id) ?? FindOlderName(id, journal);
+        string? name = records.NameOf(id) ?? _olderNames.Find(id, journal);
         return name is not null && RuleOf(name) is { } rule ? new(name, id, rule, records, _services) : null;
-    }
-
-    // Earlier releases stored no name under an object's id. All names are read once to find their collections.
-    private string? FindOlderName(ContentHash id, IJournal journal)
-    {
-        _olderNames ??= new LocalNames(journal).All.Where(one => RuleOf(one.Name) is not null).ToLookup(one => one.Id, one => one.Name);
-        return _olderNames[id].FirstOrDefault();
     }
 
     private CheckRule? RuleOf(string name) => Array.Find(_checked, served => served.Covers(name))?.Rule;
