@@ -12,11 +12,11 @@ public sealed class ReleasedTablesTests
     {
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, kind);
-        target.Ask(Procedure.Read($"tests/Node.Tests/Commands/Tables/Released/{kind}.sql"));
+        target.Ask(Procedure.Read($"tests/Node.Tests/ExtensionCommands/Sql/Released/{kind}.sql"));
         using (var store = new SqliteConnection($"Data Source={folder.Store};Pooling=false"))
         {
             store.Open();
-            SqlTarget.Ask(store, Procedure.Read($"tests/Node.Tests/Commands/Tables/Released/{kind}-store.sql").Replace("TARGET", target.Address, StringComparison.Ordinal));
+            SqlTarget.Ask(store, Procedure.Read($"tests/Node.Tests/ExtensionCommands/Sql/Released/{kind}-store.sql").Replace("TARGET", target.Address, StringComparison.Ordinal));
         }
         target.Ask("alter table steps add column note text; insert into later (value) values ('last')");
 
