@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;

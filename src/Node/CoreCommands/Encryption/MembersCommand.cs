@@ -12,7 +12,8 @@ internal static class MembersCommand
         var target = ObjectCommand.ObjectArgument();
         var command = new Command("members", "List, add or remove the users of a private object") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
-        foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), MembersUndoCommand.Make(target), Close(Changes)]) command.Subcommands.Add(each);
+        foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), MembersUndoCommand.Make(target), Close(Changes)])
+            command.Subcommands.Add(each);
         return command;
 
         MemberChanges Changes(ParseResult parsed) => new(new(parsed), parsed.GetValue(target)!);
