@@ -174,7 +174,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
         Assert.Empty(_database.Ask("select reason from hhs_refused"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_SQL_table_that_has_missed_two_ForgetHistoryAsync_calls_does_not_treat_them_as_a_deletion()
     {
         await StartAsync(Choose("jobs/north", isTyped: true));

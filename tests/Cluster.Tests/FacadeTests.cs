@@ -91,7 +91,7 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal(new("mix", Minutes: 5, Note: null), (await space.ReadAsync()).ItemOf(stock, "a"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_messages_for_SQL_table_edits_work_on_objects_on_another_node()
     {
         var list = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SequenceHandle>(seed), made => made.Object);

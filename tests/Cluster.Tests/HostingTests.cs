@@ -73,7 +73,7 @@ public sealed class HostingTests
         await Eventually.Holds(async () => (await cluster[0].Peers.HostedAsync()).All(o => o.Users == 1), "who takes part has been told anew");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_relay_cluster_drops_each_unused_object_once_on_whichever_node_it_runs()
     {
         await using var cluster = await StartAsync(2, new() { SweepEvery = TimeSpan.FromMilliseconds(20) });

@@ -11,7 +11,7 @@ namespace Hhs.Cluster.Tests;
 /// <summary>A node that differs in what all have in common does not run with the others.</summary>
 public sealed class NodeCompatibilityTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("identity")]
     [InlineData("store")]
     [InlineData("number of shards")]

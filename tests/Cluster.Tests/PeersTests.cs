@@ -32,7 +32,7 @@ public sealed class PeersTests
         foreach (var set in sets) Assert.True(await set.ContainsAsync("of the peer"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_peer_connected_to_one_node_syncs_partial_copies_of_the_objects_of_all_nodes()
     {
         await using var cluster = await TestCluster.OfAsync(2);

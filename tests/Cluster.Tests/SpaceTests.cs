@@ -76,7 +76,7 @@ public sealed class SpaceTests : IAsyncLifetime
         Assert.Empty(await space.EquivocationsAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Finalizing_transactions_through_all_cluster_nodes_never_conflicts_even_when_their_data_moves_to_another_node()
     {
         var space = await ElsewhereAsync(seed => Here.Objects.CreateAsync<SpaceHandle>(seed));

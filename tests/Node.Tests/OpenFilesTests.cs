@@ -25,7 +25,7 @@ public sealed class OpenFilesTests
         Assert.Contains("ulimit -n", errors, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_node_flooded_with_connections_keeps_enough_file_descriptors_to_read_and_write()
     {
         Platform.NeedsLinux("elsewhere the limit of open files is not known");

@@ -6,7 +6,7 @@ namespace Hhs.Node.Tests;
 /// <summary>What happens where standard input, output or error is closed, or on a disk that is full.</summary>
 public sealed class StandardFilesTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("add s --stdin <&-")]
     [InlineData("import - --into s <&-")]
     [InlineData("device add <&-")]
@@ -21,7 +21,7 @@ public sealed class StandardFilesTests
         Assert.Equal(ExitCode.BadInput, hhs.ExitCode);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("add s bread >&-", ExitCode.Ok)]
     [InlineData("add s bread <&- >&- 2>&-", ExitCode.Ok)]
     [InlineData("remove s butter 2>&-", ExitCode.Refused)]

@@ -8,6 +8,7 @@ namespace Hhs.Packages.Tests;
 
 /// <summary>What the packages of this build say and have.</summary>
 [Collection(Packed.Collection)]
+[Trait("Category", "Long")]
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]

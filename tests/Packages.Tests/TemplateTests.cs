@@ -8,7 +8,7 @@ namespace Hhs.Packages.Tests;
 [Collection(Packed.Collection)]
 public sealed class TemplateTests(Packed packed, SharedChromium chromium)
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("Team", "Hhs.Hosting")]
     [InlineData("Desktop", "Hhs.Peer")]
     public void Each_template_equals_its_sample_and_references_the_packages_of_the_same_version(string sample, string library)

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Mesh;
 public sealed class ManyTopicsTests
 {
     /// <summary>Interests in all topics at once are several times as much as may wait to be sent.</summary>
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Offering_4000_objects_to_a_peer_does_not_overflow_a_small_send_queue()
     {
         await using var net = new MeshNet(new() { SendQueueBytesMax = 256 << 10 });

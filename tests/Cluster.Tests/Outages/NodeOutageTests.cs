@@ -17,7 +17,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Serve_survives_a_database_outage_and_counts_each_acknowledged_write_once()
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
@@ -71,7 +71,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
         Assert.Equal(["after", "before", "by the peer"], (await set.ElementsAsync()).Select(e => e.ToString()!.Trim('"')).Order());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(StoreKind.Postgres, false)]
     [InlineData(StoreKind.Postgres, true)]
     [InlineData(StoreKind.AkkaPersistence, false)]

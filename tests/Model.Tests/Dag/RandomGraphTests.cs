@@ -88,7 +88,7 @@ public class RandomGraphTests
         }
     });
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void Searches_for_the_latest_history_entries_that_pass_a_filter_match_the_specified_algorithm(int block) => Each(block, graph =>
     {
@@ -102,7 +102,7 @@ public class RandomGraphTests
         }
     });
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void Searches_for_the_latest_matching_entries_concurrent_with_a_version_match_the_specified_algorithm(int block) => Each(block, graph =>
     {
@@ -117,7 +117,7 @@ public class RandomGraphTests
         }
     });
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void Searches_for_entries_concurrent_with_any_one_head_of_a_version_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {

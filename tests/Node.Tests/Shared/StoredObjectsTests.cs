@@ -58,7 +58,7 @@ public sealed class StoredObjectsTests
         }
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Showing_a_long_text_stores_its_index_for_the_next_command()
     {
         using var data = new DataFolder();

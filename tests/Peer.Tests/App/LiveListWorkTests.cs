@@ -7,7 +7,7 @@ namespace Hhs.Peer.Tests.App;
 /// <summary>The work that writes cause on the UI thread. It is counted, not timed.</summary>
 public sealed class LiveListWorkTests : Apps
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("map")]
     [InlineData("query")]
     [InlineData("list")]

@@ -9,7 +9,7 @@ namespace Hhs.Peer.Tests.App;
 /// <summary>An app whose store is full, read-only or missing.</summary>
 public sealed class StoreTroubleTests : Apps
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_full_or_read_only_disk_is_reported_and_no_completed_write_is_lost()
     {
         string disk = Directory.CreateDirectory(FolderOf("disk")).FullName;

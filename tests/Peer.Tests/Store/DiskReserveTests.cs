@@ -21,7 +21,7 @@ public sealed class DiskReserveTests : IAsyncLifetime
         _store.Dispose();
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(60_000, false), InlineData(700_000, false), InlineData(700_000, true)]
     public void On_a_full_disk_the_store_opens_accepts_small_writes_and_regains_space_after_a_drop(int entryBytes, bool isReserveOpen)
     {

@@ -13,7 +13,7 @@ public sealed class SqliteReplacementTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1, 4), InlineData(2, 16), InlineData(3, 256)]
     public void Random_replacements_of_entries_give_the_same_result_in_the_SQLite_store_as_in_the_memory_store(int seed, int blockEntries)
     {

@@ -204,7 +204,7 @@ public abstract class TransportContract : IAsyncLifetime
         Assert.Equal(first.Address, again.Address);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Closed_connections_are_garbage_collected()
     {
         var weak = new List<WeakReference>();

@@ -29,7 +29,7 @@ public sealed class PieceCostTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Attachment_pieces_held_as_bytes_are_packed_like_their_JSON_text_and_round_trip()
     {
         byte[][] boxes = [.. Boxes()];

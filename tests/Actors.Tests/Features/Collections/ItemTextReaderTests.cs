@@ -43,7 +43,7 @@ public sealed class ItemTextReaderTests : IPayloadSource
         Assert.Equal(_readEntries.Distinct().Order(), _readEntries);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
     public void Items_that_are_read_together_equal_items_that_are_read_one_by_one_after_random_concurrent_writes(int seed)
     {

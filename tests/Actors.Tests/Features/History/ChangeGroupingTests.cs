@@ -156,7 +156,7 @@ public sealed class ChangeGroupingTests : IAsyncLifetime
         Assert.Equal(["Agenda", Sentence, "Agenda"], await ShownAsync(text));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Reverting_a_removal_of_more_fields_than_fit_in_one_history_page_restores_all_of_them()
     {
         const int Count = 10_050;

@@ -13,7 +13,7 @@ public sealed class ForgedSnapshotTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("milk eggs salt", "milk", "eggs salt")]
     [InlineData("eggs salt", "", "eggs salt")]
     [InlineData("milk salt", "milk salt", "")]

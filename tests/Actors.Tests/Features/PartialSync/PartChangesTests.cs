@@ -33,7 +33,7 @@ public sealed class PartChangesTests
         Assert.NotEmpty(splice.Inserted);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_partial_copy_reports_a_text_change_that_is_longer_than_one_insert()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });

@@ -23,7 +23,7 @@ public sealed class SqliteMigrationTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void An_older_store_is_compacted_on_opening_and_its_file_shrinks()
     {
         long before = new FileInfo(_store.Path).Length;
@@ -39,14 +39,14 @@ public sealed class SqliteMigrationTests : IDisposable
         AssertIntact(again);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_large_older_store_is_migrated_without_shrinking_its_file()
     {
         using (var journal = SqliteJournal.Open(_store.Path, new SqliteOptions { RewrittenBytesMax = 4096 })) AssertIntact(journal);
         Assert.True(_store.Ask("PRAGMA freelist_count") > _store.Ask("PRAGMA page_count") / 2);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_killed_migration_is_completed_at_the_next_opening()
     {
         // A copy of file and log is what a kill leaves.

@@ -47,7 +47,7 @@ public sealed class SqlitePlatformTests
         Assert.Equal(JournalFault.Unwritable, Assert.Throws<JournalException>(() => journal.Append(ObjectId(1), Entry("b"))).Fault);
     }, missing: "libc");
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Scrubbing_deleted_data_from_the_SQLite_store_of_a_server_writes_nothing_to_the_temporary_folder() => IsolatedSqlite.Run(static path =>
     {
         using var journal = SqliteJournal.Open(path);
@@ -76,7 +76,7 @@ public sealed class SqlitePlatformTests
         Assert.False(File.Exists(store.Path + ".rewriting"));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Scrubbing_deleted_data_from_a_device_store_with_many_small_collections_needs_little_memory() => IsolatedSqlite.Run(static path =>
     {
         using var journal = SqliteJournal.Open(path, SqliteOptions.Device);

@@ -12,7 +12,7 @@ public sealed class PrivateRightsTests
 {
     private static readonly MemberSecret[] People = Make("person", 5), Devices = Make("device", 8), Links = Make("link", 3);
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(0)]
     public void Validity_and_rights_in_encrypted_objects_in_random_histories_match_the_reference_implementation(int first)
     {
@@ -28,7 +28,7 @@ public sealed class PrivateRightsTests
         for (int seed = first; seed < first + Edition.Of(3_000, inCi: 300); seed++) Run(seed);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Restoring_writes_of_removed_members_and_closing_invitations_is_valid_and_gives_nobody_new_access()
     {
         var done = Enumerable.Range(0, 20).Select(Decide).ToArray();

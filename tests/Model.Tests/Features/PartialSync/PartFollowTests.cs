@@ -32,6 +32,7 @@ public sealed class PartFollowTests
     }
 
     [Theory, MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void The_changes_reported_to_subscribers_lead_from_a_partial_copy_to_its_next_snapshot(string typeId, bool isGuarded)
     {
         for (int seed = 8; seed < 16; seed++) Follow(typeId, isGuarded, seed, isLed: true);

@@ -54,7 +54,7 @@ public sealed class DeferredGrantTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void The_index_gives_the_verdicts_and_deltas_of_the_general_rules_in_random_histories()
     {
         int indexedSteps = 0, generalSteps = 0;

@@ -36,6 +36,7 @@ public sealed class HostileCapabilityTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
     public void Permission_checks_stay_correct_and_fast_through_ten_thousand_alternating_grants_and_revokes(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);

@@ -36,6 +36,7 @@ public sealed class HostileSlotTests
     }
 
     [Theory, InlineData(1), InlineData(2)]
+    [Trait("Category", "Long")]
     public void Thousands_of_concurrent_revocations_of_ones_own_permission_are_evaluated_in_time(int each)
     {
         var log = Open();

@@ -10,7 +10,7 @@ public sealed class SlotDeltaTests
 {
     private static readonly string[] KeyIds = [.. RandomCapabilities.People.Select(person => person.KeyId.ToString())];
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_permissions_delta_matches_the_difference_of_two_views_and_nothing_changes_below_its_revision_bound()
     {
         int changed = 0, below = 0, madeAgain = 0;

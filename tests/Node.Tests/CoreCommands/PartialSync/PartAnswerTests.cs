@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands.Parts;
 /// <summary>Commands on a part of a map do what they say, and say that the rest is not here.</summary>
 public sealed class PartAnswerTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_partial_copy_removes_only_its_own_rows_and_reading_commands_warn_that_it_is_partial()
     {
         using DataFolder desk = new(), phone = new();

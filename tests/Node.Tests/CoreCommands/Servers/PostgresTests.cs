@@ -29,7 +29,7 @@ public sealed class PostgresTests
         Assert.DoesNotContain("s3cret", refused.Errors, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_server_without_TLS_is_refused_if_PGSSLMODE_requires_TLS()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

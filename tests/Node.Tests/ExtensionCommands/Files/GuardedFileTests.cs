@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests.Commands.Files;
 /// <summary>No command writes over the files of a node, by whatever name.</summary>
 public sealed class GuardedFileTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Commands_beside_a_running_node_refuse_to_overwrite_the_files_of_that_node_or_of_another_node()
     {
         using DataFolder ann = new(), bob = new();

@@ -7,7 +7,7 @@ namespace Hhs.Peer.Tests.App.Migration;
 /// <summary>Migrations that fail, are cancelled or are killed. Each report of progress marks a step.</summary>
 public sealed class MigrationFaultTests : OldFolders
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void An_IO_error_at_any_step_of_a_store_migration_loses_no_data()
     {
         for (int step = 0, steps = CountSteps(); step < steps; step++)
@@ -77,7 +77,7 @@ public sealed class MigrationFaultTests : OldFolders
         Assert.Equal(before, HashesOf(files));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_full_disk_at_any_step_is_reported_and_leaves_the_folder_unchanged()
     {
         string disk = Directory.CreateDirectory(FolderOf("disk")).FullName;

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Tests.Counters;
 /// <remarks>The oracle knows no log and no format: only sets of writes, and which of them each writer had seen. An item added again is a count.</remarks>
 public sealed class CounterOracleTests
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(/* isPrivate */ false, /* first */ 0, /* seeds */ 12)]
     [InlineData(/* isPrivate */ true, /* first */ 100, /* seeds */ 1)]
     public void A_counter_equals_its_last_assignment_plus_all_later_and_concurrent_additions_in_random_histories(bool isPrivate, int first, int seeds)

@@ -12,7 +12,7 @@ public sealed class RepeatedDeleteTests
 {
     private readonly Device _ann = Device.Of(TextPayloads.Create("notes"));
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Restore_and_changes_since_a_version_handle_10000_deletes_of_the_same_text_range()
     {
         string half = string.Concat(Enumerable.Repeat("0123456789", 5_000));

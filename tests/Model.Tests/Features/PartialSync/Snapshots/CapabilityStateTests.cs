@@ -62,6 +62,7 @@ public sealed class CapabilityStateTests
     }
 
     [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    [Trait("Category", "Long")]
     public void A_snapshot_of_a_permissions_object_does_not_depend_on_the_order_in_which_entries_arrived(bool isOurs, bool hasSlots)
     {
         int holders = 0;

@@ -24,6 +24,7 @@ public sealed class RandomStatesTests
         Compare(kind, 1050, 20_000 / StateHistories.Kinds.Length);
 
     [Theory, MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void A_snapshot_built_in_steps_is_unaffected_by_entries_that_arrive_meanwhile(string kind)
     {
         for (int seed = 0; seed < 20; seed++)

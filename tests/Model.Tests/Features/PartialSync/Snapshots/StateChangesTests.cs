@@ -61,7 +61,7 @@ public sealed class StateChangesTests
         Assert.False(StateChanges.TryWrite(obj, now, StateNames.Fields, StateRange.All, since, changes.Length - 1, new()));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Tampered_snapshot_changes_never_yield_wrong_items_and_never_throw()
     {
         var replica = MemoryReplica.Of(RecordPayloads.Create("s"));

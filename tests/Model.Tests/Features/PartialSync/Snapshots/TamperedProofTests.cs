@@ -40,6 +40,7 @@ public sealed class TamperedProofTests
     public static TheoryData<string> Names => [.. Lies.Select(lie => lie.Name)];
 
     [Theory, MemberData(nameof(Names))]
+    [Trait("Category", "Long")]
     public void A_snapshot_proof_is_refused_after_any_kind_of_tampering(string name)
     {
         var tell = Lies.Single(lie => lie.Name == name).Tell;
