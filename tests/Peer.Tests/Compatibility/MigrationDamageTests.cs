@@ -2,7 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Model.Types.Attachments;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Peer.Tests.App.Migration;
+namespace Hhs.Peer.Tests.Compatibility;
 
 /// <summary>Migrations of damaged folders.</summary>
 public sealed class MigrationDamageTests : OldFolders

@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Peer.App;
+using Hhs.Peer.Tests.App;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Peer.Tests.App.Migration;
+namespace Hhs.Peer.Tests.Compatibility;
 
 /// <summary>Migrations that fail, are cancelled or are killed. Each report of progress marks a step.</summary>
 public sealed class MigrationFaultTests : OldFolders

@@ -2,9 +2,10 @@ using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Peer.App;
 using Hhs.Peer.Store;
+using Hhs.Peer.Tests.App;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Peer.Tests.App.Migration;
+namespace Hhs.Peer.Tests.Compatibility;
 
 /// <summary>The data that a migration carries over, and folders that two releases share.</summary>
 public sealed class MigrationTests : OldFolders

@@ -5,9 +5,10 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Peer.App;
 using Hhs.Peer.Store;
+using Hhs.Peer.Tests.App;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Peer.Tests.App.Migration;
+namespace Hhs.Peer.Tests.Compatibility;
 
 /// <summary>Writes and reads folders in the format of earlier releases.</summary>
 public abstract class OldFolders : Apps
