@@ -128,6 +128,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
     public LoginClient Login => _login ??= new(_objects, _connections, Device, (name, keepsId) => Erasing?.Invoke(name, keepsId));
 
+    /// <summary>Whether <see cref="Login"/> has been created. Use it on the event loop.</summary>
+    public bool HasLogin => _login is not null;
+
     /// <summary>Deletes the host's own copies of a server's collection, such as a page's stored results, before the peer erases its copy.</summary>
     /// <remarks>The arguments are the collection's name, and whether its id stays usable. A <see cref="JournalException"/> postpones the erasure.</remarks>
     public Action<string, bool>? Erasing { get; set; }
@@ -191,8 +194,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         {
             if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
             _objects.Commit();
-            OpenObjects.TryStore(() => _login?.Clean.MarkChanged());
-            _login?.SaveMark();
+            _objects.Hooks?.BeforeStop();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
         });
@@ -317,7 +319,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task DeleteAsync(ContentHash id) => Loop.InvokeAsync(() =>
     {
-        if ((_login?.Copies.OnDropping(id) ?? _objects.Drop(id)) is { } error) throw new HhsException(error);
+        if ((_objects.Hooks?.BeforeDelete(id) ?? _objects.Drop(id)) is { } error) throw new HhsException(error);
         _connections.OnObjectChanged(id);   // Notify the sessions, so that they stop syncing the deleted object.
     });
 

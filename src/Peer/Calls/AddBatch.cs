@@ -71,7 +71,7 @@ internal sealed class AddBatch
     private bool MayShareEntries()
     {
         var peer = _call.Peer;
-        if (peer.Replicas.WriterOf is null) return true;
+        if (!peer.HasLogin) return true;
         var collection = peer.Login.Collections.GetValueOrDefault(peer.Replicas.Redirects.Resolve(_call.Id("id")));
         return collection is null || peer.Login.Schemas.AllowsSharedEntries(collection.Name);
     }

@@ -94,7 +94,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     public void OnStored(IReadOnlyList<JournalEntry> entries)
     {
         // Report the entries before they are sent, so that the server's answer cannot overtake the refresh of the sync state.
-        Objects.OnSyncActivity?.Invoke(Id);
+        Objects.Hooks?.OnSyncActivity(Id);
         _isInCommit = true;
         Machine.Stored(entries);
         _isInCommit = false;
@@ -167,7 +167,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     }
 
     // A held request goes to the object's driver at that later time. It is dropped if its caller has given up meanwhile.
-    private bool TryHold(object request, object sender) => sender is not ChangeSubscription && Objects.TryHoldRequest?.Invoke(Id, () =>
+    private bool TryHold(object request, object sender) => sender is not ChangeSubscription && Objects.Hooks?.TryHoldRequest(Id, () =>
     {
         if (Objects.Setup.HasStoppedWaiting!(sender)) return;
         if (Objects.Find(Objects.Redirects.Resolve(Id)) is { } current) Objects.Recovery.Submit(current, request, sender);

@@ -25,9 +25,6 @@ internal sealed class LoadScheduler(OpenObjects objects, TimeSpan? idleTime)
     private IDisposable? _timer;
     private TimeSpan _nextRunAt = TimeSpan.MaxValue;
 
-    /// <summary>Called before an object is unloaded. If it returns false, the object stays loaded for now.</summary>
-    public Func<ContentHash, bool>? TryRelease { get; set; }
-
     public bool IsPinned(ContentHash id) => _pinned.Contains(id);
 
     /// <summary>Records that the app uses an object.</summary>
@@ -99,7 +96,7 @@ internal sealed class LoadScheduler(OpenObjects objects, TimeSpan? idleTime)
     {
         var quiet = Now - usage.ActiveAt;
         bool isDue = Now - usage.LoadedAt >= usage.Stay && (quiet >= idleTime || (needsRoom && usage.Stay == TimeSpan.Zero));
-        if (isDue && driver.CanUnload && TryRelease?.Invoke(driver.Id) != false)
+        if (isDue && driver.CanUnload && objects.Hooks?.TryRelease(driver.Id) != false)
         {
             _loaded.Remove(driver.Id);
             _lastUnloads[driver.Id] = (Now, usage.Stay);

@@ -125,7 +125,7 @@ internal abstract class ObjectDriver : ISyncTarget
         if (input is not (SyncInput.TimerFired or SyncInput.Drained))
         {
             Objects.Loading.OnActivity(Id);
-            Objects.OnSyncActivity?.Invoke(Id);
+            Objects.Hooks?.OnSyncActivity(Id);
         }
         // Answer the callers that wait for sync progress in a later work item.
         // An answer resumes its caller synchronously, and the caller's code must not run while the sync state machine is handling an input.

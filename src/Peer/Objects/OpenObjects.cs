@@ -90,9 +90,9 @@ internal sealed class OpenObjects(
         IsOffline = IsOffline,
         Checks = environment.Checks,
         OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
-        WriterOf = id => WriterOf is null ? identity : WriterOf(id),
-        BeforeWrite = (local, commands) => BeforeWrite?.Invoke(local, commands) ?? commands,
-        BeforeUndo = (local, undo) => BeforeUndo?.Invoke(local, undo),
+        WriterOf = id => Hooks is null ? identity : Hooks.WriterOf(id),
+        BeforeWrite = (local, commands) => Hooks?.BeforeWrite(local, commands) ?? commands,
+        BeforeUndo = (local, undo) => Hooks?.BeforeUndo(local, undo),
         StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasStoppedWaiting = sender => sender is TaskCompletionSource<object> { Task.IsCompleted: true },
         DelaysResponse = sender => CallWrites.Of(sender) is not null,
@@ -112,20 +112,8 @@ internal sealed class OpenObjects(
     /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
     public event Action<ContentHash>? MayReferenceAttachments;
 
-    /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
-    public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
-
-    /// <inheritdoc cref="ObjectMachineSetup.BeforeWrite"/>
-    public Func<LocalObject, IReadOnlyList<IObjectCommand>, IReadOnlyList<IObjectCommand>>? BeforeWrite { get; set; }
-
-    /// <inheritdoc cref="ObjectMachineSetup.BeforeUndo"/>
-    public Func<LocalObject, ObjectProtocol.ApplyAll, Reject?>? BeforeUndo { get; set; }
-
-    /// <summary>Called before each read or write of an object. If it returns true, it has taken over the action that submits the request later.</summary>
-    public Func<ContentHash, Action, bool>? TryHoldRequest { get; set; }
-
-    /// <summary>Called with the id of an object after a sync input, such as new entries or a message from a peer.</summary>
-    public Action<ContentHash>? OnSyncActivity { get; set; }
+    /// <summary>The hooks of the login at an app's server; null until this peer uses a login.</summary>
+    public IObjectHooks? Hooks { get; set; }
 
     public void Log(string message) => log(message);
 

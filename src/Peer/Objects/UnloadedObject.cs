@@ -61,7 +61,7 @@ internal sealed class UnloadedObject(ContentHash id, Position heads, long entryC
         {
             sender.HasAgreed = true;
             sender.Messages.Clear();
-            objects.OnSyncActivity?.Invoke(id);
+            objects.Hooks?.OnSyncActivity(id);
             return;
         }
         sender.Messages.Add(message.ToArray());

@@ -3,12 +3,9 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
-using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
@@ -36,6 +33,7 @@ namespace Hhs.Peer.Login;
 /// <para>
 /// <see cref="ServerLink"/> holds the state of the login, and <see cref="CollectionTable"/> holds a <see cref="ServerCollection"/> for each name.
 /// <see cref="CopyLifecycle"/> takes a copy through its phases, and <see cref="SyncStateTracker"/> computes its sync state.
+/// <see cref="LoginHooks"/> connects the client to the reads and writes of objects.
 /// <see cref="Replayer"/> handles refused writes and retired keys. <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
@@ -266,30 +264,10 @@ internal sealed class LoginClient
         _states.Changed += Kept.OnChanged;
         _states.Changed += _downloads.OnChanged;
         _states.FoundSaved += Clean.MarkSoon;
-        _objects.OnSyncActivity = _states.ScheduleRefresh;
-        _objects.OnSyncActivity += _mover.OnSyncActivity;
-        _objects.OnSyncActivity += Order.OnSyncActivity;
-        _objects.Loading.TryRelease = Clean.TryRelease;
-        _objects.WriterOf = WriterOf;
-        _objects.BeforeWrite = (local, commands) => Collections.GetValueOrDefault(local.Replica.Id)?.SigningGrants?.PrepareWrite(local, commands) ?? commands;
-        _objects.BeforeUndo = RecordUndo;
-        _objects.TryHoldRequest = (id, submit) => Collections.TryGetValue(id, out var collection) && Replayers.Of(collection).TryHold(submit);
+        _objects.Hooks = new LoginHooks(this, _mover, _objects);
     }
 
     private bool IsKept(string name) => Kept.IsListed(name);
-
-    private SecretKey? WriterOf(ContentHash id)
-    {
-        if (IsSignedOut) return null;
-        if (!Collections.TryGetValue(id, out var collection)) return _objects.Identity;
-        return collection is { Access: Access.Write, IsGone: false } ? collection.Keys.Signing : null;
-    }
-
-    private Reject? RecordUndo(LocalObject local, ObjectProtocol.ApplyAll request)
-    {
-        if (request is not { Commands: [PatchMessages.Patching undo], By.Mark: { } mark } || local.Replica.Object is not { } target) return null;
-        return Collections.ContainsKey(target.Id) ? OpenObjects.TryStore(() => new UndoRecords(Journal, target).Add(mark, undo)) : null;
-    }
 
     private string? GetOpenError(ServerCollection collection)
     {

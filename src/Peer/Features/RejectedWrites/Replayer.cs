@@ -164,7 +164,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     {
         if (Windows is not { } windows) return;
         windows.End();
-        objects.OnSyncActivity?.Invoke(collection.Id!.Value);
+        objects.Hooks?.OnSyncActivity(collection.Id!.Value);
     }
 
     // The replay at the end of the windows was not stored, so it has not reopened the object.
@@ -223,7 +223,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         objects.Loop.Schedule(RetryDelay, () =>
         {
             _isPaused = false;
-            objects.OnSyncActivity?.Invoke(id);
+            objects.Hooks?.OnSyncActivity(id);
         });
     }
 

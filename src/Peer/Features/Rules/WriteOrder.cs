@@ -31,7 +31,7 @@ internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLo
         ScheduleUpdate(TimeSpan.Zero);
     }
 
-    public void OnSyncActivity(ContentHash _) => ScheduleUpdate(UpdateDelay);
+    public void OnSyncActivity() => ScheduleUpdate(UpdateDelay);
 
     private void ScheduleUpdate(TimeSpan delay)
     {

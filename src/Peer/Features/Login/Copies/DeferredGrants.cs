@@ -61,7 +61,7 @@ internal sealed class DeferredGrants(OpenObjects objects)
         // The signatures are wrong. Without the grant, the device asks the server for a new one.
         _lastUsed = default;
         OpenObjects.TryStore(() => Journal.PutSetting(KeyOf(target.Id), null));
-        objects.OnSyncActivity?.Invoke(target.Id);
+        objects.Hooks?.OnSyncActivity(target.Id);
         return null;
     }
 
