@@ -17,7 +17,6 @@ using Hhs.Model.Types;
 using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
-using Hhs.Peer.Store;
 using Hhs.Protocols.Invitation;
 using Hhs.Protocols.Presence;
 
@@ -48,6 +47,7 @@ namespace Hhs.Peer;
 /// <see cref="OpenObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
 /// <see cref="LoadScheduler"/> unloads the objects that the app does not use, and <see cref="UnloadedObject"/> answers peers for them.
 /// <see cref="Connections"/> holds the sessions, and <see cref="LoginClient"/> talks to an app's server.
+/// The constructor registers each <see cref="ConnectionFeature"/>, and the login adds its <see cref="IObjectHooks"/> when it is first used.
 /// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
 /// </para>
 /// </remarks>
@@ -56,6 +56,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     private readonly OpenObjects _objects;
     private readonly Connections _connections;
     private readonly LoopBlindRelays _blindRelays;
+    private readonly LoopPresence _presence;
+    private readonly LoopAttachments? _attachments;   // Null if the peer only works on its store.
     private readonly CallRunner _calls;
     private readonly CancellationTokenSource _closing = new();
     private LoginClient? _login;
@@ -81,16 +83,19 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
             journal, Identity, Types, Loop, environment, verify,
             opened => _connections!.OnObjectChanged(opened.Id), error => Logged?.Invoke(error));
         _calls = new(Loop, _objects, environment.ResultDelay);
-        var clock = environment is { IsOffline: false, IsStepped: false } ? environment.Time : null;
         Task<IFrameTransport> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
         PeersChanged += () => _login?.RefreshStates();
         if (environment.WakeUp is { } wakeUp) PeersChanged += wakeUp.Signal;
-        _connections = new(_objects, DialAsync, environment.Dialling, clock, () => PeersChanged?.Invoke());
-        _blindRelays = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
+        _connections = new(_objects, DialAsync, environment.Dialling, () => PeersChanged?.Invoke());
+        bool exchangesPeers = environment is { IsOffline: false, IsStepped: false };
+        var peerExchange = exchangesPeers ? _connections.Register(new LoopPeerExchange(_connections, environment.Time)) : null;
+        _blindRelays = new(Loop, Identity, _objects, _connections, peerExchange, connect, () => PeersChanged?.Invoke());
+        _presence = _connections.Register(new LoopPresence(_connections));
         Names = new(this);
         AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
         Device = CreateDevice(environment);
-        if (!environment.IsOffline) StartAttachments();
+        if (!environment.IsOffline) _attachments = _connections.Register(new LoopAttachments(_connections, Attachments));
+        _attachments?.Start();
         _objects.Refused += error => _connections.Pause(error);
         if (environment.IsOffline) return;
         if (journal.Persistent is { } store) store.EntriesLost += id => Loop.Post(() => OnEntriesLost(id));
@@ -431,7 +436,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (_closing.IsCancellationRequested) throw _calls.ClosedError();
     }
 
-    void IPresenceHost.Post(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().OnRequest(request));
+    void IPresenceHost.Post(PresenceRequest request) => Loop.Post(() => _presence.OnRequest(request));
 
     // The following members implement IPersonHost and IDeviceHost, through which Device uses this peer.
 
@@ -538,28 +543,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }, isInOrder: true, environment.WakeUp);
     }
 
-    private void StartAttachments()
-    {
-        _connections.Sought = Attachments.OnPeerRequested;
-        _objects.MayReferenceAttachments += Attachments.OnObjectChanged;
-        _objects.Refused += _ => Attachments.OnWriteRefused();
-        _objects.PiecesRefused += Attachments.OnWriteRefused;
-        if (Journal is FileJournal file) file.AttachmentTruncated += id => Loop.Post(() => OnAttachmentTruncated(id));
-        Attachments.Start();
-    }
-
     private void OnEntriesLost(ContentHash id)
     {
-        if (_objects.IsQuiet(id)) OnAttachmentTruncated(id);
+        if (_objects.IsQuiet(id)) _attachments!.OnTruncated(id);
         else if (_objects.Unloaded.Find(id) is not null) _objects.GetOrOpen(id);   // Loading replaces the outdated heads, and fetches the entries.
         else _objects.Recovery.ReloadIfDamaged(id);
-    }
-
-    private void OnAttachmentTruncated(ContentHash id)
-    {
-        _objects.OnAttachmentTruncated(id);
-        foreach (var session in Sessions.ToArray()) if (session.HasJoined(id.ToString())) session.Reopen(id.ToString());
-        Attachments.OnPiecesLost();
     }
 
     private async Task<ObjectHandle> OpenHandleAsync(ContentHash id, Func<ContentHash, ObjectDriver> open)

@@ -5,9 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
-using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
-using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
@@ -37,29 +35,22 @@ internal sealed class Connections
     private readonly List<SessionDriver> _sessions = [];
     private int _sessionCount;
 
-    /// <summary>Creates the dialler, and starts peer exchange if there is a clock.</summary>
+    /// <summary>Creates the dialler.</summary>
     /// <param name="objects">The objects to sync.</param>
     /// <param name="connect">Opens a connection to an address.</param>
     /// <param name="settings">The limits and intervals of dialling.</param>
-    /// <param name="clock">The wall clock for peer exchange; null to turn peer exchange off.</param>
     /// <param name="onChanged">Called when a connection has opened or closed, or its status has changed.</param>
-    public Connections(OpenObjects objects, Connect connect, DialSettings settings, TimeProvider? clock, Action onChanged)
+    public Connections(OpenObjects objects, Connect connect, DialSettings settings, Action onChanged)
     {
         (_loop, _objects, _connect, _onChanged, Instance) = (objects.Loop, objects, connect, onChanged, NodeInstance.Make(objects.Random));
         _settings = settings;
         _dialler = NewDialler(Dial, id => _sessions.Find(session => session.Peer == id));
-        if (clock is not null) PeerExchange = new(objects, clock, DialIntroduced);
     }
 
     /// <summary>
     /// Raised when a peer that supports attachments connects, or starts to sync an object. See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.
     /// </summary>
     public event Action<KeyId>? PeerJoined;
-
-    /// <summary>
-    /// Called with a peer's key id and an attachment's id when that peer requests the attachment. See <see cref="SessionEffect.AttachmentRequested"/>.
-    /// </summary>
-    public Action<KeyId, ContentHash>? Sought { get; set; }
 
     public EventLoop Loop => _loop;
 
@@ -68,10 +59,8 @@ internal sealed class Connections
     /// <summary>A random id that distinguishes this peer from other running peers with the same key.</summary>
     public NodeInstance Instance { get; }
 
-    public LoopPeerExchange? PeerExchange { get; }
-
-    /// <summary>The presence driver; null until this peer or a remote peer uses presence.</summary>
-    public LoopPresence? Presence { get; private set; }
+    /// <summary>The registered features, in the order in which they get each event.</summary>
+    public IReadOnlyList<ConnectionFeature> Features { get; private set; } = [];
 
     /// <summary>Whether connections are allowed. It is false after the app or page has switched to offline.</summary>
     public bool IsOnline => _dialler.Machine.IsOnline;
@@ -81,7 +70,12 @@ internal sealed class Connections
     /// <summary>The connection state of each peer that this peer stays connected to. Any thread may read it.</summary>
     public IReadOnlyList<PeerState> States { get; private set; } = [];
 
-    public LoopPresence UsePresence() => Presence ??= new(this);
+    /// <summary>Adds a feature, and returns it. Call it before the first session starts.</summary>
+    public T Register<T>(T feature) where T : ConnectionFeature
+    {
+        Features = [.. Features, feature];
+        return feature;
+    }
 
     public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, IDialledConnection?> find) =>
         new(_loop, new(_objects.Identity.KeyId, Instance, _settings, _objects.Random), dial, find);
@@ -97,6 +91,10 @@ internal sealed class Connections
 
     /// <summary>Stops dialling a peer.</summary>
     public void Remove(PeerAddress address) => UpdateDialler((dialler, _) => dialler.RemovePersistent(address.ToDestination()));
+
+    /// <summary>Dials a peer to sync one object with it. See <see cref="Dialler.RequestTopic"/>.</summary>
+    public void DialFor(ContentHash id, Destination where, bool isFresh) =>
+        _dialler.Do((dialler, now) => dialler.RequestTopic(where, id.ToString(), isFresh, isQuiet: true, now));
 
     /// <summary>Starts a session on a connection that the dialler did not open. While offline, it closes the connection.</summary>
     public void Accept(IFrameTransport frames, ConnectionOrigin origin, CreateSession? create = null)
@@ -138,7 +136,8 @@ internal sealed class Connections
     {
         if (IsOnline == isOnline) return;
         UpdateDialler(isOnline ? (dialler, now) => dialler.GoOnline(now) : (dialler, _) => dialler.GoOffline(Offline));
-        if (isOnline) PeerExchange?.DialNow();
+        if (!isOnline) return;
+        foreach (var feature in Features) feature.DialNow();
     }
 
     /// <summary>Whether a connection attempt is still in progress to any of the peers that this peer stays connected to.</summary>
@@ -148,7 +147,7 @@ internal sealed class Connections
     public void DialNow()
     {
         _dialler.Do((dialler, now) => dialler.Woken(now));
-        PeerExchange?.DialNow();
+        foreach (var feature in Features) feature.DialNow();
     }
 
     /// <summary>Updates all sessions after an object was opened or deleted, or its allow list has changed.</summary>
@@ -161,7 +160,7 @@ internal sealed class Connections
             if (!wantsAllTopics && IsRequested(id)) session.RequestTopics([id.ToString()]);
         }
         if (_objects.IsQuiet(id)) return;
-        PeerExchange?.OnObjectChanged(id);
+        foreach (var feature in Features) feature.OnObjectChanged(id);
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
     }
 
@@ -196,12 +195,6 @@ internal sealed class Connections
     {
         _dialler.Do(input);
         PublishStates();
-    }
-
-    private void DialIntroduced(MemberDial dial)
-    {
-        var where = new Destination(dial.Candidate.KeyId, new(dial.Candidate.Address));
-        _dialler.Do((dialler, now) => dialler.RequestTopic(where, dial.Object.ToString(), isFresh: dial.IsForDirect, isQuiet: true, now));
     }
 
     private void Dial(Destination where) => _ = _connect.DialAsync(_loop, where.Endpoint, frames => OnConnected(where, frames), why => OnFailed(where, why));

@@ -49,7 +49,8 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             : new ResponderHandshake(handshakeSettings, _objects.Random);
         _session = new(handshake, new(owner.Instance)
         {
-            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.PeerExchange is not null,
+            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true,
+            TakesIntroductions = owner.Features.Any(feature => feature.TakesIntroductions),
             TakesPresence = true, TakesAttachments = true, TakesJoins = frames.RemoteRole != PeerRole.Mesh, Rank = _objects.Rank,
         }, new MeshSettings());
         _pump = new(() => _session.TryTakeEffect(out var effect) ? effect : null, Execute);
@@ -64,7 +65,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     /// <summary>The remote peer; null until the handshake has proved its key.</summary>
     public VerifiedPeer? Remote => _session.Remote;
 
-    public KeyId? TrustedKey => _frames.RemoteRole == PeerRole.Server && !_objects.VerifiesAllSignatures ? Remote?.KeyId : null;
+    public KeyId? TrustedKey => RemoteRole == PeerRole.Server && !_objects.VerifiesAllSignatures ? Remote?.KeyId : null;
+
+    public PeerRole RemoteRole => _frames.RemoteRole;
 
     public bool IsOpen => _session.Phase == SessionPhase.Open;
 
@@ -127,7 +130,7 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
             KeyId = Remote.KeyId,
-            Role = _frames.RemoteRole,
+            Role = RemoteRole,
         };
     }
 
@@ -224,9 +227,6 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     /// <summary>Passes a sync message of the remote peer to its object.</summary>
     protected virtual void OnMessage(string topic, ReadOnlyMemory<byte> message) => _joined[topic].OnMessage(Peer, message);
 
-    // A login server takes no part in peer exchange.
-    private LoopPeerExchange? PeerExchange => _frames.RemoteRole == PeerRole.Mesh ? _owner.PeerExchange : null;
-
     private bool IsReplaced(ISyncTarget joined) => joined is not ArrivingLog && _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 
     private ISyncTarget TargetOf(ContentHash id) =>
@@ -252,15 +252,15 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
                 _owner.OnJoined(this);
                 break;
             case SessionEffect.Joined joined: Join(joined); break;
-            case SessionEffect.Introduced(var introduction): _owner.PeerExchange?.OnIntroduction(this, introduction); break;
             case SessionEffect.Left(var topic): Leave(topic); break;
             case SessionEffect.Message(var topic, var payload, _): OnMessage(topic, payload); break;
             case SessionEffect.NoRoom(var topic, var limit): OnRelayLimit(topic, limit); break;
-            case SessionEffect.Presence(var presenceFrame, _): _owner.UsePresence().OnFrame(this, presenceFrame); break;
             case SessionEffect.ReadLogs(var topics): _session.Topics.Joins.OnLogsRead(ReadLogs(topics), from: (Action)OnLogsSent); break;
             case SessionEffect.ScheduleFlush: _loop.Post(() => Apply(_session.Flush)); break;
             case SessionEffect.Send send: _ = _frames.SendAsync(_loop, send.Frame, CallbackOf(send), Close); break;
-            case SessionEffect.AttachmentRequested(var id): _owner.Sought?.Invoke(Remote!.KeyId, id); break;
+            case SessionEffect.AttachmentRequested or SessionEffect.Introduced or SessionEffect.Presence:
+                foreach (var feature in _owner.Features) feature.OnEffect(this, effect);
+                break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
             case SessionEffect.Unbundled: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
@@ -285,16 +285,14 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         if (arriving is null && join.ReceivedLog is { } announcement) joined.OnMessage(Peer, announcement);
         if (_objects.IsQuiet(joined.Id)) return;
         _owner.OnJoined(this);
-        PeerExchange?.OnJoined(this, topic);
-        _owner.Presence?.OnJoined(this, joined.Id);
+        foreach (var feature in _owner.Features) feature.OnJoined(this, joined.Id);
     }
 
     private void Leave(string topic)
     {
         if (!_joined.Remove(topic, out var left)) return;
         left.OnPeerLeft(Peer);
-        PeerExchange?.OnLeft(this, topic);
-        _owner.Presence?.OnLeft(this, left.Id);
+        foreach (var feature in _owner.Features) feature.OnLeft(this, left.Id);
     }
 
     private void OnRelayLimit(string topic, RelayLimit? limit)

@@ -21,7 +21,8 @@ internal sealed record BlindRelayState(PeerAddress Relay, PeerAddress Address, b
 /// Keeps this peer registered at blind relays, which are servers that forward encrypted connections. It also accepts the forwarded connections.
 /// </summary>
 /// <remarks>The relays are needed because a browser cannot listen for connections. Source: docs/protocol/relayed-connections.md.</remarks>
-internal sealed class LoopBlindRelays(EventLoop loop, SecretKey identity, OpenObjects objects, Connections connections, Connect connect, Action onChanged)
+internal sealed class LoopBlindRelays(
+    EventLoop loop, SecretKey identity, OpenObjects objects, Connections connections, LoopPeerExchange? peerExchange, Connect connect, Action onChanged)
 {
     private readonly Dictionary<Destination, (PeerAddress Address, ReadOnlyMemory<byte> Secret)> _registrations = [];
     private readonly Dictionary<PeerId, BlindRelayConnection> _links = [];
@@ -65,7 +66,7 @@ internal sealed class LoopBlindRelays(EventLoop loop, SecretKey identity, OpenOb
         States = [.. from relay in RelayDialler.Machine.PersistentTargets
                      let isOpen = IsOpen(relay)
                      select new BlindRelayState(PeerAddress.Of(relay.Where), _registrations[relay.Where].Address, isOpen, isOpen ? null : relay.LastError)];
-        connections.PeerExchange?.SetOwnAddresses(States.Where(state => state.IsOpen).Select(state => state.Address.Endpoint.OriginalString));
+        peerExchange?.SetOwnAddresses(States.Where(state => state.IsOpen).Select(state => state.Address.Endpoint.OriginalString));
         onChanged();
     }
 

@@ -6,17 +6,19 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols.Session;
 using Hhs.Protocols.Swarm;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Sessions;
 
 /// <summary>Runs peer exchange on the event loop: introduces peers of the same object to each other, and dials the peers that others introduce.</summary>
 /// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>
-internal sealed class LoopPeerExchange
+internal sealed class LoopPeerExchange : ConnectionFeature
 {
+    private readonly Connections _connections;
     private readonly OpenObjects _objects;
     private readonly TimeProvider _clock;
-    private readonly Action<MemberDial> _dial;
     private readonly StoredPeers _stored;
     private readonly Introducer _introducer;
     private readonly Dictionary<PeerId, SessionDriver> _sessions = [];
@@ -25,16 +27,18 @@ internal sealed class LoopPeerExchange
     private TimeSpan _nextUpdateAt = TimeSpan.MaxValue;
 
     /// <summary>Restores the known peers from the store, and schedules the first update.</summary>
-    /// <param name="objects">The objects to sync.</param>
+    /// <param name="connections">The connections, which dial the introduced peers.</param>
     /// <param name="clock">The wall clock, by which known peers expire.</param>
-    /// <param name="dialPeer">Dials a peer for an object.</param>
-    public LoopPeerExchange(OpenObjects objects, TimeProvider clock, Action<MemberDial> dialPeer)
+    public LoopPeerExchange(Connections connections, TimeProvider clock)
     {
-        (_objects, _clock, _dial, _stored) = (objects, clock, dialPeer, new(objects.Journal));
-        _introducer = new(objects.Identity.KeyId, SwarmSettings.Default.TargetPeers);
+        (_connections, _objects, _clock) = (connections, connections.Objects, clock);
+        _stored = new(_objects.Journal);
+        _introducer = new(_objects.Identity.KeyId, SwarmSettings.Default.TargetPeers);
         foreach (var member in _stored.All()) _introducer.Restore(member, Today);
         ScheduleUpdate();
     }
+
+    public override bool TakesIntroductions => true;
 
     private TimeSpan Now => _objects.Loop.Now;
 
@@ -51,38 +55,45 @@ internal sealed class LoopPeerExchange
     }
 
     /// <summary>Tries the known peers again. Call it when the network may be available again.</summary>
-    public void DialNow()
+    public override void DialNow()
     {
         _introducer.SetOwnAddresses(_ownAddresses, Now);
         ScheduleUpdate();
     }
 
-    /// <summary>Handles an object that was opened or deleted.</summary>
-    public void OnObjectChanged(ContentHash id)
+    public override void OnObjectChanged(ContentHash id)
     {
         if (!_objects.Has(id)) _introducer.Forget(id);
         ScheduleUpdate();
     }
 
-    public void OnJoined(SessionDriver session, string topic)
+    public override void OnJoined(SessionDriver session, ContentHash id)
     {
-        _introducer.Joined(session.Peer, session.Remote!.KeyId, ContentHash.Parse(topic), session.Origin.Address, session.Origin.IsRelayed, Now, Today);
+        if (!TakesPart(session)) return;
+        _introducer.Joined(session.Peer, session.Remote!.KeyId, id, session.Origin.Address, session.Origin.IsRelayed, Now, Today);
         if (_introducer.Has(session.Peer)) _sessions[session.Peer] = session;
         ScheduleUpdate();
     }
 
-    public void OnLeft(SessionDriver session, string topic)
+    public override void OnLeft(SessionDriver session, ContentHash id)
     {
-        _introducer.Left(session.Peer, ContentHash.Parse(topic), Now);
+        if (!TakesPart(session)) return;
+        _introducer.Left(session.Peer, id, Now);
         if (!_introducer.Has(session.Peer)) _sessions.Remove(session.Peer);
         ScheduleUpdate();
     }
 
-    public void OnIntroduction(SessionDriver from, Introduction introduction)
+    public override void OnEffect(SessionDriver session, SessionEffect effect)
     {
-        _introducer.Receive(from.Peer, introduction, Now, Today);
+        if (effect is not SessionEffect.Introduced(var introduction)) return;
+        _introducer.Receive(session.Peer, introduction, Now, Today);
         ScheduleUpdate();
     }
+
+    // A login server takes no part in peer exchange.
+    private static bool TakesPart(SessionDriver session) => session.RemoteRole == PeerRole.Mesh;
+
+    private void Dial(MemberDial dial) => _connections.DialFor(dial.Object, new(dial.Candidate.KeyId, new(dial.Candidate.Address)), isFresh: dial.IsForDirect);
 
     // Schedules an update after a short delay, so that a burst of events causes only one update.
     private void ScheduleUpdate() => ScheduleUpdateAt(Now + BatchDelay);
@@ -102,7 +113,7 @@ internal sealed class LoopPeerExchange
         _introducer.SetObjects(localIds.Where(id => !_objects.IsQuiet(id)), Now);
         // Pass an empty list of local networks, because a web page cannot find out which networks it is in.
         // As a result, private IP addresses are never dialled.
-        foreach (var dial in _introducer.Dial([], Now)) _dial(dial);
+        foreach (var dial in _introducer.Dial([], Now)) Dial(dial);
         foreach (var peer in _introducer.PeersDueForSend(Now))
         {
             var updates = _introducer.ChangesFor(peer, Now, Today);
