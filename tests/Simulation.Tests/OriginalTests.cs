@@ -95,7 +95,7 @@ public class OriginalTests
         Assert.Empty(native.Charges);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public void A_TypeScript_peer_fetches_a_long_history_without_a_timeout(bool isNew)

@@ -38,7 +38,7 @@ public class FetchTests
         Assert.InRange(run.Payloads, 3_000, 3_600);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_fetch_resumes_after_repeated_disconnects_instead_of_starting_over()
     {
         var run = new FetchRun(seed: 1, entries: 5_000, [Source.Unequal[0]]);

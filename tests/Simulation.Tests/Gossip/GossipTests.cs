@@ -5,7 +5,7 @@ namespace Hhs.Simulation.Tests.Gossip;
 /// <summary>News in a swarm of 200 with links of 20 to 200 ms: the tree against flooding. Margins are wide; docs/performance.md has the figures.</summary>
 public class GossipTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Broadcasting_changes_along_a_tree_reaches_all_nodes_quickly_with_fewer_bytes_than_flooding()
     {
         var links = Topology.Random(seed: 1, nodes: 200, degree: 6);
@@ -18,7 +18,7 @@ public class GossipTests
         Assert.InRange(tree.SecondsMax, 0, 4);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void In_a_full_mesh_a_change_costs_each_node_far_fewer_messages_than_it_has_peers()
     {
         var figures = Settled(Topology.Mesh(60), tree: true);
@@ -74,7 +74,7 @@ public class GossipTests
         Assert.InRange(figures.SecondsMax, 0, secondsMax);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Four_honest_nodes_among_sixty_silent_ones_get_each_change_within_two_seconds()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 64, Topology.Mesh(64), node => node >= 4);

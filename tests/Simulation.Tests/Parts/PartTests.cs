@@ -56,7 +56,7 @@ public sealed class PartTests(ITestOutputHelper output)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_partial_copy_of_a_long_history_downloads_a_fraction_of_the_bytes_of_a_full_copy()
     {
         var world = new World(1) { IsTraced = false };

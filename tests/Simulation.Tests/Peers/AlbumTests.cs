@@ -3,7 +3,7 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>Attachments in the hostile world. <see cref="AlbumCheck"/> says what has to hold.</summary>
 public class AlbumTests
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("photo photo-conflict photo-crash tight-disk photo-removed locked-out forty-days")]
     [InlineData("piece-forger promiser glutton photo photo photo-read")]
     public void Referenced_attachments_reach_all_peers_and_unreferenced_ones_are_deleted(string deeds)
@@ -23,7 +23,7 @@ public class AlbumTests
     public void A_referenced_attachment_never_loses_its_last_copy_behind_a_hub_for_a_hundred_seeds() =>
         Parallel.For(Plan.FirstWithHub + 100, Plan.FirstWithHub + 200, IsClean);
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(0)]
     [InlineData(Plan.FirstWithHub - Plan.FirstWithAlbum)]
     public void A_simulation_with_attachments_is_deterministic_for_a_given_seed(int number)

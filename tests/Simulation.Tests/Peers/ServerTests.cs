@@ -23,7 +23,7 @@ public class ServerTests
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow_with_many_seeds() =>
         RunSeeds(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, inCi: 30));
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_simulation_with_a_server_is_deterministic_for_a_given_seed()
     {
         foreach (var plan in Enumerable.Range(Plan.FirstWithGenerations + 103, 3).Append(Plan.FirstWithSeveralDevices).Select(Plan.Draw))
