@@ -22,7 +22,7 @@ public sealed class FanOutTests
         await Eventually.Holds(async () => (await board.ProgressAsync()).Peers == 3, "all three devices sync");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_device_that_stops_reading_delays_no_other_and_its_send_queue_stays_short()
     {
         // The server closes a connection whose queue exceeds this limit. The changes are larger than the limit and the socket's buffers together.

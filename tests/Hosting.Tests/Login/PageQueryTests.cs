@@ -15,7 +15,7 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>The calls behind a page's queries, against the same queries in C#.</summary>
 public sealed class PageQueryTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3)]
     public async Task Random_page_queries_find_the_same_items_as_CSharp_also_in_a_family_and_after_an_offline_restart(int seed)
     {

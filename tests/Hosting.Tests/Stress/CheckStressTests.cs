@@ -28,7 +28,7 @@ public sealed partial class CheckStressTests : IDisposable
         _folder.Dispose();
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public Task Under_stress_each_write_is_saved_or_rejected_once_by_the_server_check_and_all_copies_agree() => RunAsync(restarts: 1, writes: 2);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]

@@ -31,7 +31,7 @@ public sealed class PeerStressTests : IAsyncLifetime
         Assert.Contains("Void Dispose()", CalledMethods.Missing(typeof(HhsPeer), typeof(PeerWorkload)));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task No_call_hangs_fails_or_loses_a_write_while_the_peer_opens_syncs_and_closes()
     {
         await using var server = await new TeamServer().StartAsync();

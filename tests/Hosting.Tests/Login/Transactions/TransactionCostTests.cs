@@ -33,7 +33,7 @@ public sealed class TransactionCostTests
 
     private DagVersion Heads => _space.Scope.Log.FrontierVersion;
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Late_concurrent_transactions_allocate_about_as_much_as_early_ones()
     {
         long[] costs = [.. Enumerable.Range(0, 1_000).Select(AcceptConcurrentPair)];

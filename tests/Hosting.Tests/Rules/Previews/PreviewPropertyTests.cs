@@ -15,7 +15,7 @@ public sealed class PreviewPropertyTests
     public void No_valid_random_write_is_refused_and_each_merges_to_the_result_that_the_server_check_was_shown() =>
         ForSeeds(first: 0, count: 10, RunHonestDevices);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Each_forged_write_is_refused_or_merges_to_the_result_that_the_server_check_was_shown() => ForSeeds(first: 0, count: 10, RunForger);
 
     [Fact]
