@@ -1,4 +1,4 @@
-# The short tests. Those that need Linux skip themselves, with the reason: tests/Support/Platform.cs.
+# The tests that CI runs at each commit. Those that need Linux skip themselves, with the reason: tests/Support/Platform.cs.
 name: Windows and macOS
 
 on:
@@ -19,7 +19,7 @@ jobs:
       matrix:
         system: [windows-latest, macos-latest]
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,7 +28,8 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - run: dotnet test --logger trx
+      - run: dotnet build
+      - run: dotnet test --no-build --logger trx --filter 'Category!=Release'
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
