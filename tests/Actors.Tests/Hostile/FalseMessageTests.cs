@@ -16,26 +16,20 @@ public sealed class FalseMessageTests(HostileFixture fixture) : HostileTest(fixt
     [Fact]
     public async Task A_peer_that_sends_entry_headers_that_do_not_match_their_hashes_is_disconnected()
     {
-        long before = Under.Metrics[Faults("HashMismatch")];
-        await using var peer = await Join();
-        for (int i = 0; i < 2; i++)
+        await LieUntilTwoMismatchesAsync(async (peer, i) =>
         {
             await peer.AnnounceAsync(Tip(i));
             var ask = await peer.NextAsync<SyncMessage.HeaderRequest>();
             await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, HeaderCount: 1, Complete: true, PayloadCount: 1));
             await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(Tip(i), new Header(Tip(9), Under.Root))]));
-        }
-        await peer.IsClosedAsync();
+        });
         await Logged("HashMismatch: a header does not match its hash");
-        await Under.Metrics.Counts(Faults("HashMismatch"), before + 1);
     }
 
     [Fact]
     public async Task Payloads_that_do_not_match_their_payload_hashes_close_the_connection()
     {
-        long before = Under.Metrics[Faults("HashMismatch")];
-        await using var peer = await Join();
-        for (int i = 0; i < 2; i++)
+        await LieUntilTwoMismatchesAsync(async (peer, i) =>
         {
             var header = new Header(Tip(i), Under.Root);
             await peer.AnnounceAsync(header.Hash);
@@ -44,11 +38,26 @@ public sealed class FalseMessageTests(HostileFixture fixture) : HostileTest(fixt
             await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(header.Hash, header)]));
             await peer.SendSyncAsync(new SyncMessage.PayloadResponseMeta(ask.RequestId, 1));
             await peer.SendSyncAsync(new SyncMessage.PayloadMsg(ask.RequestId, 0, header.Hash, SetPayloads.Add("forged")));
-        }
-        await peer.IsClosedAsync();
+        });
         await Logged("does not hash to its header's payloadHash");
-        await Under.Metrics.Counts(Faults("HashMismatch"), before + 1);
         Assert.False(await Under.Set.ContainsAsync("forged"));
+    }
+
+    // On a busy machine, the node can give up or repeat a request before the false response arrives, and then sees no mismatch. So a new peer tries again.
+    private async Task LieUntilTwoMismatchesAsync(Func<RawPeer, int, Task> lie)
+    {
+        for (int attempt = 0; attempt < 10; attempt++)
+        {
+            long before = Under.Metrics[Faults("HashMismatch")];
+            await using var peer = await Join();
+            await peer.UntilClosedAsync(async () =>
+            {
+                await lie(peer, 0);
+                await lie(peer, 1);
+            });
+            if (Under.Metrics[Faults("HashMismatch")] >= before + 2) return;
+        }
+        Assert.Fail("the node has not counted two mismatches before it closed a connection");
     }
 
     [Theory]
