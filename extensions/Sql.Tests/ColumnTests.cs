@@ -86,7 +86,7 @@ public sealed class ColumnTests : IAsyncLifetime
         Assert.Equal(["wiki"], await AskAsync("select key_ from versions where key = 'c'"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Values_written_by_EF_Core_and_Dapper_reach_the_app_and_invalid_values_are_refused()
     {
         var noon = new DateTime(2026, 1, 2, 12, 0, 0, DateTimeKind.Utc);

@@ -27,7 +27,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
 
     private ObjectTables Tables => _app!.Services.GetRequiredService<ObjectTables>();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite", true)]
     [InlineData("sqlite", false)]
     [InlineData("postgres", true)]
@@ -75,7 +75,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
         await Eventually.Holds(() => _database.Ask("select value from hhs_values") is ["bc"], "only the other text is left");
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task After_a_restart_SQL_tables_catch_up_on_deleted_collections_and_history_and_keep_the_user_columns_of_remaining_rows(bool isTyped)
@@ -141,7 +141,7 @@ public sealed class ErasureTests(Databases databases) : IClassFixture<Databases>
         Assert.Equal(inserted.Order(), shown.Concat(_database.Ask("select key from hhs_refused")).Order());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("visits", 1)]
     [InlineData("visits", 2)]
     [InlineData("plans", 1)]

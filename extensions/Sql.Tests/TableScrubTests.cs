@@ -20,7 +20,7 @@ public sealed class TableScrubTests(Databases databases) : IClassFixture<Databas
 
     private ObjectTables Tables => _app!.Services.GetRequiredService<ObjectTables>();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task Scrubbing_leaves_no_byte_of_a_deleted_collection_in_the_database_files_of_the_SQL_tables(string kind)
     {

@@ -58,7 +58,7 @@ public sealed partial class HelpTests
         Assert.Contains(says, outcome.Errors, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_examples_in_the_help_create_share_and_join_a_list_in_the_order_shown()
     {
         using DataFolder ann = new(), bob = new();

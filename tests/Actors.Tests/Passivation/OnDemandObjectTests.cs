@@ -22,7 +22,7 @@ public sealed class OnDemandObjectTests
         Assert.IsType<ObjectProtocol.Refused>(await host.Say(Unknown, ObjectProtocol.GetStatus.Instance));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_session_that_switches_too_late_to_an_activated_object_still_hears_of_its_change()
     {
         await using var host = await StartAsync(1, new() { PassivateAfter = TimeSpan.FromMilliseconds(20) });

@@ -23,7 +23,7 @@ public sealed class NodeCertificateTests : IDisposable
         Assert.Equal(SslProtocols.Tls13, protocol);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("another authority", "was not issued for this use by a trusted authority")]
     [InlineData("expired", "has expired")]
     [InlineData("not yet valid", "is not valid yet")]

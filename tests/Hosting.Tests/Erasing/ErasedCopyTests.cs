@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login.Replay;
 /// <summary>Data that the server erases leaves no trace in the folders of apps.</summary>
 public sealed class ErasedCopyTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("forget"), InlineData("delete"), InlineData("lose access")]
     public async Task Erased_data_and_its_photo_vanish_from_the_disks_of_a_connected_app_and_of_an_app_that_edited_them_offline(string way)
     {

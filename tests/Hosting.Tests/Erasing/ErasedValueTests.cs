@@ -43,7 +43,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
         Assert.Equal([CorrectStreet(Erased), CorrectStreet(Erased), CorrectStreet(Erased)], await SavedItemsAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("""{"a":{"b":{"x":1,"code":"secret"}}}""", """{"a":{"b":{"x":2,"code":"secret"}}}""", """{"a":{"b":{"x":1}}}""", """{"a":{"b":{"x":2}}}""")]
     [InlineData("""{"a":{"x":1,"code":"secret"}}""", """{"a":{"code":"secret"}}""", """{"a":{"x":1,"y":3}}""", """{"a":{"y":3}}""")]
     [InlineData("""{"a":{"x":1,"code":"secret"}}""", """{"a":{"X":2,"Code":"secret"}}""", """{"a":{"x":1}}""", """{"a":{"x":2}}""")]
@@ -71,7 +71,7 @@ public sealed class ErasedValueTests : IAsyncLifetime
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(merged ?? erased), JsonNode.Parse(saved)), saved);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("undo"), InlineData("undo, redo, undo"), InlineData("restore"), InlineData("put")]
     public async Task Undoing_an_offline_removal_or_edit_does_not_bring_back_values_that_the_server_has_erased(string way)
     {

@@ -38,7 +38,7 @@ public sealed class InterruptedStepTests
         meanwhile: server => server.Boards.DeleteAsync("a"),
         check: server => Task.Run(() => ServerErasureTests.AssertNothingLeft(server)));
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public Task A_stalled_erasure_that_resumes_does_not_harm_later_writes(bool deletes) => AtEachCallAsync(
         steps => deletes ? steps.DeleteAsync("boards/a") : steps.ForgetAsync("boards/a"),

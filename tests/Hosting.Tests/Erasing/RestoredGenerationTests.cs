@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Generations;
 /// <summary>The server is restored from a backup that lacks a deletion or a forgetting, and a device has the newer generation.</summary>
 public sealed class RestoredGenerationTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("ann", true)]
     [InlineData("vic", false)]
     public async Task A_device_brings_a_forgotten_collection_back_with_its_files(string first, bool isChecked)

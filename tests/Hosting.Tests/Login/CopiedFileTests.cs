@@ -6,7 +6,7 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>The rights that a writer had when a copied reference arrived decide who gets the file.</summary>
 public sealed class CopiedFileTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("signs out"), InlineData("loses the source"), InlineData("is revoked"), InlineData("replaces the device")]
     public async Task A_copied_file_stays_available_after_the_copier_loses_access_and_a_stolen_reference_gives_no_file(string eveThen)
     {

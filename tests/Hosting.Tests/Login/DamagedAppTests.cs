@@ -7,7 +7,7 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>A logged-in app whose database is damaged.</summary>
 public sealed partial class DamagedAppTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("UPDATE payload SET checksum = checksum + 1 WHERE instr(body, CAST('\"second\"' AS BLOB))")]
     [InlineData("UPDATE entry SET checksum = checksum + 1 WHERE place IN (SELECT place FROM payload WHERE instr(body, CAST('\"second\"' AS BLOB)))")]
     public async Task A_damaged_store_is_repaired_from_the_server_and_signing_out_deletes_the_damaged_files(string damage)

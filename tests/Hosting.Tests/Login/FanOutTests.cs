@@ -52,7 +52,7 @@ public sealed class FanOutTests
         Assert.Single(vic.Heard.OfType<LoginMessage.Welcome>());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_backlog_that_fills_the_servers_buffer_delays_no_write_in_the_same_or_another_collection()
     {
         using var annsChecks = new SemaphoreSlim(0);

@@ -19,7 +19,7 @@ public sealed class ForgottenGrantTests : IDisposable
         _backup.Dispose();
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task If_a_restore_loses_a_users_access_the_device_keeps_its_copy_until_the_server_has_the_data_again(bool isInBackup)
     {

@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>The promises of SECURITY.md that depend on the app's authentication hold with each handler of ASP.NET Core.</summary>
 public sealed class HandlerTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("AddCookie")]
     [InlineData("AddBearerToken")]
     [InlineData("AddIdentityApiEndpoints with cookies")]

@@ -13,7 +13,7 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>A user loses her access just after the server has stored her writes. Those writes stay saved, and their files still arrive.</summary>
 public sealed class HandoverTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("callback", false), InlineData("refresh", true), InlineData("revoke", false), InlineData("revoke", true)]
     [InlineData("delete user", true), InlineData("read", false), InlineData("forget", false), InlineData("forget", true)]
     public async Task A_device_that_loses_access_learns_which_writes_were_saved_and_uploads_only_their_files(string way, bool wipes)
@@ -69,7 +69,7 @@ public sealed class HandoverTests
         Assert.Empty(await RejectedKeysAsync(ann));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task If_a_write_ends_the_users_own_access_SyncAsync_still_waits_until_its_photo_is_uploaded(bool wipes)
     {

@@ -106,7 +106,7 @@ public sealed class RefusalTests
         Assert.Equal(["at night", "before"], await server.TitlesAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Signing_out_is_refused_until_a_write_and_its_large_file_are_saved()
     {
         await using var server = await new TeamServer().StartAsync();

@@ -19,7 +19,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_locked_out_device_uploads_only_its_saved_writes_gets_no_data_and_is_wiped_after_the_recovery(bool isRevoked)
     {
@@ -64,7 +64,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
         Assert.Equal("unsaved", Assert.Single(final.RejectedWrites).Key);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("refresh"), InlineData("revoke"), InlineData("delete"), InlineData("new device")]
     public async Task A_key_that_loses_its_right_during_a_recovery_keeps_its_lost_writes_and_is_revoked_afterwards_despite_a_restart(string change)
     {

@@ -14,7 +14,7 @@ public sealed class LostReceiptTests
 {
     private volatile bool _isStrict, _postponesGoodWrites;
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Map), InlineData(Log), InlineData(Shops.Name)]
     public async Task A_reapplied_write_counts_once_if_a_teammate_first_brings_its_original_back_to_a_server_restored_from_backup(string name)
     {

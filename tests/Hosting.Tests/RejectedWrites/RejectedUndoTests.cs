@@ -37,7 +37,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
     }
 
     // Numbers are additions, and those that are joined by commas form one step.
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("-11 undo", 10, 1), InlineData("500 undo", 10, 1), InlineData("-11 undo redo", 10, 1), InlineData("-11 undo redo undo", 10, 1)]
     [InlineData("-6 -6 undo", 4, 1), InlineData("-11 5 undo", 10, 1), InlineData("-11 5 undo undo 1", 11, 1), InlineData("-11 -12 undo undo", 10, 2)]
     [InlineData("-6,-6 undo", 10, 1), InlineData("5,500 undo", 10, 1), InlineData("500,5,600,1 undo", 10, 2), InlineData("5,500 undo redo", 15, 1)]
@@ -125,7 +125,7 @@ public sealed class RejectedUndoTests : IAsyncLifetime
         Assert.Null(await _server.Parts().GetAsync("new"));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_list_item_appears_once_after_its_refused_move_or_removal_was_undone(bool removes)
     {

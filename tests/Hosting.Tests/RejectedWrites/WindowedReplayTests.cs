@@ -67,7 +67,7 @@ public sealed class WindowedReplayTests
         AssertFewReplays(ann, logs);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Transactions_that_fail_only_after_an_earlier_one_need_few_replays()
     {
         await using var server = await Shops.StartAsync((SpaceChange<Shop> change) =>
@@ -89,7 +89,7 @@ public sealed class WindowedReplayTests
         AssertFewReplays(ann, logs);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Refusals_that_alternate_between_collections_need_few_replays_and_wait_for_the_earlier_writes()
     {
         // The check of the events finds the parts in a variable, so the server cannot notice that it depends on them.
@@ -141,6 +141,7 @@ public sealed class WindowedReplayTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task A_device_that_is_interrupted_during_the_windows_rejects_the_refused_writes_and_saves_the_others_once(bool restarts)
     {
         var (pause, journal) = (new Pause(), new MemoryJournal());

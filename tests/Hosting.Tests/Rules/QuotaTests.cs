@@ -56,7 +56,7 @@ public sealed class QuotaTests
         Assert.InRange(await server.Boards["a"].CountAsync(), 0, Count - 1);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task An_attachment_beyond_the_quota_stays_unsaved()
     {
         await using var server = await StartAsync(isChecked: false);

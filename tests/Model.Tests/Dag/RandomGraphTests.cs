@@ -6,7 +6,7 @@ namespace Hhs.Model.Tests.Dag;
 /// <summary>Every query against the naive graph, over many random graphs of six shapes. A failure names its seed.</summary>
 public class RandomGraphTests
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void History_heads_and_minimal_sets_of_latest_entries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
@@ -49,7 +49,7 @@ public class RandomGraphTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void Ancestry_queries_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
@@ -68,7 +68,7 @@ public class RandomGraphTests
         }
     });
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void The_common_history_and_the_fork_points_of_versions_match_a_naive_graph_implementation(int block) => Each(block, graph =>
     {
@@ -134,7 +134,7 @@ public class RandomGraphTests
         }
     });
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Blocks))]
     public void A_history_graph_returns_the_entry_headers_and_index_tags_that_were_appended(int block) => Each(block, graph =>
     {

@@ -41,7 +41,7 @@ public sealed class ConcurrentCommandTests
         Assert.Equal("12", (await data.HhsAsync("show", "c", "--json")).Json[0].GetProperty("value").GetString());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Commands_that_need_a_running_node_wait_for_a_node_that_is_starting()
     {
         using var data = new DataFolder();

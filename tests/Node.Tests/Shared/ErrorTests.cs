@@ -34,7 +34,7 @@ public sealed class ErrorTests
         Assert.Contains(Convert.ToBase64String(other), outcome.Errors);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_error_for_a_port_in_use_names_the_port_or_its_option()
     {
         using var data = new DataFolder();
@@ -49,7 +49,7 @@ public sealed class ErrorTests
         Assert.Contains("--health", outcome.Errors);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task The_verify_and_serve_commands_refuse_a_store_that_another_process_has_open()
     {
         using var data = new DataFolder();

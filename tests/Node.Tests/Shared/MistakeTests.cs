@@ -3,7 +3,7 @@ namespace Hhs.Node.Tests.Commands;
 /// <summary>What people mistype, on a store with one set "s": nothing of it changes anything.</summary>
 public sealed class MistakeTests(MistakeTests.Store store) : IClassFixture<MistakeTests.Store>
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(3, "hhs list", "show", "nothing-here")]
     [InlineData(2, "44 characters", "show", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData(2, "not an object id", "join", "xyz", "--peer", "p")]

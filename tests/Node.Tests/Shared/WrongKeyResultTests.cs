@@ -25,7 +25,7 @@ public sealed class WrongKeyResultTests
         Assert.Contains("did not hold write", (await Done(ann, "revoke", "team", bobs, "write")).Output, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_block_and_allow_list_commands_refuse_the_key_of_a_user_and_name_the_key_of_the_device()
     {
         using DataFolder ann = new(), bob = new();

@@ -14,7 +14,7 @@ namespace Hhs.Peer.Tests.Calls;
 /// <summary>Private objects as pages use them.</summary>
 public sealed class MemberCallsTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_page_adds_a_node_to_an_encrypted_map_reads_its_writes_and_removes_it_again()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });

@@ -61,7 +61,7 @@ public class GossipTests
         Assert.InRange(later.SecondsMax, 0, 8);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(nameof(Deceit.silent), 12)]
     [InlineData(nameof(Deceit.pretends), 20)]
     public void Changes_reach_all_honest_nodes_if_a_tenth_of_the_nodes_forward_nothing(string deceit, double secondsMax)

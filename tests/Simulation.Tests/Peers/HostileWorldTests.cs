@@ -30,7 +30,7 @@ public class HostileWorldTests
     public void Only_members_can_read_an_encrypted_object_for_many_seeds(int first) =>
         Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, count: 1));
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("late-texts ex-manager late-texts late-texts")]
     [InlineData("guests")]
     [InlineData("found-phone lost-phrase found-phone owed-key")]
@@ -67,7 +67,7 @@ public class HostileWorldTests
         Assert.True(found is null, $"{found}\n{history}");
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(2_000)]
     public void A_simulation_with_hostile_peers_is_deterministic_for_a_given_seed(int first)
     {

@@ -51,7 +51,7 @@ public sealed class LoadSchedulerTests
         void AssertConfirmed() => Assert.All([_ann, _bob], peer => Assert.True(peer.Replicas.ProgressOf(ids[0]) is { Peers: 1, Behind: 0, Untaken: 0 }));
     });
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Long_unloaded_histories_that_differ_by_many_entries_are_merged() => Run(objects: 1, entries: 2 * Stage, ids =>
     {
         for (int i = 0; i < 6 * Stage; i++) Write(i % 2 == 0 ? _ann : _bob, ids[0], $"{i}");

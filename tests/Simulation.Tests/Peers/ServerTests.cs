@@ -5,7 +5,7 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>An app's server and its users' devices: whatever fails, each write counts once or is reported as rejected, and erased data is gone.</summary>
 public class ServerTests
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(Plan.FirstWithServer)]
     [InlineData(Plan.FirstWithGenerations)]
     public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected(int first) => RunSeeds(first, 10);
@@ -16,7 +16,7 @@ public class ServerTests
     public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected_with_many_seeds(int first) =>
         RunSeeds(first, Edition.Of(290, inCi: 40));
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunSeeds(Plan.FirstWithSeveralDevices, 6);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
@@ -34,7 +34,7 @@ public class ServerTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_crash_at_any_storage_call_while_the_server_refuses_a_write_loses_nothing() =>
         Assert.NotEmpty(CrashAtEachStoreCall("map", refusalRate: 0.5, "backlog").Devices[0].Refused);
 

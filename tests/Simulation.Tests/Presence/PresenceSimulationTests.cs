@@ -7,7 +7,7 @@ namespace Hhs.Simulation.Tests.Presence;
 /// <summary>People come, speak and go on a few relays, while links are lost and one peer lies.</summary>
 public sealed class PresenceSimulationTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Each_peer_eventually_sees_exactly_the_peers_that_are_present() => Run(first: 1, count: 8);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]

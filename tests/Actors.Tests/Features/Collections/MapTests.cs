@@ -204,7 +204,7 @@ public sealed class MapTests : TwoNodes
         Assert.Equal("last", (await todos.GetAsync("3"))!.Text);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Parallel_updates_of_one_item_all_count_and_the_last_unawaited_put_wins()
     {
         var node = await StartAsync();

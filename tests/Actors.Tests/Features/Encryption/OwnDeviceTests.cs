@@ -16,7 +16,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _devices.DisposeAsync();
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task RemoveDevice_refuses_a_key_that_is_not_a_device_of_the_user_and_says_whose_key_it_is()
     {
         var laptop = await _devices.NewAsync();
@@ -167,7 +167,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await Assert.ThrowsAsync<HhsException>(() => laptop.Devices.NameAsync(PersonOf(laptop), "me", Cancel));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_node_fetches_new_encrypted_objects_of_its_user_but_not_dropped_ones_or_those_added_by_a_revoked_device()
     {
         await using var phone = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });

@@ -25,7 +25,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Connecting_reading_the_sync_state_and_checking_a_sign_out_load_no_collection()
     {
         await using var ann = await RestartAsync();

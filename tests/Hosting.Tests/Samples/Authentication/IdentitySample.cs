@@ -23,7 +23,7 @@ public sealed class IdentitySample : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_role_gives_access_a_write_survives_an_expired_cookie_and_logging_out_deletes_the_cookie()
     {
         await using var server = await StartAsync();

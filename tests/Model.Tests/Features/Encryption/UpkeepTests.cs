@@ -185,7 +185,7 @@ public sealed class UpkeepTests
             ("keys", Literal.Map.Of(("epoch", _epoch.ToString()), ("long", Convert.ToBase64String(new byte[KeyBox.LongBytes]))))));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_member_given_a_wrong_encryption_key_requests_the_key_and_is_answered_only_while_still_a_member()
     {
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();

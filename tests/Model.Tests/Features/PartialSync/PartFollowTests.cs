@@ -26,6 +26,7 @@ public sealed class PartFollowTests
     public static TheoryData<string, bool> Kinds => new(RandomOperations.Types.SelectMany(type => new[] { (type, false), (type, true) }).Where(kind => kind != (SetType.Id, true)));
 
     [Theory, MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void A_partial_copy_that_receives_new_entries_matches_the_same_range_of_the_full_copy(string typeId, bool isGuarded)
     {
         for (int seed = 0; seed < 8; seed++) Follow(typeId, isGuarded, seed, isLed: false);

@@ -33,7 +33,7 @@ public sealed class DeferredGrantTests
         Assert.Empty(board.Record.Authority!.RevisingAdvances(before, board.Log.FrontierVersion));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_write_counts_for_good_if_its_key_was_not_revoked_when_it_arrived_whatever_grants_arrive_later()
     {
         for (int seed = 0; seed < 40; seed++)

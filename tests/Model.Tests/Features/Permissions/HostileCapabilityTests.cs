@@ -18,6 +18,7 @@ public sealed class HostileCapabilityTests
     private static readonly ContentHash[] NoHashes = [];
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Category", "Long")]
     public void Ten_thousand_concurrent_grants_and_revokes_of_one_permission_leave_it_revoked(bool isOurs)
     {
         var log = new UnsignedLog(isOurs ? CapabilityType.Ours : CapabilityType.Original);

@@ -83,7 +83,7 @@ public sealed class HostileSlotTests
         Ask(log, Count - 1, expected: true);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Many_permission_revocations_that_only_one_of_many_grants_supersedes_are_evaluated_in_time()
     {
         var log = Open();

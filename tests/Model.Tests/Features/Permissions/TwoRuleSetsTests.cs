@@ -14,6 +14,7 @@ public sealed class TwoRuleSetsTests
     private static readonly RuleSet[] Both = [RuleSet.D3c0937, RuleSet.Newest];
 
     [Theory, InlineData(0), InlineData(1)]
+    [Trait("Category", "Long")]
     public void A_permissions_object_follows_its_own_TypeScript_rule_set_and_refuses_entries_signed_for_the_other(int which)
     {
         var (rules, other) = (Both[which], Both[1 - which]);

@@ -12,7 +12,7 @@ namespace Hhs.Node.Tests.Commands.Parts;
 /// <summary>Claims about what an object holds: made, and held against the log.</summary>
 public sealed class ClaimCommandTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_signed_snapshot_is_created_and_verified_by_a_full_copy_but_not_by_a_partial_copy()
     {
         using DataFolder alice = new(), bob = new();

@@ -53,7 +53,7 @@ public sealed class PostgresTests
         Assert.Equal(0, await creating.EndAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Variables_of_libpq_also_apply_to_Akka_Persistence()
     {
         using var data = new DataFolder();

@@ -84,7 +84,7 @@ public sealed class ServeAndJoinTests
         }, "the peer has answered");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_serve_command_prints_the_numbers_of_peers_and_entries_when_they_change()
     {
         using DataFolder alice = new(), bob = new();
@@ -172,7 +172,7 @@ public sealed class ServeAndJoinTests
         Assert.Contains("does not send what it announces", line.DescribeWait(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: false)), StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task SIGTERM_stops_a_serving_node_cleanly_and_frees_its_store()
     {
         using var data = new DataFolder();
@@ -183,7 +183,7 @@ public sealed class ServeAndJoinTests
         Assert.Equal(0, (await data.HhsAsync("list")).Code);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Ctrl_C_ends_a_running_command_with_exit_code_130()
     {
         using var data = new DataFolder();

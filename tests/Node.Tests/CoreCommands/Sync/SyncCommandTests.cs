@@ -9,7 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 /// <summary><c>hhs sync</c> and <c>hhs create map</c>.</summary>
 public sealed class SyncCommandTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task All_objects_are_synced_with_the_peers_that_they_came_from_also_beside_a_running_node()
     {
         using DataFolder ann = new(), bob = new(), cid = new();

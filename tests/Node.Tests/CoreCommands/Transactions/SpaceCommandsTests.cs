@@ -70,7 +70,7 @@ public sealed class SpaceCommandsTests
         Assert.Contains("my list", (await data.HhsAsync("show", "all")).Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_transaction_is_read_from_a_file_with_and_without_a_running_node()
     {
         using var data = new DataFolder();

@@ -67,7 +67,7 @@ public sealed class SpaceSyntaxTests
     }
 
     // Seeded: a failure can be repeated. Whatever is typed is taken, or refused with a message of ours.
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     public void Random_transaction_conditions_and_operations_on_the_command_line_are_parsed_or_refused_with_a_message(int seed)

@@ -58,7 +58,7 @@ public sealed class GuardedFileTests
         string At(string name) => Path.Combine(links.Path, name);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Export_overwrites_ordinary_files_but_not_SQLite_databases_or_part_files_of_other_programs()
     {
         using var data = new DataFolder();

@@ -32,7 +32,7 @@ public sealed class RandomSpaceStateTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(0, 15)]
     [InlineData(15, 15)]
     public void A_snapshot_of_a_transaction_space_with_logs_lists_texts_and_nested_sets_does_not_depend_on_the_order_of_arrival(int first, int histories)

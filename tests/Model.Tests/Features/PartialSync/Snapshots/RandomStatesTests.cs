@@ -11,6 +11,7 @@ public sealed class RandomStatesTests
     public static TheoryData<string> Kinds => [.. StateHistories.Kinds];
 
     [Theory, MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void Snapshots_match_the_reference_implementation_however_they_are_built(string kind) => Compare(kind, 0, 10);
 
     [Theory, InlineData("space of all", 1281), InlineData("space of all", 1778)]

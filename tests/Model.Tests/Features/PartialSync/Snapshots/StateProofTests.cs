@@ -18,6 +18,7 @@ public sealed class StateProofTests
     public static TheoryData<string> Collections => ["elements", "fields", "items"];
 
     [Theory, MemberData(nameof(Collections))]
+    [Trait("Category", "Long")]
     public void Merkle_proofs_of_key_ranges_are_built_and_verified_as_by_the_reference_implementation(string collection)
     {
         var replica = Large(collection);

@@ -60,7 +60,7 @@ public sealed class SpaceHostileTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Concurrent_finalizations_of_transactions_are_reported_as_contradictory_and_only_their_common_history_is_final()
     {
         var home = SpaceReplica.Create(Ann);
