@@ -97,7 +97,7 @@ public sealed class CheatingTests
         Assert.Equal("Notes was changed meanwhile.", await SendAsync(server, erased));
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Another_spelling_of_a_scope_or_of_a_text_key_reaches_no_row_even_if_the_database_ignores_case()
     {
         using TestDatabase care = new(Provider.Sqlite), stock = new(Provider.Sqlite);

@@ -9,7 +9,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class DeletionTests
 {
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_deletion_does_not_cascade_to_rows_outside_the_scope(Provider provider)
@@ -34,7 +34,7 @@ public sealed class DeletionTests
         Assert.Equal([1, 3], await server.WithDbAsync(db => db.Tasks.Select(t => t.Id).OrderBy(id => id).ToListAsync()));
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_deletion_in_a_tree_neither_deletes_nor_unlinks_another_users_row(Provider provider)

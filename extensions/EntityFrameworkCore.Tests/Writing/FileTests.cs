@@ -45,7 +45,7 @@ public sealed class FileTests
         await Eventually.Holds(async () => await store.FreeAsync() is not null && (await store.StatusAsync(photo)).Here == 0, "the file is deleted");
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_modified_client_cannot_put_another_users_file_into_its_row()
     {
         using var database = new TestDatabase(Provider.Sqlite);

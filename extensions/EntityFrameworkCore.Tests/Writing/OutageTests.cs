@@ -27,7 +27,7 @@ public sealed class OutageTests
         Assert.Equal(2, await server.WithDbAsync(db => db.Set<HhsWrite>().CountAsync()));
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite, true)]
     [InlineData(Provider.Postgres, true)]
     [InlineData(Provider.Postgres, false)]
@@ -56,7 +56,7 @@ public sealed class OutageTests
         Assert.Equal(provider == Provider.Sqlite, server.Log.Has(CheckFailed));
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_change_by_another_program_between_loading_and_saving_is_not_overwritten()
     {
         using var database = new TestDatabase(Provider.Postgres);

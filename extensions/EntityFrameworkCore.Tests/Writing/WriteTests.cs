@@ -44,7 +44,7 @@ public sealed class WriteTests
         Assert.Equal(2, await server.WithDbAsync(db => db.Parts.IgnoreQueryFilters().CountAsync(p => p.Article.IsDeleted)));
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task Each_bad_value_is_refused_with_a_reason_and_does_not_block_the_next_write(Provider provider)

@@ -28,7 +28,6 @@ public sealed class BeforeTheHandshakeTests(HostileFixture fixture) : HostileTes
     [InlineData("")]
     [InlineData("GET / HT")]
     [InlineData("GET / HTTP/1.1\r\nHost: x\r\nX-Slow: ")]
-    [Trait("Category", "Release")]
     public async Task A_connection_with_an_incomplete_HTTP_request_is_closed_after_the_timeout(string begun)
     {
         long before = Under.Metrics[Refused];

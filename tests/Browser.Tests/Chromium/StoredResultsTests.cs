@@ -89,7 +89,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         await RunAsync(page, "same((await failures).map(failure => failure.split(':')[0]), ['Failed', 'Failed', 'Failed']);");
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task Erased_data_is_in_no_stored_result_after_a_kill_and_in_no_file_of_the_profile()
     {
         await LogInAsync("ann");
@@ -139,7 +139,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         Assert.Empty(profile.Find());
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task Stored_results_are_hidden_from_another_user_and_from_a_visitor_without_a_login()
     {
         var page = await LogInAsync("ann");

@@ -10,7 +10,6 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     private const string Open = "async () => { window.h = await hhs.open(); window.set = await h.set('shared'); }";
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_suspended_tab_acknowledges_no_write_that_is_lost_when_another_tab_takes_over()
     {
         var browser = await chromium.StartAsync();
