@@ -14,7 +14,7 @@ public sealed partial class DocumentTests
     [Fact]
     [Refuses("README.md", "<!--", Instead = SampleMark)]
     public void The_readme_and_the_tutorial_have_samples() =>
-        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/types/custom-type.md" });
+        Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/internals/custom-type.md" });
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
@@ -105,12 +105,12 @@ public sealed partial class DocumentTests
 
     [Fact]
     [Refuses("docs/peer-to-peer/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
-    [Refuses("docs/server/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
+    [Refuses("docs/operations/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     public void Every_message_on_the_troubleshooting_pages_exists_in_the_code()
     {
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
         string code = string.Concat(Repository.ProductSources.Concat(scripts).Select(Repository.Read));
-        string[] pages = ["docs/peer-to-peer/troubleshooting.md", "docs/server/troubleshooting.md"];
+        string[] pages = ["docs/peer-to-peer/troubleshooting.md", "docs/operations/troubleshooting.md"];
         string[] messages = [.. pages.SelectMany(page => Repository.Read(page).Split('\n'))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .SelectMany(line => Quoted().Matches(line.Split(" | ")[0]).SelectMany(message => Filled().Split(message.Groups["text"].Value)))

@@ -742,7 +742,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// </summary>
     internal AttachmentManager Kept => Device.Attachments;
 
-    // The following members handle partial copies and signed snapshots of objects. Source: docs/peer-to-peer/partial-sync.md.
+    // The following members handle partial copies and signed snapshots of objects. Source: docs/internals/partial-sync.md.
 
     /// <summary>Fetches, lists and drops partial copies of large objects.</summary>
     public NodeParts Parts => field ??= new(_client, Journal);

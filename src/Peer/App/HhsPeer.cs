@@ -179,7 +179,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
-    /// The class <typeparamref name="T"/> declares those objects. Source: docs/peer-to-peer/shop.md.
+    /// The class <typeparamref name="T"/> declares those objects. Source: docs/internals/shop.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class

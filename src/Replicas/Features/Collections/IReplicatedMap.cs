@@ -158,7 +158,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>
     /// The task completes when the partial copy has arrived. This device trusts the inviter about the map's contents.
     /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused.
-    /// Source: docs/peer-to-peer/partial-sync.md.
+    /// Source: docs/internals/partial-sync.md.
     /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>, or the selection is not valid, or no peer has sent the data in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
