@@ -256,7 +256,7 @@ internal sealed class Device : INamedObjects
         }, cancel, afterNaming: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
-    // The next members delete objects from this device. Source: docs/data/deleting.md.
+    // The next members delete objects from this device. Source: docs/server/erasing.md#between-peers.
 
     /// <summary>
     /// A callback that runs before an object is deleted, to describe any unsaved data, such as writes that the login server rejected.
