@@ -1,5 +1,5 @@
 # A cluster of three nodes that are one peer, their database, and a tracker: HHS_DB_PASSWORD=... docker compose up --build
-# Peers use any of 127.0.0.1:4001, 4002 and 4003. See docs/operations/clusters.md, and try:
+# Peers use any of 127.0.0.1:4001, 4002 and 4003. See docs/internals/cluster-details.md, and try:
 #   docker compose exec one hhs create set shopping --data /data --element bread     # shows the set's id
 #   docker compose exec two hhs show SET_ID --data /data
 #   docker compose exec two hhs cluster status --data /data

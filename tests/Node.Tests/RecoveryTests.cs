@@ -7,7 +7,7 @@ namespace Hhs.Node.Tests;
 [Trait("Category", "Long")]
 public sealed class RecoveryTests
 {
-    private const string Page = "data.md";
+    private const string Page = "../server/restore.md";
 
     [Fact(Timeout = Hang.Test)]
     public async Task The_procedures_of_the_manual_for_backup_restore_and_damage_work()
@@ -19,7 +19,7 @@ public sealed class RecoveryTests
         string shown = await Procedure.RunAsync(work, "hhs show s --data node");
         Assert.Contains("before", shown, StringComparison.Ordinal);
         Assert.DoesNotContain("after", shown, StringComparison.Ordinal);
-        await Procedure.RunAsync(work, Procedure.Of(Page, "Damage"));
+        await Procedure.RunAsync(work, Procedure.Of("data.md", "Damage"));
         Assert.Contains("before", await Procedure.RunAsync(work, "hhs show s --data copy"), StringComparison.Ordinal);
         Assert.Contains("after", await Procedure.RunAsync(work, "mkdir old && cp node/store.db.replaced-1 old/store.db && cp node/store.db.replaced-1-wal old/store.db-wal && hhs show s --data old"), StringComparison.Ordinal);
     }
@@ -92,7 +92,7 @@ public sealed class RecoveryTests
             }
         }
 
-        await Procedure.RunAsync(work, Procedure.Of(Page, "A copied identity"));
+        await Procedure.RunAsync(work, Procedure.Of("../internals/store-details.md", "A copied identity"));
         await HhsAsync("node", "seal", "theatre");
         await SyncAsync(work);
         foreach (string data in (string[])["node", "copy"])
@@ -128,7 +128,7 @@ public sealed class RecoveryTests
         await using var serving = HhsProcess.Start("serve", "--listen", "ws://127.0.0.1:0", "--data", Path.Combine(work.Path, "node"));
         await serving.LineWithAsync("listening");
         await Procedure.RunAsync(work, "hhs add s before --data node");
-        await Procedure.RunAsync(work, Procedure.Of(Page, "Backup"));
+        await Procedure.RunAsync(work, Procedure.Of(Page, "Back up"));
         await Procedure.RunAsync(work, "hhs add s after --data node");
         serving.Kill();
         await serving.EndAsync();

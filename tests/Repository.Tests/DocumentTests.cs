@@ -104,14 +104,12 @@ public sealed partial class DocumentTests
         NoneOf(InPages(NamedFile()).Where(file => !Path.Exists(Repository.At(file.Match.Groups["path"].Value))).Select(Shown), "no such file");
 
     [Fact]
-    [Refuses("docs/peer-to-peer/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     [Refuses("docs/operations/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
-    public void Every_message_on_the_troubleshooting_pages_exists_in_the_code()
+    public void Every_message_on_the_troubleshooting_page_exists_in_the_code()
     {
         var scripts = Repository.Files.Where(file => file.StartsWith("src/Tab/", StringComparison.Ordinal) && file.EndsWith(".js", StringComparison.Ordinal));
         string code = string.Concat(Repository.ProductSources.Concat(scripts).Select(Repository.Read));
-        string[] pages = ["docs/peer-to-peer/troubleshooting.md", "docs/operations/troubleshooting.md"];
-        string[] messages = [.. pages.SelectMany(page => Repository.Read(page).Split('\n'))
+        string[] messages = [.. Repository.Read("docs/operations/troubleshooting.md").Split('\n')
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .SelectMany(line => Quoted().Matches(line.Split(" | ")[0]).SelectMany(message => Filled().Split(message.Groups["text"].Value)))
             .Select(words => words.Trim(' ', ':', '(', ')', ',', ';'))

@@ -8,7 +8,7 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Recovery;
 
-/// <summary>The staging server of docs/server/restore.md, and a copy that has another identity. All devices name the same address at both servers.</summary>
+/// <summary>The staging server of docs/server/hosting.md, and a copy that has another identity. All devices name the same address at both servers.</summary>
 public sealed class StagingTests
 {
     [Fact(Timeout = Hang.Test)]
@@ -114,7 +114,7 @@ public sealed class StagingTests
     {
         using var work = new DataFolder();
         var staging = new RestorableServer(isChecked: true) { Staging = "2027-01-31", Label = label };
-        string page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "../../../../../docs/server/restore.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "../../../../../docs/server/hosting.md"));
         foreach (string line in page.Split("```sh")[1].Split("```")[0].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             switch (line.Split(' '))

@@ -79,12 +79,12 @@ public sealed class PostgresTests
         {
             await serving.LineWithAsync("listening");
             await HhsAsync("create", "set", "s", "--element", "before");
-            await Procedure.RunAsync(data, Procedure.Of("data.md", "Backup", block: 1), database);
+            await Procedure.RunAsync(data, Procedure.Of("../server/restore.md", "Back up", block: 1), database);
             await HhsAsync("add", "s", "after");
             serving.Kill();
             await serving.EndAsync();
         }
-        await Procedure.RunAsync(data, Procedure.Of("data.md", "Restore", block: 2), database);
+        await Procedure.RunAsync(data, Procedure.Of("../server/restore.md", "Restore", block: 2), database);
         string shown = await HhsAsync("show", "s");
         Assert.Contains("before", shown, StringComparison.Ordinal);
         Assert.DoesNotContain("after", shown, StringComparison.Ordinal);
