@@ -12,7 +12,7 @@ namespace Hhs.Sql;
 public static class NodeQueries
 {
     /// <summary>Runs a query in SQLite's dialect. Each object is available as a table under its local name.</summary>
-    /// <remarks>Interpolated values become parameters, which prevents SQL injection. Source: docs/data/sql.md.</remarks>
+    /// <remarks>Interpolated values become parameters, which prevents SQL injection. Source: docs/data/tables.md.</remarks>
     /// <param name="node">The node.</param>
     /// <param name="sql">The query, such as <c>$"select * from people where city = {city}"</c>.</param>
     /// <param name="cancel">Cancels the query, even while its rows are being read.</param>
@@ -40,7 +40,7 @@ public static class NodeQueries
     /// <remarks>
     /// The condition is the text after <c>where</c> in SQLite's dialect, or starts with <c>order by</c> or <c>limit</c>.
     /// The columns are <c>key</c> and the type's JSON properties. Subqueries can use other objects as tables.
-    /// Interpolated values become parameters. Source: docs/data/sql.md.
+    /// Interpolated values become parameters. Source: docs/data/tables.md.
     /// </remarks>
     /// <param name="map">The map. For a list, pass <see cref="IReplicatedList{T}.Items"/>.</param>
     /// <param name="condition">The condition.</param>

@@ -4,7 +4,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Sql.Tests.Samples;
 
-/// <summary>The samples of docs/data/sql.md: items of a map by a condition, and what is joined as an app's own type.</summary>
+/// <summary>The samples of docs/data/tables.md: items of a map by a condition, and what is joined as an app's own type.</summary>
 public sealed class TypedSample
 {
     private sealed record Person(string Name, string City);
