@@ -255,7 +255,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/server/erasing.md#between-peers.</summary>
+    /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/server/erasing.md.</summary>
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await Lifetime.OpenForUserAsync(cancel)).Device.DropIfSyncedAsync(id, cancel).ConfigureAwait(false);

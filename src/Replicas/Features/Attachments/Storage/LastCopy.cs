@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Checks whether deleting an object would lose changes or attachments that exist only on this device. Source: docs/server/erasing.md#between-peers.</summary>
+/// <summary>Checks whether deleting an object would lose changes or attachments that exist only on this device. Source: docs/server/erasing.md.</summary>
 internal static class LastCopy
 {
     /// <summary>Returns a description of the data that a deletion might lose, or null if it would lose nothing.</summary>
