@@ -7,7 +7,7 @@ using static Hhs.Repository.Tests.Repository;
 
 namespace Hhs.Packages.Tests;
 
-/// <summary>The way of samples/Desktop/README.md: the template is published by NativeAOT.</summary>
+/// <summary>The way of docs/platforms/devices.md: the template of samples/Desktop is published by NativeAOT.</summary>
 [Collection(Packed.Collection)]
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
