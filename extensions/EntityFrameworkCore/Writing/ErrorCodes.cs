@@ -45,9 +45,10 @@ internal static class ErrorCodes
         1048 or 1364 => Required,
         1118 or 1406 => TooLong,
         1264 or 1265 or 1292 or 1365 or 1366 or 1367 or 1411 or 1690 or 3140 => Invalid,
+        1054 when Has(message, "'Infinity'") || Has(message, "'NaN'") => Invalid,   // The driver sends these numbers as names, like a missing column.
         1369 or 1643 or 1644 or 3819 => Refused,
         1044 or 1049 or 1054 or 1142 or 1143 or 1146 or 1305 or 1449 => Outage,   // a missing migration or grant
-        3 or 1021 or 1030 or 1036 or 1114 or 1290 or 1467 or 1792 or 1836 => Outage,   // full, read-only, or out of ids
+        3 or 1021 or 1030 or 1036 or 1114 or 1290 or 1467 or 1792 or 1836 or 3989 => Outage,   // full, read-only, or out of ids
         1037 or 1038 or 1041 or 1180 or 1205 or 1206 or 1226 or 1317 or 3024 or 3100 => Temporary,   // resources, timeouts, and a failed commit
         <= 0 or 1040 or 1042 or 1047 or 1053 or (>= 1152 and <= 1161) or (>= 2000 and < 3000) or 4031 => Temporary,   // the connection
         _ => state is null ? Unknown : OfSqlState(state, null),
