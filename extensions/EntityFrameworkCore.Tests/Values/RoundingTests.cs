@@ -20,6 +20,17 @@ public sealed class RoundingTests
     }
 
     [Theory]
+    [InlineData(16_777_216, true, true)]
+    [InlineData(16_777_300, true, false)]
+    [InlineData(16_777_216, false, false)]
+    public void A_number_counts_as_rounded_to_six_digits_only_in_a_column_that_has_no_more(double written, bool hasSixDigits, bool expected)
+    {
+        var rounding = new Rounding("FLOAT", null) { HasSixDigits = hasSixDigits };
+        Assert.Equal(expected, rounding.Explains(written, 16_777_200d));
+        Assert.Equal(expected, rounding.Explains((float)written, 16_777_200f));
+    }
+
+    [Theory]
     [InlineData("TEXT", " tea", "TEA ", true)]
     [InlineData("TEXT", "", null, true)]
     [InlineData("TEXT", "tea", null, false)]

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Globalization;
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -9,10 +10,15 @@ namespace Hhs.EntityFrameworkCore;
 /// <param name="Scale">The column's number of decimal places, or null if the model does not say.</param>
 internal sealed record Rounding(string StoreType, int? Scale)
 {
+    /// <summary>True for MySQL's <c>FLOAT</c>, whose values are read with only six digits. In SQL Server, that name means a double.</summary>
+    public bool HasSixDigits { get; init; }
+
     public static Rounding Of(RelationalTypeMapping mapping)
     {
         bool isWhole = mapping.Precision is not null && mapping.ClrType == typeof(decimal);
-        return new(mapping.StoreTypeNameBase.ToUpperInvariant(), mapping.Scale ?? (isWhole ? 0 : null));
+        bool isSingle = (mapping.Converter?.ProviderClrType ?? mapping.ClrType) == typeof(float);
+        string storeType = mapping.StoreTypeNameBase.ToUpperInvariant();
+        return new(storeType, mapping.Scale ?? (isWhole ? 0 : null)) { HasSixDigits = isSingle && storeType == "FLOAT" };
     }
 
     /// <summary>Returns true if the stored value is only another form of the written one. Both are plain values, as they travel.</summary>
@@ -21,8 +27,8 @@ internal sealed record Rounding(string StoreType, int? Scale)
         (string text, string other) when StoreType is "JSON" or "JSONB" => AreSameJson(text, other),
         (string or null, string or null) => TrimmedText(written).Equals(TrimmedText(stored), StringComparison.OrdinalIgnoreCase),
         (decimal number, decimal other) => RoundsTo(number, other),
-        (double number, double other) => RoundsTo(number, other),
-        (float number, float other) => FitsDecimal(number, other) && RoundsTo((decimal)number, (decimal)other),
+        (double number, double other) => LosesDigits((float)number, (float)other) || RoundsTo(number, other),
+        (float number, float other) => LosesDigits(number, other) || (FitsDecimal(number, other) && RoundsTo((decimal)number, (decimal)other)),
         (DateTime time, DateTime other) when StoreType == "DATE" => time.Date == other.Date,
         (DateTime time, DateTime other) => IsBelowResolution(ValueOptions.Between(other, time)),
         (DateTimeOffset time, DateTimeOffset other) => IsBelowResolution(time - other),
@@ -33,6 +39,9 @@ internal sealed record Rounding(string StoreType, int? Scale)
         (IEnumerable list, IEnumerable other) => list.Cast<object?>().SequenceEqual(other.Cast<object?>(), EqualityComparer<object?>.Create(Explains)),
         _ => Equals(written, stored),
     };
+
+    private bool LosesDigits(float written, float stored) =>
+        HasSixDigits && written.ToString("G6", CultureInfo.InvariantCulture) == stored.ToString("G6", CultureInfo.InvariantCulture);
 
     private bool RoundsTo(double written, double stored) =>
         (float)written == (float)stored || (FitsDecimal(written, stored) && RoundsTo((decimal)written, (decimal)stored));
