@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Mapping;
 
-/// <summary>A model with unusual keys, columns, references and conventions. Its scopes are texts, whose case SQLite ignores.</summary>
+/// <summary>A model with unusual keys, columns, references and conventions. Its scopes are texts, whose case SQLite and MySQL ignore.</summary>
 internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
 {
     public static void AddRows(HhsBuilder hhs) => hhs.AddRows<ShopDb, string>("shops", rows =>
@@ -32,6 +32,7 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
         configurationBuilder.Properties<string>().HaveMaxLength(100);
         configurationBuilder.Properties<OrderId>().HaveConversion<OrderIdConverter>();
         configurationBuilder.Properties<Attachment>().HaveConversion<AttachmentToStringConverter>();
+        if (Database.IsMySql()) MySqlModel.AddConversions(configurationBuilder);
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)

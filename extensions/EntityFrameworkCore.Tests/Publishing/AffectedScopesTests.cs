@@ -108,6 +108,7 @@ public sealed class AffectedScopesTests
     internal sealed class Company
     {
         public int Id { get; set; }
+        public string Name { get; set; } = "";
     }
 
     internal sealed class Team

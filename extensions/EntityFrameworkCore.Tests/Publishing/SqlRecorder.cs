@@ -34,17 +34,20 @@ internal sealed class SqlRecorder : DbCommandInterceptor
     public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
         DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result, CancellationToken cancellationToken = default)
     {
-        Commands.Enqueue(command.CommandText);
-        await BeforeQuery(command.CommandText);
+        Commands.Enqueue(TextOf(command));
+        await BeforeQuery(TextOf(command));
         return result;
     }
 
     public override ValueTask<InterceptionResult<int>> NonQueryExecutingAsync(
         DbCommand command, CommandEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
     {
-        Commands.Enqueue(command.CommandText);
+        Commands.Enqueue(TextOf(command));
         return new(result);
     }
+
+    // MySQL has other quotes around names.
+    private static string TextOf(DbCommand command) => command.CommandText.Replace('`', '"');
 
     /// <summary>A part of the statements that take, renew and release a lease.</summary>
     public const string LeaseWrite = "\"LeaseUntil\" = ";

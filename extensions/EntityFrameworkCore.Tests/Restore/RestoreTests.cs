@@ -78,9 +78,10 @@ public sealed class RestoreTests
         await Eventually.Holds(() => app.Server.Log.Has("lack 1 saved writes to 'carers/1'"), "the idle app notices the restore");
         await Eventually.Holds(() => app.Server.Log.Has("set PausedAt to NULL in the table HhsScope"), "the log says how to resume");
         await using var db = app.Database.Open<CareDb>();
-        string values = await db.Database.SqlQueryRaw<string>("""select "Values" as "Value" from "HhsWrite" where "Outcome" = 2""").SingleAsync();
+        string query = app.Database.WithQuotes("""select "Values" as "Value" from "HhsWrite" where "Outcome" = 2""");
+        string values = await db.Database.SqlQueryRaw<string>(query).SingleAsync();
         Assert.Contains("""{"notes":"lost"}""", values);
-        await db.Database.ExecuteSqlRawAsync("""update "HhsScope" set "PausedAt" = null""");
+        await db.Database.ExecuteSqlRawAsync(app.Database.WithQuotes("""update "HhsScope" set "PausedAt" = null"""));
         ann.GoOnline();
         await ann.SeesAsync("Visit:1", "notes", null);
         await CareApp.SaveNoteAsync(ann, "Visit:1", "again");

@@ -1,5 +1,6 @@
 using Hhs.Hosting.Tests;
 using Microsoft.Data.Sqlite;
+using MySql.Data.MySqlClient;
 using Npgsql;
 
 namespace Hhs.EntityFrameworkCore.Tests.Restore;
@@ -15,6 +16,7 @@ internal sealed class TestBackup : IDisposable
     {
         _database = database;
         if (database.Provider == Provider.Sqlite) CopySqlite(database.ConnectionString, SqliteCopy);
+        else if (database.Provider == Provider.MySql) CopyMySql(database.Name, _copy);
         else
         {
             // PostgreSQL copies only a database that nobody uses.
@@ -30,6 +32,7 @@ internal sealed class TestBackup : IDisposable
     public void Restore()
     {
         if (_database.Provider == Provider.Sqlite) CopySqlite(SqliteCopy, _database.ConnectionString);
+        else if (_database.Provider == Provider.MySql) CopyMySql(_copy, _database.Name);
         else RunPostgres($"drop database {_database.Name} with (force)", $"create database {_database.Name} template {_copy}");
     }
 
@@ -43,6 +46,25 @@ internal sealed class TestBackup : IDisposable
         using var wait = new SqliteCommand($"pragma busy_timeout = {(int)Hang.Wait.TotalMilliseconds}", target);
         wait.ExecuteNonQuery();
         source.BackupDatabase(target);
+    }
+
+    // The locks let the app see all tables change at once. MySQL raises a counter that is too low above the highest id.
+    private static void CopyMySql(string from, string to)
+    {
+        string list = $"select group_concat(table_name) from information_schema.tables where table_schema = '{from}'";
+        string[] tables = ((string)MySqlHelper.ExecuteScalar($"{SharedMySql.Server.ConnectionStringOf(from)};Pooling=false", list)).Split(',');
+        string[] commands =
+        [
+            $"create database if not exists {to}",
+            .. tables.Select(table => $"create table if not exists {to}.{table} like {from}.{table}"),
+            "set foreign_key_checks = 0",
+            $"lock tables {string.Join(", ", tables.Select(table => $"{from}.{table} read, {to}.{table} write"))}",
+            .. tables.Select(table => $"delete from {to}.{table}"),
+            .. tables.Select(table => $"insert into {to}.{table} select * from {from}.{table}"),
+            .. tables.Select(table => $"alter table {to}.{table} auto_increment = 1"),
+            "unlock tables",
+        ];
+        SharedMySql.Server.Sql(string.Join(';', commands));
     }
 
     private void RunPostgres(params string[] commands)

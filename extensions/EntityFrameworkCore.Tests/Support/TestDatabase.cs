@@ -54,6 +54,9 @@ internal sealed class TestDatabase : IDisposable
         else options.UseNpgsql(ConnectionString);
     }
 
+    /// <summary>Returns SQL with this database's quotes in place of the double quotes around names.</summary>
+    public string WithQuotes(string sql) => Provider == Provider.MySql ? sql.Replace('"', '`') : sql;
+
     /// <summary>Returns a context outside of any host, as another program would have it.</summary>
     public TDb Open<TDb>() where TDb : DbContext
     {

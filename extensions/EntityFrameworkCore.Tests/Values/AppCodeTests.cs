@@ -7,6 +7,9 @@ public sealed class SqliteAppCodeTests(PlantHost host) : AppCodeTests(host, Prov
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class PostgresAppCodeTests(PlantHost host) : AppCodeTests(host, Provider.Postgres);
 
+[Trait("Category", "Long"), Trait("Category", "Release")]
+public sealed class MySqlAppCodeTests(PlantHost host) : AppCodeTests(host, Provider.MySql);
+
 /// <summary>One server for all tests of a class. Each test has its own user.</summary>
 public sealed class PlantHost : IAsyncDisposable
 {

@@ -10,7 +10,12 @@ namespace Hhs.EntityFrameworkCore.Tests.Values;
 /// <param name="HasZones">True if the default types for times accept only UTC.</param>
 internal sealed record ColumnTypes(Dictionary<string, string> Types, string Caseless, Func<string, string> AsText, bool HasZones)
 {
-    public static ColumnTypes Of(DatabaseFacade database) => database.IsSqlite() ? Sqlite : Postgres;
+    public static ColumnTypes Of(DatabaseFacade database) => database switch
+    {
+        _ when database.IsSqlite() => Sqlite,
+        _ when database.IsMySql() => MySql,
+        _ => Postgres,
+    };
 
     /// <summary>Adds the collation <see cref="Caseless"/> to a model, if the database lacks it.</summary>
     public void AddCollation(ModelBuilder model)
@@ -35,4 +40,8 @@ internal sealed record ColumnTypes(Dictionary<string, string> Types, string Case
             ["Clock"] = "timestamp without time zone", ["Seconds"] = "timestamp(0) without time zone",
         },
         "caseless", column => $"quote_nullable({column})", HasZones: true);
+
+    private static readonly ColumnTypes MySql = new(
+        new() { ["Padded"] = "char(6)", ["Json"] = "json", ["Narrow"] = "float", ["Birthday"] = "date", ["Clock"] = "timestamp(6)", ["Seconds"] = "datetime" },
+        "utf8mb4_0900_ai_ci", column => $"ifnull(hex(concat({column})), 'NULL')", HasZones: false);
 }

@@ -28,18 +28,30 @@ internal sealed class PlantDb(DbContextOptions<PlantDb> options) : DbContext(opt
     });
 
     /// <summary>Returns a trigger that keeps the notes of an invoiced report, without an error.</summary>
-    public static string TriggerFor(Provider provider) => provider == Provider.Sqlite
-        ? "create trigger Keep after update on Report when old.Title = 'invoiced' begin update Report set Notes = old.Notes where Id = old.Id; end"
-        : """
-          create function keep() returns trigger language plpgsql as $$ begin new."Notes" = old."Notes"; return new; end $$;
-          create trigger keep before update on "Report" for each row when (old."Title" = 'invoiced') execute function keep();
-          """;
+    public static string TriggerFor(Provider provider) => provider switch
+    {
+        Provider.Sqlite =>
+            "create trigger Keep after update on Report when old.Title = 'invoiced' begin update Report set Notes = old.Notes where Id = old.Id; end",
+        Provider.MySql => "create trigger Keep before update on Report for each row set new.Notes = if(old.Title = 'invoiced', old.Notes, new.Notes)",
+        _ => """
+            create function keep() returns trigger language plpgsql as $$ begin new."Notes" = old."Notes"; return new; end $$;
+            create trigger keep before update on "Report" for each row when (old."Title" = 'invoiced') execute function keep();
+            """,
+    };
+
+    protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
+    {
+        if (Database.IsMySql()) MySqlModel.AddConversions(configurationBuilder);
+    }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         var report = modelBuilder.Entity<Report>();
         report.OwnsOne(r => r.Signature).OwnsOne(s => s.Witness);
-        report.OwnsMany(r => r.Remarks).ToJson();
+        var remarks = report.OwnsMany(r => r.Remarks);
+        // MySQL's provider cannot keep owned types as JSON.
+        if (Database.IsMySql()) remarks.HasKey("Id");
+        else remarks.ToJson();
         report.ComplexProperty(r => r.Place);
         var types = ColumnTypes.Of(Database);
         types.AddCollation(modelBuilder);

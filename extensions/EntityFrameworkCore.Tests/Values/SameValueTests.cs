@@ -31,7 +31,8 @@ public sealed class SameValueTests
         {
             foreach (var twins in columns) await twins.WriteOnDeviceAsync(values.Next(twins.Column), isNewRow: random.Next(5) == 0);
             await Eventually.Holds(async () => server.Log.Has(Waits) || await device.Peer.SyncAsync(TimeSpan.FromSeconds(1)), "the writes are decided");
-            Assert.False(server.Log.Has(Waits), $"seed {seed}, round {round}: a write waits");
+            string? waiting = server.Log.Lines.Select(line => line.Text).FirstOrDefault(text => text.Contains(Waits, StringComparison.Ordinal));
+            Assert.True(waiting is null, $"seed {seed}, round {round}: {waiting}");
             await server.Sync.RefreshAsync(1);
             await device.SyncAsync();
             var reasons = (await device.Peer.Rows(device.Name).RejectedAsync()).ToDictionary(row => row.Key, row => row.Reason);

@@ -13,6 +13,11 @@ internal sealed class SampleDb(DbContextOptions<SampleDb> options) : DbContext(o
         rows.Table(db => db.Set<Sample>().Select(s => Row.For(s.Owner, s)), Columns).CanAdd(owner => new Sample { Owner = owner }).CanEdit(Columns);
     });
 
+    protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder)
+    {
+        if (Database.IsMySql()) MySqlModel.AddConversions(configurationBuilder);
+    }
+
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         var sample = modelBuilder.Entity<Sample>();

@@ -53,7 +53,7 @@ public sealed class OutageTests
         await ann.SeesAsync(task, "id", $"{saved.Id}");
         Assert.True(commit.HasFailed);
         // Without an execution strategy that retries, the core repeats the check.
-        Assert.Equal(provider == Provider.Sqlite, server.Log.Has(CheckFailed));
+        Assert.Equal(provider != Provider.Postgres, server.Log.Has(CheckFailed));
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
@@ -82,6 +82,11 @@ public sealed class OutageTests
     // SQLite has no server to stop. Its trigger fails in the middle of SaveChanges, as a full disk would, with an error that is no constraint's.
     private static async Task SetDownAsync(TestDatabase database, bool isDown)
     {
+        if (database.Provider == Provider.MySql)
+        {
+            SharedMySql.Server.Sql($"alter database {database.Name} read only = {(isDown ? 1 : 0)}");
+            return;
+        }
         if (database.Provider == Provider.Postgres)
         {
             SharedPostgres.Server.Sql($"alter database {database.Name} allow_connections {!isDown}");

@@ -4,7 +4,7 @@ using Hhs.Hosting;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
-/// <summary>An app whose own SaveChanges trims, validates, stamps and soft-deletes, with triggers and a deferred constraint. SQLite ignores its case.</summary>
+/// <summary>An app whose own SaveChanges trims, validates, stamps and soft-deletes, with triggers and constraints. Only PostgreSQL heeds case.</summary>
 internal sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(options)
 {
     public DbSet<Article> Articles => Set<Article>();
@@ -22,7 +22,7 @@ internal sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(opt
                 db.Add(new Part { Id = part, Article = new() { Owner = owner, Title = "Saw" } });
                 await db.SaveChangesAsync();
             }
-            await db.Database.ExecuteSqlRawAsync(database.Provider == Provider.Sqlite ? SqliteTriggers : PostgresTriggers);
+            await db.Database.ExecuteSqlRawAsync(TriggersFor(database.Provider));
         }
         return await new RowsServer<StockDb>(database, AddRows).StartAsync();
     }
@@ -44,11 +44,11 @@ internal sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(opt
     {
         var article = modelBuilder.Entity<Article>().HasQueryFilter(a => !a.IsDeleted);
         article.Property(a => a.Price).HasPrecision(5, 2);
-        article.Property(a => a.Unit).HasDefaultValue("piece");
+        article.Property(a => a.Unit).HasMaxLength(20).HasDefaultValue("piece");
         article.Property(a => a.Revision).HasDefaultValue(0).ValueGeneratedOnAddOrUpdate().IsConcurrencyToken();
         article.Property(a => a.Shelf).HasConversion(shelf => checked((short)shelf), shelf => shelf);
         article.Property(a => a.Supplier).HasConversion(mail => mail!.Text, text => new Mail(text));
-        article.ToTable(table => table.HasCheckConstraint("positive", "\"Count\" >= 0"));
+        article.ToTable(table => table.HasCheckConstraint("positive", Database.IsMySql() ? "`Count` >= 0" : "\"Count\" >= 0"));
         modelBuilder.Entity<Label>().Property(l => l.Id).ValueGeneratedNever();
         if (Database.IsSqlite())
         {
@@ -79,6 +79,13 @@ internal sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(opt
         rows.Table(db => db.Set<Label>().Select(l => Row.For(l.Owner, l)), l => l.Owner).CanAdd(owner => new Label { Id = Guid.NewGuid(), Owner = owner });
     });
 
+    private static string TriggersFor(Provider provider) => provider switch
+    {
+        Provider.Sqlite => SqliteTriggers,
+        Provider.MySql => MySqlTriggers,
+        _ => PostgresTriggers,
+    };
+
     private const string SqliteTriggers = """
         create table Orders (Article int references Articles deferrable initially deferred);
         create trigger Revise after update of Title on Articles begin update Articles set Revision = Revision + 1 where Id = new.Id; end;
@@ -95,6 +102,16 @@ internal sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(opt
             return new;
         end $$;
         create trigger revise before update on "Articles" for each row execute function revise();
+        """;
+
+    // MySQL has no deferred constraints.
+    private const string MySqlTriggers = """
+        create table Orders (Article int, foreign key (Article) references Articles (Id));
+        create trigger Revise before update on Articles for each row begin
+            if new.Title = 'deferred' then insert into Orders values (-1); end if;
+            if new.Title = 'raise' then signal sqlstate '45000' set message_text = 'secret'; end if;
+            set new.Revision = old.Revision + 1;
+        end
         """;
 }
 

@@ -66,13 +66,13 @@ public sealed class WriteTests
         await RefusesAsync("count", new JsonArray(1), "Count has an invalid value.");
         await RefusesAsync("shelf", 100_000, OutOfRange);
         await RefusesAsync("supplier", "nobody", "Supplier has an invalid value.");
-        if (provider == Provider.Postgres) await RefusesAsync("price", 100_000, OutOfRange);
+        if (provider != Provider.Sqlite) await RefusesAsync("price", 100_000, OutOfRange);
         await IsRefusedAsync(ann.SetAsync("Part:a", "isHidden", true), "This Part would not be yours.");
         await IsRefusedAsync(ann.AddAsync("Part", new() { ["id"] = "b", ["articleId"] = "Article:1" }), "Another row already has this value.");
         await IsRefusedAsync(ann.AddAsync("Part", new() { ["articleId"] = "Article:1" }), "Id is required.");
         await IsRefusedAsync(ann.AddAsync("Part", new() { ["id"] = "c" }), "ArticleId is required.");
         await IsRefusedAsync(ann.AddAsync("Part", new() { ["id"] = "c", ["articleId"] = $"Article:n{Guid.NewGuid():N}" }), "Its Article was not saved.");
-        // SQLite takes the owners "ann" and "ANN" for equal.
+        // SQLite and MySQL take the owners "ann" and "ANN" for equal.
         await IsRefusedAsync(ann.AddAsync("Part", new() { ["id"] = "c", ["articleId"] = "Article:2" }), "Its Article was deleted, or is no longer yours.");
         await IsRefusedAsync(ann.AddAsync("Label", new() { ["owner"] = "ANN" }), "You cannot set Owner.");
 
