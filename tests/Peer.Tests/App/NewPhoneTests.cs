@@ -1,6 +1,9 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Peer.App;
 using Hhs.Peer.Calls;
@@ -89,7 +92,7 @@ public sealed class NewPhoneTests : Apps
     {
         var (relay, words) = await OldPhoneAsync();
         var network = new TaskCompletionSource();
-        var phone = Ended(new HhsPeer { Folder = FolderOf("new"), Peers = [$"{relay.Address()}"], Connect = ConnectAsync });
+        var phone = StartWithLateNetwork(relay, network.Task);
         var todos = Todos(phone);
         var before = await IdOfAsync(todos);
 
@@ -101,10 +104,45 @@ public sealed class NewPhoneTests : Apps
 
         Assert.Equal(["old", "meanwhile"], await TextsAsync(todos));
         Assert.Equal(before, await IdOfAsync(phone.List("todos-old", TodoJson.Default.Todo, isPrivate: true)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_list_that_is_first_opened_during_the_recovery_becomes_the_list_of_the_old_phone()
+    {
+        var (relay, words) = await OldPhoneAsync();
+        var network = new TaskCompletionSource();
+        var phone = StartWithLateNetwork(relay, network.Task);
+
+        var recovery = phone.Devices.AddAsync(words, Cancel);
+        await Eventually.Holds(async () => recovery.IsCompleted || await phone.Devices.WordsAsync(Cancel) is null, "the phrase is accepted");
+        var todos = Todos(phone);
+        await IdOfAsync(todos);
+        network.SetResult();
+        await recovery;
+
+        Assert.Equal(["old"], await TextsAsync(todos));
+        Assert.Equal("todos", Assert.Single(phone.Opened.Names.All).Name);
+    }
+
+    [Fact]
+    public void An_object_is_found_by_the_name_that_it_has_on_any_device()
+    {
+        var (id, device) = (ContentHash.Of("list"u8), SecretKey.Generate(SystemRandom.Instance).KeyId);
+        var record = new HomeRecord([Named("first", "todos-2"), Named("second", "todos")], new());
+
+        Assert.Equal(id, Assert.Single(record.ObjectsNamed("todos")).Id);
+        Assert.Empty(record.ObjectsNamed("notes"));
+
+        HomeField Named(string key, string name) => new($"{id}", key, Literal.Map.Of(("name", name)), device);
+    }
+
+    private HhsPeer StartWithLateNetwork(HhsNode relay, Task network)
+    {
+        return Ended(new HhsPeer { Folder = FolderOf("new"), Peers = [$"{relay.Address()}"], Connect = ConnectAsync });
 
         async Task<IFrameTransport> ConnectAsync(Uri address)
         {
-            await network.Task;
+            await network;
             return await WebSocketFrames.ConnectAsync(address);
         }
     }
@@ -120,7 +158,7 @@ public sealed class NewPhoneTests : Apps
 
     private static IReplicatedList<Todo> Todos(HhsPeer phone) => phone.List("todos", TodoJson.Default.Todo, isPrivate: true);
 
-    private static async Task<Model.Hashing.ContentHash> IdOfAsync(IReplicatedList<Todo> list) => (await list.Items.RecordAsync()).Object.Id;
+    private static async Task<ContentHash> IdOfAsync(IReplicatedList<Todo> list) => (await list.Items.RecordAsync()).Object.Id;
 
     private static async Task<IEnumerable<string>> TextsAsync(IReplicatedList<Todo> list) => (await list.ToListAsync()).Select(one => one.Item.Text);
 }

@@ -105,10 +105,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public async Task<ObjectHandle?> FollowNamedAsync(string name)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
-        var matches = record.Objects.Where(one => ShouldFetch(one) && one.Name is not null && NameNormalizer.AreSame(one.Name, name));
-        // Several objects can match, because an object that was replaced by a copy keeps its name on devices that do not know this yet.
-        // Prefer one that has not been replaced.
-        if (matches.OrderBy(one => record.MoveOf(one.Id) is not null).FirstOrDefault() is not { } found) return null;
+        if (record.ObjectsNamed(name).FirstOrDefault(ShouldFetch) is not { } found) return null;
         SaveInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
     }

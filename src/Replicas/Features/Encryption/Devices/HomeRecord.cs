@@ -56,6 +56,15 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
             .Select(of => ObjectOf([.. of.OrderByDescending(IsTrusted)])),
     ];
 
+    /// <summary>Returns the objects that have a name on any of the user's devices, except on revoked ones. Those that a copy has replaced come last.</summary>
+    /// <remarks>Several objects can match, because a replaced object keeps its name on the devices that do not know of the copy yet.</remarks>
+    public IEnumerable<HomeObject> ObjectsNamed(string name)
+    {
+        var named = Fields.Where(field => IsTrusted(field) && field.Value.Text("name") is { } text && NameNormalizer.AreSame(text, name));
+        var ids = named.Select(field => field.Object).ToHashSet();
+        return Objects.Where(one => ids.Contains(one.Id)).OrderBy(one => MoveOf(one.Id) is not null);
+    }
+
     private HomeObject ObjectOf(HomeField[] fields)
     {
         return new(fields[0].Object!.Value, Text("name"), Text("from")) { IsTrusted = IsTrusted(fields[0]) };

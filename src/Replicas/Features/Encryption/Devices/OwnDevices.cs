@@ -50,6 +50,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     {
         var earlier = await home.ReadAsync().ConfigureAwait(false);
         var unusedObjects = new UnusedObjects(host, home);
+        var existing = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
         var unused = await unusedObjects.FindAsync(earlier).ConfigureAwait(false);
         RequireNoLoss(words, earlier, unused);
         var record = await SwitchUserAsync(words, host.PeerTimeout).ConfigureAwait(false);
@@ -61,7 +62,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         // A copy that was already here can be outdated, or still downloading. It may then lack the user's membership, or the newest keys.
         await fetch.CatchUpAsync(record.Objects.Select(one => one.Id).Where(fetch.IsStored)).ConfigureAwait(false);
         var person = new MemberSecret(words);
-        foreach (var one in unused) await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
+        // The app can open a name for the first time while the objects are fetched, which creates an empty object, too.
+        var created = (await unusedObjects.FindAsync(record).ConfigureAwait(false)).Where(one => !existing.Contains(one.Handle.Id));
+        foreach (var one in unused.UnionBy(created, one => one.Handle.Id))
+            await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
         await fetch.NameAllAsync(record).ConfigureAwait(false);
         foreach (var id in home.Objects) yield return (fetch.WithLocalName(id), await JoinAsync(id, person).ConfigureAwait(false));
         await home.UpdateAsync().ConfigureAwait(false);

@@ -52,9 +52,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     public async Task ReplaceAsync(Unused unused, HomeRecord record, KeyId person, Func<ContentHash, Task<Reject?>> enterAsync)
     {
         bool isOwned = unused.Owner == person;
-        var sameName = record.Objects.Where(one => one.Name is not null && NameNormalizer.AreSame(one.Name, unused.Name));
-        var candidates = sameName.Where(one => one.IsTrusted && one.Id != unused.Handle.Id && home.Fetch.IsStored(one.Id));
-        foreach (var candidate in candidates.OrderBy(one => record.MoveOf(one.Id) is not null))
+        foreach (var candidate in record.ObjectsNamed(unused.Name).Where(one => one.Id != unused.Handle.Id && home.Fetch.IsStored(one.Id)))
         {
             if (await enterAsync(candidate.Id).ConfigureAwait(false) is not null) continue;
             var other = await host.FollowAsync(candidate.Id).ConfigureAwait(false);
