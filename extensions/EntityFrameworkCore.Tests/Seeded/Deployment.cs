@@ -1,6 +1,8 @@
 using Hhs.Actors.Settings;
 using Hhs.Hosting.Tests;
 using Hhs.Model.Identity;
+using Microsoft.Data.Sqlite;
+using Npgsql;
 
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
@@ -11,6 +13,7 @@ internal sealed class Deployment : IAsyncDisposable
     private readonly List<Instance> _instances = [];
     private readonly List<Task> _shutdowns = [];
     private readonly int _instanceCount;
+    private readonly DbContextOptions<JobsDb> _outsideOptions;
     private volatile Trap? _trap;
     private volatile bool _isDatabaseDown;
 
@@ -18,6 +21,10 @@ internal sealed class Deployment : IAsyncDisposable
     {
         (Database, _instanceCount) = (new(provider), instances);
         if (instances > 1) SharedStore = new(Provider.Postgres);
+        var options = new DbContextOptionsBuilder<JobsDb>();
+        if (provider == Provider.Sqlite) options.UseSqlite(SqlitePool);
+        else options.UseNpgsql(OutsidePool);
+        _outsideOptions = options.Options;
     }
 
     public TestDatabase Database { get; }
@@ -39,12 +46,14 @@ internal sealed class Deployment : IAsyncDisposable
 
     public bool IsDatabaseDown => _isDatabaseDown;
 
-    /// <summary>Returns a context outside of the app. It has no pool, whose connections an outage would break.</summary>
-    public JobsDb OpenDb()
-    {
-        if (Provider == Provider.Sqlite) return Database.Open<JobsDb>();
-        return new(new DbContextOptionsBuilder<JobsDb>().UseNpgsql($"{Database.ConnectionString};Pooling=false").Options);
-    }
+    /// <summary>The connection string for SQLite. Without a pool, each query would first parse the schema with its triggers.</summary>
+    public string SqlitePool => $"Data Source={Database.Name};Default Timeout={(int)Hang.Wait.TotalSeconds}";
+
+    // The name gives these connections their own pool. Without a pool, PostgreSQL would start a process for each query.
+    private string OutsidePool => $"{Database.ConnectionString};Application Name=outside";
+
+    /// <summary>Returns a context outside of the app. After an outage, it gets no broken connection.</summary>
+    public JobsDb OpenDb() => new(_outsideOptions);
 
     public async Task StartAsync()
     {
@@ -58,6 +67,8 @@ internal sealed class Deployment : IAsyncDisposable
         if (Provider == Provider.Sqlite) return;
         SharedPostgres.Server.Sql($"alter database {Database.Name} allow_connections {!isDown}");
         if (isDown) SharedPostgres.Server.Sql($"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{Database.Name}'");
+        using var connection = new NpgsqlConnection(OutsidePool);
+        NpgsqlConnection.ClearPool(connection);
     }
 
     /// <summary>Takes the crashed instance out of the cluster, and returns its data folder.</summary>
@@ -94,6 +105,8 @@ internal sealed class Deployment : IAsyncDisposable
     {
         await Task.WhenAll([.. _shutdowns, .. _instances.Select(instance => instance.DisposeAsync().AsTask())]).WaitAsync(Hang.Wait);
         SharedStore?.Dispose();
+        using var connection = new SqliteConnection(SqlitePool);
+        SqliteConnection.ClearPool(connection);
         Database.Dispose();
         _folder.Dispose();
     }

@@ -10,7 +10,14 @@ namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 /// <param name="Column">The edited property, or null for an addition.</param>
 /// <param name="Seen">The value that the edit replaced on the device.</param>
 /// <param name="Value">The written value.</param>
-internal sealed record Write(string Row, string? Column, string? Seen, string Value);
+/// <param name="Parent">For a new step, the name of its job.</param>
+internal sealed record Write(string Row, string? Column, string? Seen, string Value, string? Parent = null);
+
+/// <summary>A job or step on a device.</summary>
+internal sealed record SeenRow(string Key, string Name)
+{
+    public string Table => Key.Split(':')[0];
+}
 
 /// <summary>A worker's app, which makes random writes and remembers them.</summary>
 internal sealed class Device(string name, int worker, Script script) : IAsyncDisposable
@@ -27,9 +34,12 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
     /// <summary>Whether the history of the device's scope may have been forgotten.</summary>
     public bool IsHistoryForgotten { get; set; }
 
+    /// <summary>Whether an import has taken the device's own job out of its scope for a while.</summary>
+    public bool HasOwnJobLeft { get; set; }
+
     public List<Write> Writes { get; } = [];
 
-    public List<(string Key, string Row)> Removals { get; } = [];
+    public List<SeenRow> Removals { get; } = [];
 
     /// <summary>The instance that the device reaches, or null while it is offline.</summary>
     public Instance? Instance { get; private set; }
@@ -54,24 +64,59 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public Task<IReadOnlyDictionary<string, JsonObject>> ReadAsync(string table) => Rows.Table<JsonObject>(table).ToDictionaryAsync();
 
+    /// <summary>Returns true if the device has rejected a write by itself, because the row left its scope and the history was then forgotten.</summary>
+    /// <remarks>A limit: it cannot know that the tables got the write just before a crash, or that a row which has returned is the same.</remarks>
+    public bool IsOwnRejection(string reason) => IsHistoryForgotten && reason == "the item no longer exists";
+
     public async Task ActAsync()
     {
         int kind = script.Steps.Next(12);
         await (kind switch
         {
             0 or 1 => AddJobAsync(),
-            2 => WithRowAsync("Job", (key, _) => AddStepAsync(key)),
+            2 => WithRowAsync("Job", AddStepAsync),
             3 => WithRowAsync(script.Steps.Next(2) == 0 ? "Job" : "Step", RemoveAsync),
-            4 or 5 => WithRowAsync("Step", (key, _) => EditAsync(key, "notes", script.NextValue())),
-            6 or 7 => WithRowAsync("Job", (key, _) => EditAsync(key, "remarks", script.NextValue())),
-            8 or 9 => WithRowAsync("Job", (key, _) => EditAsync(key, "notes", SometimesInvalid(script.NextValue()))),
+            4 or 5 => WithRowAsync("Step", step => EditAsync(step, "notes", script.NextValue())),
+            6 or 7 => WithRowAsync("Job", job => EditAsync(job, "remarks", script.NextValue())),
+            8 or 9 => WithRowAsync("Job", job => EditAsync(job, "notes", SometimesBad(script.NextValue()))),
             _ => EditOwnJobAsync(kind == 10 ? "notes" : "remarks"),
         });
     }
 
-    public async Task EditOwnJobAsync(string column) => await EditAsync(await FindOwnJobAsync(), column, script.NextValue());
+    /// <summary>Returns a job that the tables have had, and that others write to as well, or null.</summary>
+    public async Task<SeenRow?> PickSavedJobAsync() => script.Pick(await FindAsync("Job", job => IsShared(job) && job["id"] is not null));
 
-    public async Task AddOwnStepAsync() => await AddStepAsync(await FindOwnJobAsync());
+    public Task<SeenRow[]> StepsOfAsync(SeenRow job) => FindAsync("Step", step => (string?)step["jobId"] == job.Key);
+
+    public Task EditOwnJobAsync(string column, BadValue? bad = null) => WithOwnJobAsync(job => EditAsync(job, column, $"{script.NextValue()}{bad?.Mark}"));
+
+    public Task AddOwnStepAsync() => WithOwnJobAsync(AddStepAsync);
+
+    public Task AddStepAsync(SeenRow job)
+    {
+        string value = script.NextValue();
+        return AddAsync("Step", new() { ["jobId"] = job.Key, ["name"] = value, ["notes"] = value }, job.Name);
+    }
+
+    public async Task EditAsync(SeenRow row, string column, string value)
+    {
+        string? seen = null;
+        var edited = await Rows.Table<JsonObject>(row.Table).UpdateAsync(row.Key, item =>
+        {
+            (seen, item[column]) = ((string?)item[column], value);
+            return item;
+        });
+        if (edited is null) return;
+        Writes.Add(new(NameOf(edited), column, seen, value));
+        script.Note($"{name} sets {column} of {NameOf(edited)} from '{seen}' to {value}");
+    }
+
+    public async Task RemoveAsync(SeenRow row)
+    {
+        if (!await Rows.Table<JsonObject>(row.Table).RemoveAsync(row.Key)) return;
+        Removals.Add(row);
+        script.Note($"{name} removes {row.Name}");
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -82,12 +127,23 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public override string ToString() => name;
 
-    private async Task<string> FindOwnJobAsync() => (await ReadAsync("Job")).Single(job => NameOf(job.Value) == OwnJob).Key;
-
-    private async Task WithRowAsync(string table, Func<string, string, Task> write)
+    private async Task<SeenRow[]> FindAsync(string table, Func<JsonObject, bool> isWanted)
     {
-        var rows = (await ReadAsync(table)).Select(row => (row.Key, Name: NameOf(row.Value))).Where(row => row.Name[0] != OwnPrefix);
-        if (script.Pick(rows.OrderBy(row => Script.NumberOf(row.Name))) is ({ } key, var row)) await write(key, row);
+        var rows = (await ReadAsync(table)).Where(row => isWanted(row.Value)).Select(row => new SeenRow(row.Key, NameOf(row.Value)));
+        return [.. rows.OrderBy(row => Script.NumberOf(row.Name))];
+    }
+
+    private async Task WithRowAsync(string table, Func<SeenRow, Task> write)
+    {
+        if (script.Pick(await FindAsync(table, IsShared)) is { } row) await write(row);
+    }
+
+    // After an import, the device can briefly have the scope without the job.
+    private async Task WithOwnJobAsync(Func<SeenRow, Task> write)
+    {
+        var job = (await FindAsync("Job", row => NameOf(row) == OwnJob)).SingleOrDefault();
+        if (job is not null) await write(job);
+        else Assert.True(HasOwnJobLeft, $"{name} lacks its own job");
     }
 
     private async Task AddJobAsync()
@@ -95,45 +151,21 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
         int steps = script.Steps.Next(3);
         if (script.Pick((await ReadAsync("Customer")).Keys.Order(StringComparer.Ordinal)) is not { } customer) return;
         string value = script.NextValue();
-        string job = await AddAsync("Job", new() { ["customerId"] = customer, ["name"] = value, ["notes"] = SometimesInvalid(value), ["remarks"] = value });
+        var job = await AddAsync("Job", new() { ["customerId"] = customer, ["name"] = value, ["notes"] = SometimesBad(value), ["remarks"] = value }, null);
         for (int i = 0; i < steps; i++) await AddStepAsync(job);
     }
 
-    private Task<string> AddStepAsync(string job)
-    {
-        string value = script.NextValue();
-        return AddAsync("Step", new() { ["jobId"] = job, ["name"] = value, ["notes"] = value });
-    }
-
-    private async Task<string> AddAsync(string table, JsonObject row)
+    private async Task<SeenRow> AddAsync(string table, JsonObject row, string? parent)
     {
         string key = await Rows.Table<JsonObject>(table).AddAsync(row);
-        Writes.Add(new(NameOf(row), null, null, NameOf(row)));
+        Writes.Add(new(NameOf(row), null, null, NameOf(row), parent));
         script.Note($"{name} adds {key} {row.ToJsonString()}");
-        return key;
+        return new(key, NameOf(row));
     }
 
-    private async Task EditAsync(string key, string column, string value)
-    {
-        string? seen = null;
-        var row = await Rows.Table<JsonObject>(key.Split(':')[0]).UpdateAsync(key, row =>
-        {
-            (seen, row[column]) = ((string?)row[column], value);
-            return row;
-        });
-        if (row is null) return;
-        Writes.Add(new(NameOf(row), column, seen, value));
-        script.Note($"{name} sets {column} of {NameOf(row)} from '{seen}' to {value}");
-    }
+    private string SometimesBad(string value) => script.Rows.Next(4) == 0 ? value + script.Pick(BadValue.All)!.Mark : value;
 
-    private async Task RemoveAsync(string key, string row)
-    {
-        if (!await Rows.Table<JsonObject>(key.Split(':')[0]).RemoveAsync(key)) return;
-        Removals.Add((key, row));
-        script.Note($"{name} removes {row}");
-    }
-
-    private string SometimesInvalid(string value) => script.Rows.Next(6) == 0 ? value + JobsDb.Invalid : value;
+    private static bool IsShared(JsonObject row) => NameOf(row)[0] != OwnPrefix;
 
     private static string NameOf(JsonObject row) => (string?)row["name"] ?? throw new InvalidDataException($"a row has no name: {row.ToJsonString()}");
 

@@ -32,7 +32,7 @@ internal sealed class Instance : IAsyncDisposable
         Server = new(deployment.Database, hhs => JobsDb.AddRows(hhs, deployment.ForgetHistoryEvery))
         {
             Configure = Configure,
-            ConfigureDb = options => options.AddInterceptors(_faults),
+            ConfigureDb = ConfigureDb,
         };
     }
 
@@ -86,6 +86,12 @@ internal sealed class Instance : IAsyncDisposable
         store.BackupDatabase(copy);
 
         static SqliteConnection StoreIn(string folder) => new($"Data Source={Path.Combine(folder, "store.db")};Pooling=False");
+    }
+
+    private void ConfigureDb(DbContextOptionsBuilder options)
+    {
+        if (_deployment.Provider == Provider.Sqlite) options.UseSqlite(_deployment.SqlitePool);
+        options.AddInterceptors(_faults);
     }
 
     private void Configure(WebApplicationBuilder builder)

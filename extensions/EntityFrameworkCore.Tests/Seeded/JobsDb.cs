@@ -1,8 +1,9 @@
+using System.ComponentModel.DataAnnotations;
 using Hhs.Hosting;
 
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
-/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers. Triggers record each change of a text.</summary>
+/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers.</summary>
 internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(options)
 {
     public DbSet<Customer> Customers => Set<Customer>();
@@ -22,7 +23,9 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
             .CanEdit(j => new { j.Notes, j.Remarks })
             .Merge(j => j.Remarks, (_, stored, written) => $"{stored} {written}")
             .CanDelete();
-        rows.Table(db => from j in db.Jobs join s in db.Steps on j.Id equals s.JobId select Row.For(j.WorkerId, s), s => new { s.JobId, s.Name, s.Notes })
+        rows.Table(
+                db => from j in db.Jobs join s in db.Steps on j.Id equals s.JobId where !s.IsInternal select Row.For(j.WorkerId, s),
+                s => new { s.JobId, s.Name, s.Notes })
             .CanAdd(_ => new Step(), s => new { s.JobId, s.Name })
             .CanEdit(s => s.Notes)
             .CanDelete();
@@ -32,39 +35,15 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
     {
         await Database.EnsureCreatedAsync();
         if (Database.IsSqlite()) await Database.ExecuteSqlRawAsync("pragma journal_mode = wal");
-        await AuditAsync("Jobs", row => $"{row}.\"WorkerId\"", "Notes", "Remarks");
-        await AuditAsync("Steps", row => $"(select \"WorkerId\" from \"Jobs\" where \"Id\" = {row}.\"JobId\")", "Notes");
+        await new Triggers(this).CreateAsync();
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
-        modelBuilder.Entity<Job>().ToTable(table => table.HasCheckConstraint("NotesAreValid", $"\"Notes\" not like '%{Invalid}'"));
+        modelBuilder.Entity<Job>().ToTable(table => table.HasCheckConstraint("NotesAreValid", $"\"Notes\" not like '%{BadValue.ForConstraint.Mark}'"));
         modelBuilder.Entity<Job>().HasOne<Customer>().WithMany().HasForeignKey(job => job.CustomerId);
         modelBuilder.AddRowTables();
     }
-
-    private async Task AuditAsync(string table, Func<string, string> workerOf, params string[] columns)
-    {
-        string allValues = string.Join(" || ' ' || ", columns.Prepend("Name").Select(column => $"new.\"{column}\""));
-        await TriggerAsync("insert", "insert", "new", "null", allValues);
-        await TriggerAsync("delete", "delete", "old", "old.\"Name\"", "null");
-        foreach (string column in columns) await TriggerAsync(column, $"update of \"{column}\"", "new", $"old.\"{column}\"", $"new.\"{column}\"");
-
-        Task TriggerAsync(string name, string when, string row, string before, string after)
-        {
-            string head = $"create trigger {table}_{name} after {when} on \"{table}\" for each row";
-            string body = $"""insert into "Audits" ("Table", "Name", "WorkerId", "Before", "After") """
-                + $"values ('{table}', {row}.\"Name\", {workerOf(row)}, {before}, {after});";
-            string sql = Database.IsSqlite()
-                ? $"{head} begin {body} end"
-                : $"create function {table}_{name}() returns trigger language plpgsql as $$ begin {body} return null; end $$; "
-                    + $"{head} execute function {table}_{name}()";
-            return Database.ExecuteSqlRawAsync(sql);
-        }
-    }
-
-    /// <summary>A constraint refuses a job's notes that end with this character.</summary>
-    public const char Invalid = '!';
 }
 
 internal sealed class Customer
@@ -80,9 +59,14 @@ internal sealed class Job
     public int WorkerId { get; set; }
     public int CustomerId { get; set; }
     public string Name { get; set; } = "";
-    public string Notes { get; set; } = "";
     public string Remarks { get; set; } = "";
     public List<Step> Steps { get; set; } = [];
+
+    public string Notes
+    {
+        get;
+        set => field = BadValue.Of(value) == BadValue.ForSetter ? throw new ValidationException(BadValue.ForSetter.Reason) : value;
+    } = "";
 }
 
 internal sealed class Step
@@ -91,7 +75,11 @@ internal sealed class Step
     public int JobId { get; set; }
     public string Name { get; set; } = "";
     public string Notes { get; set; } = "";
+
+    /// <summary>An internal step is in no scope, so a device cannot delete its job.</summary>
+    public bool IsInternal { get; set; }
 }
 
 /// <summary>A committed change of one column. An insertion has no <see cref="Before"/>, and all its texts in After. A deletion has no After.</summary>
-internal sealed record Audit(int Id, string Table, string Name, int? WorkerId, string? Before, string? After);
+/// <remarks><see cref="Parent"/> is the name of a step's job. It is null if a cascade has deleted the step.</remarks>
+internal sealed record Audit(int Id, string Table, string Name, int? WorkerId, string? Parent, string? Before, string? After);

@@ -6,8 +6,11 @@ namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 /// <summary>The other writers of the tables: the app's endpoints with SaveChanges, and another program with SQL.</summary>
 internal sealed class Office(Deployment deployment, Script script)
 {
-    /// <summary>The names of the jobs that the office has tried to delete.</summary>
-    public HashSet<string> DeletedJobs { get; } = [];
+    /// <summary>The names of the jobs and steps that the office has tried to delete.</summary>
+    public HashSet<string> Deleted { get; } = [];
+
+    /// <summary>The names of the internal steps that the office has tried to add.</summary>
+    public HashSet<string> InternalSteps { get; } = [];
 
     /// <summary>Creates the tables. They begin with each device's own job, which nobody else changes.</summary>
     public async Task FillAsync(IEnumerable<Device> devices)
@@ -49,6 +52,33 @@ internal sealed class Office(Deployment deployment, Script script)
         }
     }
 
+    /// <summary>Adds an internal step, unless a device has deleted the job.</summary>
+    public async Task AddInternalStepAsync(string jobName)
+    {
+        await using var db = deployment.OpenDb();
+        if (await db.Jobs.SingleOrDefaultAsync(job => job.Name == jobName) is not { } parent) return;
+        string name = script.NextValue();
+        InternalSteps.Add(name);
+        parent.Steps.Add(new() { Name = name, Notes = name, IsInternal = true });
+        script.Note($"the office adds the internal step {name} to {jobName}");
+        try
+        {
+            await db.SaveChangesAsync();
+        }
+        catch (DbUpdateException failure)
+        {
+            script.Note($"the office fails: {failure.GetBaseException().Message}");
+        }
+    }
+
+    public void NoteDeletionOf(Job job) => Deleted.UnionWith(job.Steps.Select(step => step.Name).Append(job.Name));
+
+    public Job NewJob(int worker)
+    {
+        string job = script.NextValue(), step = script.NextValue();
+        return new() { WorkerId = worker, CustomerId = AnyCustomer(), Name = job, Notes = job, Remarks = job, Steps = [new() { Name = step, Notes = step }] };
+    }
+
     private Task<int> AddAsync(JobsDb db)
     {
         var job = db.Add(NewJob(AnyWorker())).Entity;
@@ -79,7 +109,8 @@ internal sealed class Office(Deployment deployment, Script script)
 
         Task<int> DeleteAsync(string table, object row, string name)
         {
-            if (row is Job) DeletedJobs.Add(name);
+            if (row is Job) NoteDeletionOf(job);
+            else Deleted.Add(name);
             db.Remove(row);
             return RunAsync($"deletes {name}", $"delete from \"{table}\"", row);
         }
@@ -90,12 +121,6 @@ internal sealed class Office(Deployment deployment, Script script)
             string sql = $"{statement} where \"Id\" = {db.Entry(row).Property("Id").CurrentValue}";
             return usesSql ? db.Database.ExecuteSqlRawAsync(sql) : db.SaveChangesAsync();
         }
-    }
-
-    private Job NewJob(int worker)
-    {
-        string job = script.NextValue(), step = script.NextValue();
-        return new() { WorkerId = worker, CustomerId = AnyCustomer(), Name = job, Notes = job, Remarks = job, Steps = [new() { Name = step, Notes = step }] };
     }
 
     // Worker 3 has no device.

@@ -1,6 +1,4 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using Hhs.Peer;
 
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
@@ -23,7 +21,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
         [
             .. customers.Where(c => own.Exists(job => job.CustomerId == c.Id)).Select(c => $"Customer {c.Id}: name={c.Name}"),
             .. own.Select(j => $"Job {j.Id}: customerId={j.CustomerId}, name={j.Name}, notes={j.Notes}, remarks={j.Remarks}"),
-            .. own.SelectMany(job => job.Steps).Select(s => $"Step {s.Id}: jobId={s.JobId}, name={s.Name}, notes={s.Notes}"),
+            .. own.SelectMany(job => job.Steps).Where(s => !s.IsInternal).Select(s => $"Step {s.Id}: jobId={s.JobId}, name={s.Name}, notes={s.Notes}"),
         ];
         var tables = await Task.WhenAll(device.ReadAsync("Customer"), device.ReadAsync("Job"), device.ReadAsync("Step"));
         var items = tables.SelectMany(table => table).ToDictionary();
@@ -46,60 +44,47 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
     {
         List<string> faults = [];
         HashSet<string> removed = [];
+        var names = jobs.SelectMany(job => job.Steps.Select(step => step.Name).Append(job.Name)).ToList();
         foreach (var device in devices)
         {
             var rejected = await device.Rows.RejectedAsync();
-            faults.AddRange(device.Writes.SelectMany(write => Judge(device, write, rejected).Select(fault => $"{write} of {device} {fault}")));
-            var removals = device.Removals.GroupBy(removal => removal.Key, removal => removal.Row);
-            string[] saved = [.. removals.Where(of => of.Count() > rejected.Count(row => row.Key == of.Key && row.Item is null)).Select(of => of.First())];
-            removed.UnionWith(saved);
-
-            var names = jobs.SelectMany(job => job.Steps.Select(step => step.Name).Append(job.Name));
-            faults.AddRange(names.Intersect(saved).Select(row => $"the removal of {row} by {device} is neither applied nor rejected"));
+            foreach (var write in device.Writes)
+                faults.AddRange(new WriteRules(device, write, audits, rejected).Judge().Select(fault => $"{write} of {device} {fault}"));
+            foreach (var (row, count) in device.Removals.CountBy(removal => removal))
+            {
+                string[] reasons = [.. rejected.Where(write => write.Key == row.Key && write.Item is null).Select(write => write.Reason)];
+                bool isSaved = count > reasons.Length;
+                if (isSaved || reasons.Any(device.IsOwnRejection)) removed.Add(row.Name);
+                if (isSaved && names.Contains(row.Name)) faults.Add($"the removal of {row.Name} by {device} is neither applied nor rejected");
+            }
         }
-
-        var deleted = audits.Where(audit => audit is { Table: "Jobs", After: null }).Select(audit => audit.Name);
-        faults.AddRange(deleted.Except(removed).Except(office.DeletedJobs).Select(row => $"{row} is deleted, although no removal was saved"));
-        var insertions = audits.Where(audit => audit.Before is null).CountBy(audit => audit.Name);
-        faults.AddRange(insertions.Where(row => row.Value > 1).Select(row => $"{row.Key} was inserted {row.Value} times"));
-        return faults;
+        return [.. faults, .. JudgeDeletions(removed, office), .. JudgeInsertions(), .. JudgeValues()];
     }
 
-    private IEnumerable<string> Judge(Device device, Write write, IReadOnlyList<RejectedRow> rejected)
+    private IEnumerable<string> JudgeDeletions(HashSet<string> removed, Office office)
     {
-        int number = Script.NumberOf(write.Value);
-        var applied = audits.FindAll(audit => WriteOf(audit) == number);
-        string? reason = rejected.FirstOrDefault(row => row.Item is { } item && WriteOf(item, device) == number)?.Reason;
-        if (applied.Count > 1) yield return $"is applied {applied.Count} times";
-        if (applied.Count == 0 && reason is null) yield return "is neither applied nor rejected";
-        if (applied.Exists(audit => audit.WorkerId != device.Worker)) yield return "changed another worker's row";
-
-        // A limit: a device rejects an edit of a row that its new copy lacks, and cannot know that the tables got the edit just before a crash.
-        bool isRowGone = device.IsHistoryForgotten && reason == "the item no longer exists";
-        if (applied.Count > 0 && reason is not null && !isRowGone) yield return $"is applied, and also rejected: {reason}";
-
-        // After a refusal, a later edit replaces the value that the refused one saw.
-        var edits = device.Writes.FindAll(other => other.Row == write.Row && other.Column == write.Column && Script.NumberOf(other.Value) <= number);
-        foreach (var audit in applied.Where(audit => audit.Before is not null && audit.After != $"{audit.Before} {write.Value}"))
+        foreach (var audit in audits.Where(audit => audit.After is null && !office.Deleted.Contains(audit.Name)))
         {
-            if (!edits.Exists(edit => edit.Seen == audit.Before)) yield return $"overwrote '{audit.Before}', which the device never saw";
+            bool isCascade = audit is { Table: "Steps", Parent: null };
+            if (office.InternalSteps.Contains(audit.Name)) yield return $"a device has deleted {audit.Name}, which is outside its scope";
+            else if (!isCascade && !removed.Contains(audit.Name)) yield return $"{audit.Name} is deleted, although no removal was saved";
         }
-
-        // Without this rule, a server that refuses everything would pass.
-        bool followsOwnEdits = write.Row == device.OwnJob && edits.Zip(edits.Skip(1)).All(pair => pair.Second.Seen == pair.First.Value);
-        // A limit: in a new copy, a device takes its own value from before a crash for the server's, and its next edit is a conflict.
-        bool isOwnConflict = device.IsHistoryForgotten && reason?.EndsWith("was changed meanwhile.", StringComparison.Ordinal) == true;
-        if (followsOwnEdits && reason is not null && !isOwnConflict) yield return $"is rejected, although nobody else wrote to its row: {reason}";
     }
 
-    // An update ends with the written value, also after a merge. An edit of a refused addition inserts the whole row, and is its newest value.
-    private static int? WriteOf(Audit audit) =>
-        audit.After?.Split(' ').Select(Script.NumberOf) is not { } numbers ? null : audit.Before is null ? numbers.Max() : numbers.Last();
-
-    // A rejected write lists the whole row, in which it is the device's newest value.
-    private static int WriteOf(JsonElement item, Device device)
+    private IEnumerable<string> JudgeInsertions()
     {
-        var values = item.EnumerateObject().SelectMany(property => property.Value.ToString().Split(' '));
-        return values.Intersect(device.Writes.Select(write => write.Value)).Select(Script.NumberOf).DefaultIfEmpty().Max();
+        var insertions = audits.Where(audit => audit.Before is null).CountBy(audit => audit.Name);
+        return insertions.Where(row => row.Value > 1).Select(row => $"{row.Key} was inserted {row.Value} times");
+    }
+
+    private IEnumerable<string> JudgeValues()
+    {
+        foreach (var audit in audits)
+        {
+            var bad = audit.After?.Split(' ').Select(BadValue.Of).FirstOrDefault(kind => kind is not null);
+            // A new row has no former value that the trigger could keep.
+            bool isAllowed = bad == BadValue.ForKeepingTrigger && audit.Before is null;
+            if (bad is not null && !isAllowed) yield return $"the bad value in '{audit.After}' was saved in {audit.Name}";
+        }
     }
 }

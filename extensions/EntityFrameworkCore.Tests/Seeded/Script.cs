@@ -17,7 +17,7 @@ internal sealed class Script(int seed)
     /// <summary>Returns a new value, such as <c>v17</c>. Later values have higher numbers.</summary>
     public string NextValue() => $"v{++_values}";
 
-    public static int NumberOf(string value) => int.Parse(value.AsSpan(1).TrimEnd(JobsDb.Invalid));
+    public static int NumberOf(string value) => int.Parse(char.IsAsciiDigit(value[^1]) ? value[1..] : value[1..^1]);
 
     public T? Pick<T>(IEnumerable<T> rows) => rows.ToArray() is { Length: > 0 } all ? all[Rows.Next(all.Length)] : default;
 

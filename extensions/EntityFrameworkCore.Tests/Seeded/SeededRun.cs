@@ -13,6 +13,8 @@ internal sealed class SeededRun : IAsyncDisposable
     private readonly Deployment _deployment;
     private readonly Office _office;
     private readonly Device[] _devices;
+    private readonly Scenes _scenes;
+    private readonly Waits _waits;
     private string[] _differences = [];
 
     public SeededRun(Provider provider, int instances, int seed)
@@ -23,11 +25,13 @@ internal sealed class SeededRun : IAsyncDisposable
         _office = new(_deployment, _script);
         _devices = [new("Ann's phone", 1, _script), new("Ann's tablet", 1, _script), new("Bob's phone", 2, _script)];
         foreach (var device in _devices) device.IsHistoryForgotten = forgetsOften;
+        (_scenes, _waits) = (new(_deployment, _office, _devices, _script), new(_deployment));
     }
 
     private Random Random => _script.Steps;
 
     /// <summary>Runs rounds of some writes and one fault. The first fault is a crash between the database's commit and the store's.</summary>
+    /// <remarks>The rounds after the second also have a scene, so a short run stays short.</remarks>
     public async Task RunAsync(int rounds)
     {
         try
@@ -36,6 +40,7 @@ internal sealed class SeededRun : IAsyncDisposable
             for (int round = 0; round < rounds; round++)
             {
                 await WorkAsync(steps: 15);
+                if (round >= 2) await _scenes.PlayAsync(_script.Seed + round);
                 await (round == 0 ? StrikeAsync(new(Moment.AfterReceiptCommits, 0, isCrash: true)) : AnyFaultAsync());
             }
             await WorkAsync(steps: 10);
@@ -121,7 +126,7 @@ internal sealed class SeededRun : IAsyncDisposable
         {
             await device.AddOwnStepAsync();
             await device.EditOwnJobAsync(_script.Pick(["notes", "remarks"])!);
-            await WaitUnlessPausedAsync(Task.WhenAny(trap.Struck.Task, device.SyncAsync(Hang.Wait * 2)), $"{device} syncs");
+            await _waits.ForAsync(Task.WhenAny(trap.Struck.Task, device.SyncAsync(Hang.Wait * 2)), $"{device} syncs");
         }
         _script.Note("the fault has struck");
         _deployment.Trap = null;
@@ -178,7 +183,7 @@ internal sealed class SeededRun : IAsyncDisposable
 
     private async Task SyncAllAsync()
     {
-        await WaitUnlessPausedAsync(Task.WhenAll(_devices.Select(device => device.SyncAsync(Hang.Wait * 2))), "all devices sync");
+        await _waits.ForSyncAsync(_devices);
         await WhenDevicesEqualQueriesAsync();
     }
 
@@ -186,24 +191,9 @@ internal sealed class SeededRun : IAsyncDisposable
     {
         var oracle = await Oracle.ReadAsync(_deployment);
         _differences = [.. (await Task.WhenAll(_devices.Select(oracle.DifferencesAsync))).SelectMany(lines => lines)];
-        await AssertNotPausedAsync();
+        await _waits.AssertNotPausedAsync();
         return _differences.Length == 0;
     }, "each device equals its queries");
-
-    private Task WaitUnlessPausedAsync(Task task, string description) => Eventually.Holds(async () =>
-    {
-        if (await Task.WhenAny(task, Task.Delay(ShortWait)) == task) return true;
-        await AssertNotPausedAsync();
-        return false;
-    }, description);
-
-    // A pause lasts until an operator ends it, so the last call covers the whole run.
-    private async Task AssertNotPausedAsync()
-    {
-        await using var db = _deployment.OpenDb();
-        string? reason = await db.Set<HhsScope>().Where(scope => scope.PausedAt != null).Select(scope => scope.PauseReason).SingleOrDefaultAsync();
-        Assert.True(reason is null, $"the family has paused: {reason}");
-    }
 
     private async Task<string> DescribeAsync()
     {

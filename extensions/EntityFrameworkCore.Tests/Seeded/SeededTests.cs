@@ -4,30 +4,42 @@ namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 [Trait("Category", "Long")]
 public sealed class SeededTests
 {
-    /// <summary>Set HHS_FIRST_SEED to try other seeds.</summary>
-    public static TheoryData<Provider, int, int> ManySeeds
-    {
-        get
-        {
-            int first = int.Parse(Environment.GetEnvironmentVariable("HHS_FIRST_SEED") ?? "100");
-            var seeds = Enumerable.Range(first, Edition.Of(30, inCi: 2));
-            return [.. seeds.SelectMany(seed => new[] { (Provider.Sqlite, 1, seed), (Provider.Postgres, 1, seed), (Provider.Postgres, 2, seed) })];
-        }
-    }
+    /// <summary>The seeds of one case run at once, because a run often waits. The shared PostgreSQL server has connections for only a few.</summary>
+    public static TheoryData<Provider, int[]> SeedsForOneInstance =>
+        [.. Seeds.Chunk(4).Select(seeds => (Provider.Sqlite, seeds)), .. Seeds.Chunk(2).Select(seeds => (Provider.Postgres, seeds))];
+
+    public static TheoryData<int> SeedsForTwoInstances => [.. Seeds];
+
+    private static IEnumerable<int> Seeds => Enumerable.Range(Setting("HHS_FIRST_SEED") ?? 100, Setting("HHS_SEED_COUNT") ?? Edition.Of(30, inCi: 2));
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Postgres, 2, 4)]
-    public async Task After_a_crash_each_device_equals_its_queries_and_each_write_is_applied_once_or_rejected(Provider provider, int instances, int seed)
+    public Task After_a_crash_each_device_equals_its_queries_and_each_write_is_applied_once_or_rejected(Provider provider, int instances, int seed) =>
+        RunAsync(provider, instances, seed, rounds: 2);
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
+    [MemberData(nameof(SeedsForOneInstance))]
+    public async Task After_many_faults_of_one_instance_each_write_is_applied_once_or_rejected(Provider provider, int[] seeds)
     {
-        await using var run = new SeededRun(provider, instances, seed);
-        await run.RunAsync(rounds: 2);
+        var runs = Task.WhenAll(seeds.Select(seed => Task.Run(() => RunAsync(provider, instances: 1, seed, ManyRounds))));
+        await runs.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        // Awaiting reports only the first failure.
+        if (runs.Exception?.InnerExceptions.OfType<InvalidOperationException>().Count() > 1) throw runs.Exception;
+        await runs;
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
-    [MemberData(nameof(ManySeeds))]
-    public async Task After_many_faults_each_device_equals_its_queries_and_each_write_is_applied_once_or_rejected(Provider provider, int instances, int seed)
+    [MemberData(nameof(SeedsForTwoInstances))]
+    public Task After_many_faults_of_two_instances_each_write_is_applied_once_or_rejected(int seed) =>
+        RunAsync(Provider.Postgres, instances: 2, seed, ManyRounds);
+
+    private static async Task RunAsync(Provider provider, int instances, int seed, int rounds)
     {
         await using var run = new SeededRun(provider, instances, seed);
-        await run.RunAsync(rounds: 8);
+        await run.RunAsync(rounds);
     }
+
+    private static int? Setting(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? int.Parse(text) : null;
+
+    private const int ManyRounds = 8;
 }
