@@ -24,6 +24,7 @@ internal sealed class ItemChangeReader<T>(ItemSerializer<T> serializer, bool isL
             IsAdded = item.Before is null,
             IsRemoved = item.After is null,
             IsMerged = item.IsMerged,
+            IsInTransaction = item.IsInTransaction,
         };
         change = item.Write?.AddTo(read) ?? read;
         return null;

@@ -41,6 +41,9 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// </summary>
     public bool IsEdit { get; init; }
 
+    /// <summary>True if the write is a transaction, whose items are saved or rejected together.</summary>
+    internal bool IsInTransaction { get; init; }
+
     /// <summary>In a feed, the time of the write by the writer's clock, which proves nothing. Null if it is missing or in the future.</summary>
     public DateTimeOffset? Time { get; init; }
 

@@ -15,6 +15,9 @@ internal sealed record ItemChange(string Key, Literal? Before, Literal? After) :
     /// <summary>True if <see cref="After"/> is the result of a merge with concurrent writes, and differs from the item as it was written.</summary>
     public bool IsMerged { get; init; }
 
+    /// <summary>True if the entry is a transaction. The refusal of one of its items rejects them all.</summary>
+    public bool IsInTransaction { get; init; }
+
     /// <summary>The write as its author made it. It is set only for a check that runs once for each write.</summary>
     public AuthoredWrite? Write { get; init; }
 
