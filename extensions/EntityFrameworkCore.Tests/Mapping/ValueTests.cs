@@ -29,7 +29,8 @@ public sealed class ValueTests
         foreach (var property in written.EnumerateObject())
         {
             var column = table.FindColumn(property.Name)!;
-            Assert.True(column.Format.TryRead(property.Value, out object? value, out string? reason), reason);
+            Assert.True(column.Format.TryConvert(property.Value, out object? value), property.Name);
+            Assert.Null(column.Format.WhyInvalid(value));
             entry.Property(column.Name).CurrentValue = value;
         }
         entry.State = EntityState.Added;
@@ -80,9 +81,9 @@ public sealed class ValueTests
     public void A_value_that_the_column_cannot_hold_is_refused_with_a_reason(string column, string json, string expected)
     {
         using var services = ShopDb.ServicesOf(db => db.UseSqlite(), ShopDb.AddRows);
-        var format = services.GetRequiredService<RowFamily>().TableOf("Product:")!.FindColumn(column)!.Format;
-        Assert.False(format.TryRead(JsonElement.Parse(json), out _, out string? reason));
-        Assert.Equal(expected, reason);
+        var found = services.GetRequiredService<RowFamily>().TableOf("Product:")!.FindColumn(column)!;
+        bool isConverted = found.Format.TryConvert(JsonElement.Parse(json), out object? value);
+        Assert.Equal(expected, isConverted ? found.Format.WhyInvalid(value) : Refuse.Invalid(found).Message);
     }
 
     private static async Task<Microsoft.Extensions.Hosting.IHost> StartMapsAsync()

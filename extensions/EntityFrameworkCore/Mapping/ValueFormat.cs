@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
@@ -52,12 +51,12 @@ internal sealed class ValueFormat
         else json.WriteNullValue();
     }
 
-    /// <summary>Reads a hostile value that is to be saved. Returns false with a reason for the user if the column cannot hold it.</summary>
-    public bool TryRead(JsonElement json, out object? value, [NotNullWhen(false)] out string? reason)
+    public bool IsTooLong(object? value) => ToPlain(value) switch
     {
-        reason = TryConvert(json, out value) ? WhyInvalid(value) : $"{_property.Name} has an invalid value.";
-        return reason is null;
-    }
+        string text => text.Length > LengthMax,
+        byte[] bytes => bytes.Length > LengthMax,
+        _ => false,
+    };
 
     /// <summary>Returns a reason for the user if the column cannot hold a C# value, or else null.</summary>
     public string? WhyInvalid(object? value) => ProblemOf(value) is { } problem ? $"{_property.Name} {problem}." : null;
@@ -94,17 +93,18 @@ internal sealed class ValueFormat
     /// <summary>Returns true if hostile JSON stands for this C# value.</summary>
     public bool Matches(object? value, JsonElement json) => TryConvert(json, out object? other) && AreEqual(value, other);
 
+    private int? LengthMax => _property.GetMaxLength() is > 0 and var length ? length : null;
+
     private object? ToPlain(object? value) => _converter is null || value is null ? value : _converter.ConvertToProvider(value);
 
     private string? ProblemOf(object? value)
     {
         if (value is null) return _property.IsNullable ? null : "is required";
         object? plain = ToPlain(value);
-        int? lengthMax = _property.GetMaxLength() is > 0 and var length ? length : null;
         return plain switch
         {
-            string text when text.Length > lengthMax => $"can have at most {lengthMax} characters",
-            byte[] bytes => bytes.Length > lengthMax ? $"can have at most {lengthMax} bytes" : null,
+            string text when text.Length > LengthMax => $"can have at most {LengthMax} characters",
+            byte[] bytes => bytes.Length > LengthMax ? $"can have at most {LengthMax} bytes" : null,
             IEnumerable elements and not string => elements.Cast<object?>().Select(ProblemOfElement).FirstOrDefault(problem => problem is not null),
             _ => ProblemOfScalar(plain),
         };

@@ -36,7 +36,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             {
                 // A device's class sends all its properties, including those that only the server fills.
                 if (await IsUnsetAsync(row, column, written.Value).ConfigureAwait(false)) continue;
-                throw new WriteRefusedException($"You cannot set {column?.Name ?? written.Name}.");
+                throw Refuse.Setting(column, written.Name);
             }
             _expected[column] = written.Value;
             bool isNull = written.Value.ValueKind == JsonValueKind.Null;
@@ -44,8 +44,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             _values[column] = await ReadAsync(column, written.Value).ConfigureAwait(false);
         }
         await SetAsync(row).ConfigureAwait(false);
-        if (table.SettableColumns.FirstOrDefault(column => IsMissing(row, column)) is { } missing)
-            throw new WriteRefusedException($"{missing.Name} is required.");
+        if (table.SettableColumns.FirstOrDefault(column => IsMissing(row, column)) is { } missing) throw Refuse.Required(missing);
     }
 
     /// <summary>Merges each written property with the stored one. Returns false if the row stays as it is.</summary>
@@ -56,7 +55,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             // Resolving a conflict in the map writes the value that the user saw.
             if (!written.IsSeenErased && written.Value.GetRawText() == written.Seen.GetRawText()) continue;
             if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written).ConfigureAwait(false);
-            else if (!KeepsId(row, written)) throw new WriteRefusedException($"You cannot change {written.Name}.");
+            else if (!KeepsId(row, written)) throw Refuse.Changing(null, written.Name);
         }
         await SetAsync(row).ConfigureAwait(false);
         row.DetectChanges();
@@ -69,7 +68,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     {
         foreach (var (column, stored) in table.Columns.Zip(saved.Values).Where(pair => pair.First.CanEdit))
         {
-            if (IsDropped(column, stored)) throw new WriteRefusedException($"{column.Name} cannot be changed to this value.");
+            if (IsDropped(column, stored)) throw Refuse.KeptValue(column);
             KeepMergeBase(column, stored);
             if (_expected.TryGetValue(column, out var written) && !await MatchesAsync(column, stored, written).ConfigureAwait(false))
                 Adjustments.Add(Receipts.AdjustmentOf(column, written, stored));
@@ -91,7 +90,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         bool isStored = await MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
         // Two equal edits count as one. But two users who each add 1 to a number have made two changes, which its merge function must see.
         if (isStored && (column.Merge is null || !column.Format.IsNumber || written.IsSeenErased)) return;
-        if (!column.CanEdit) throw new WriteRefusedException($"You cannot change {column.Name}.");
+        if (!column.CanEdit) throw Refuse.Changing(column, written.Name);
         object? value = await ReadAsync(column, written.Value).ConfigureAwait(false);
         if (await HasSeenAsync(column, stored, written).ConfigureAwait(false)) _expected[column] = written.Value;
         else value = await MergeConflictAsync(column, stored, value, written).ConfigureAwait(false);
@@ -118,19 +117,20 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
     {
         bool knowsSeen = column.Format.TryConvert(written.Seen, out object? seen) && !written.IsSeenErased && (seen is not null || column.Property.IsNullable);
-        if (column.Merge is null || !knowsSeen) throw new WriteRefusedException($"{column.Name} was changed meanwhile.");
+        if (column.Merge is null || !knowsSeen) throw Refuse.Conflict(column);
         string? entry = await _receipts.TakeMergeBaseAsync(db, column).ConfigureAwait(false);
         var earlier = entry is null ? null : MergeBase.Decrypt(column, entry, MergeBase.KeyOf(write, column, written.Seen, stored));
         var start = earlier ?? new(seen, stored);
         _merges[column] = (start, written.Value);
         object? merged = start.Merge(column, value);
-        return column.Format.WhyInvalid(merged) is { } reason ? throw new WriteRefusedException(reason) : merged;
+        return column.Format.WhyInvalid(merged) is { } reason ? throw Refuse.Value(column, merged, reason) : merged;
     }
 
     private async Task<object?> ReadAsync(RowColumn column, JsonElement json)
     {
         if (column.Target is not null && json.ValueKind != JsonValueKind.Null) return await _references.ReadAsync(column, json).ConfigureAwait(false);
-        return column.Format.TryRead(json, out object? value, out string? reason) ? value : throw new WriteRefusedException(reason);
+        if (!column.Format.TryConvert(json, out object? value)) throw Refuse.Invalid(column);
+        return column.Format.WhyInvalid(value) is { } reason ? throw Refuse.Value(column, value, reason) : value;
     }
 
     private async Task SetAsync(EntityEntry row)
@@ -138,8 +138,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         foreach (var (column, value) in _values)
         {
             var files = FileKeeper.FilesIn(value).Except(FileKeeper.FilesIn(row.Property(column.Property).CurrentValue)).ToList();
-            if (!await write.Family.Files.TryClaimAsync(write, db, files).ConfigureAwait(false))
-                throw new WriteRefusedException($"{column.Name} refers to a file that was attached elsewhere. Attach the file again.");
+            if (!await write.Family.Files.TryClaimAsync(write, db, files).ConfigureAwait(false)) throw Refuse.ForeignFile(column);
             Files.AddRange(files);
         }
         Setters.Run(table, row, _values);

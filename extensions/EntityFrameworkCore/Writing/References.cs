@@ -19,12 +19,10 @@ internal sealed class References(DeviceWrite write, DbContext db)
     /// <summary>Returns the id that a hostile key stands for, or throws <see cref="WriteRefusedException"/>.</summary>
     public async Task<object?> ReadAsync(RowColumn column, JsonElement json)
     {
-        if (KeyIn(json) is not { } key || TableOf(column, key) is not { } table)
-            throw new WriteRefusedException($"{column.Name} must be the key of a {column.Target!.Name}.");
+        if (KeyIn(json) is not { } key || TableOf(column, key) is not { } table) throw Refuse.NoKey(column);
         string? id = await _keys.IdOfAsync(db, table, write.Scope, key, _cancel).ConfigureAwait(false);
-        if (id is null && ItemKeys.IsDeviceKey(table, key)) throw new WriteRefusedException($"Its {table.Name} was not saved.");
-        if (id is null || !await MayReferToAsync(table, id).ConfigureAwait(false))
-            throw new WriteRefusedException($"Its {table.Name} was deleted, or is no longer yours.");
+        if (id is null && ItemKeys.IsDeviceKey(table, key)) throw Refuse.ReferenceNotSaved(column, table);
+        if (id is null || !await MayReferToAsync(table, id).ConfigureAwait(false)) throw Refuse.ReferenceGone(column, table);
         return table.Ids.Parse(id);
     }
 

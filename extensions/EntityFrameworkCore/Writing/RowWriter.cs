@@ -30,9 +30,9 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
 
     private async Task AddAsync()
     {
-        if (!table.CanAdd) throw new WriteRefusedException($"You cannot add a {table.Name}.");
+        if (!table.CanAdd) throw Refuse.Adding(table);
         if (!ItemKeys.IsDeviceKey(table, _key) || await _keys.IdOfAsync(_db, table, write.Scope, _key, _cancel).ConfigureAwait(false) is not null)
-            throw new WriteRefusedException($"A new {table.Name} needs a new key. If you have deleted it, add it again as a new row.");
+            throw Refuse.UsedKey(table);
         var row = _db.Entry(table.Create(write.Scope));
         await _columns.SetOnNewRowAsync(row).ConfigureAwait(false);
         // A key's value generator may need the database.
@@ -53,7 +53,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
 
     private async Task DeleteAsync()
     {
-        if (!table.CanDelete) throw new WriteRefusedException($"You cannot delete a {table.Name}.");
+        if (!table.CanDelete) throw Refuse.Deleting(table);
         var row = await LoadAsync().ConfigureAwait(false);
         await RunRulesAsync(RowCopy.Of(row), null).ConfigureAwait(false);
         string id = table.IdOf(row);
@@ -61,7 +61,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
         await cascade.FindRowsOutsideAsync().ConfigureAwait(false);
         Remove(row);
         await SaveAsync().ConfigureAwait(false);
-        if (await cascade.HasChangedRowsOutsideAsync().ConfigureAwait(false)) throw new WriteRefusedException(DatabaseErrors.InUse);
+        if (await cascade.HasChangedRowsOutsideAsync().ConfigureAwait(false)) throw Refuse.InUse();
         _db.ChangeTracker.Clear();
         await new GoneRows(write.Family, _db, _cancel).MarkDeletedAsync(table, new(_key, id), write.Change.Before).ConfigureAwait(false);
     }
@@ -75,7 +75,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
         // EF Core throws this for a loaded child that needs its parent, and has no cascade.
         catch (InvalidOperationException)
         {
-            throw new WriteRefusedException(DatabaseErrors.InUse);
+            throw Refuse.InUse();
         }
     }
 
@@ -84,13 +84,13 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
     {
         string? id = await _keys.IdOfAsync(_db, table, write.Scope, _key, _cancel).ConfigureAwait(false);
         object? entity = id is null ? null : await table.Queries.FindAsync(_db, write.Scope, id, _cancel).ConfigureAwait(false);
-        return _db.Entry(entity ?? throw new WriteRefusedException($"This {table.Name} was deleted, or is no longer yours."));
+        return _db.Entry(entity ?? throw Refuse.Gone(table));
     }
 
     private async Task RunRulesAsync(object? before, object? after)
     {
         var call = new RuleCall(session, write.Scope, write.User, before, after, _cancel);
-        if (await table.CheckAsync(call).ConfigureAwait(false) is { } reason) throw new WriteRefusedException(reason);
+        if (await table.CheckAsync(call).ConfigureAwait(false) is { } reason) throw Refuse.ByRule(reason);
     }
 
     private async Task<string> SaveInScopeAsync(EntityEntry row)
@@ -99,7 +99,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
         string id = table.IdOf(row);
         // The app's code would otherwise see the row again when the receipt is saved.
         _db.ChangeTracker.Clear();
-        var saved = await ReadSavedAsync(id).ConfigureAwait(false) ?? throw new WriteRefusedException($"This {table.Name} would not be yours.");
+        var saved = await ReadSavedAsync(id).ConfigureAwait(false) ?? throw Refuse.OutOfScope(table);
         await _columns.CompareWithAsync(saved).ConfigureAwait(false);
         return saved.Id;
     }
@@ -113,7 +113,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
         // The database can round a value to one that its C# type cannot hold. Nobody could load such a row again.
         catch (Exception error) when (error.GetBaseException() is OverflowException or FormatException or InvalidCastException or ArgumentOutOfRangeException)
         {
-            throw new WriteRefusedException(ErrorCodes.Invalid.Reason!);
+            throw Refuse.UnreadableRow();
         }
     }
 

@@ -15,18 +15,18 @@ internal static class Setters
         List<RowColumn> pending = [.. table.Columns.Prepend(table.SettableId).OfType<RowColumn>().Where(values.ContainsKey)];
         while (pending.Count > 0)
         {
-            List<(RowColumn Column, string Reason)> refused = [];
+            List<(RowColumn Column, WriteRefusedException Error)> refused = [];
             foreach (var column in pending)
             {
-                if (TrySet(table, row, column, values[column]) is { } reason) refused.Add((column, reason));
+                if (TrySet(table, row, column, values[column]) is { } error) refused.Add((column, error));
             }
-            if (refused.Count == pending.Count) throw new WriteRefusedException(refused[0].Reason);
+            if (refused.Count == pending.Count) throw refused[0].Error;
             pending = refused.ConvertAll(refusal => refusal.Column);
         }
     }
 
-    // Returns the reason for the user, or null.
-    private static string? TrySet(RowTable table, EntityEntry row, RowColumn column, object? value)
+    // Returns the refusal, or null.
+    private static WriteRefusedException? TrySet(RowTable table, EntityEntry row, RowColumn column, object? value)
     {
         try
         {
@@ -37,12 +37,12 @@ internal static class Setters
         }
         catch (ValidationException invalid)
         {
-            return invalid.Message;
+            return Refuse.ByRule(invalid.Message, column);
         }
         // The app can validate its value with any exception.
         catch (Exception error) when (IsAboutValue(error))
         {
-            return $"{column.Name} has an invalid value.";
+            return Refuse.Invalid(column);
         }
     }
 

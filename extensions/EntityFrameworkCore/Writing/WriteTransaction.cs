@@ -1,5 +1,4 @@
 using Hhs.Actors.Attachments;
-using Hhs.Model;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -97,7 +96,7 @@ internal sealed class WriteTransaction(DeviceWrite write)
     {
         var db = session.Db;
         if (await _receipts.FindAsync(db).ConfigureAwait(false) is { } earlier) return _receipts.RepeatAnswer(earlier);
-        var table = _family.TableOf(write.Change.Key) ?? throw new WriteRefusedException(NoSuchTable());
+        var table = _family.TableOf(write.Change.Key) ?? throw Refuse.UnknownTable(_family, write.Change.Key);
         _stage = WriteStage.Writing;
         var writer = new RowWriter(write, table, session);
         bool hasSaved = false;
@@ -110,12 +109,6 @@ internal sealed class WriteTransaction(DeviceWrite write)
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
         _files.AddRange(writer.Files.Except(_files));
         return null;
-    }
-
-    private string NoSuchTable()
-    {
-        var names = _family.Tables.Select(table => table.Name).Order(StringComparer.Ordinal);
-        return $"There is no table '{Reject.Excerpt(write.Change.Key.Split(':')[0])}'. The tables are {string.Join(", ", names)}.";
     }
 
     private async Task<string?> WithNewDbAsync(Func<DbSession, Task<string?>> work)

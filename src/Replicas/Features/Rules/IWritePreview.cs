@@ -45,4 +45,7 @@ internal sealed record ProposedWrite(IReadOnlyList<IProposedChange> Changes, IRe
 }
 
 /// <summary>The refusal of one item of an entry. An empty key refuses the whole entry.</summary>
-internal readonly record struct ItemRefusal(string Key, string Reason);
+internal readonly record struct ItemRefusal(string Key, string Reason)
+{
+    public RefusalDetail? Detail { get; init; }
+}
