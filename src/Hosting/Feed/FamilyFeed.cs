@@ -177,6 +177,7 @@ internal sealed class FamilyFeed<T>(string family, HostedNode host, Func<string,
             IsRemoved = !hasAfter,
             Time = isInFuture ? null : EntryStamps.TimeOf(item.Time),
             Problem = problem,
+            IsInTransaction = item is FeedMessages.TransactionItem,
         };
         return write?.AddTo(change) ?? change;
     }

@@ -34,6 +34,7 @@ internal static class MapCalls
             await call.ApplyAsync(new MapMessages.Remove(call.Text("key"))).ConfigureAwait(false);
             return true;
         }),
+        Once("map.transact", PageTransaction.RunAsync),
         Idempotent("map.get", GetAsync),
         Idempotent("map.all", AllAsync),
         Idempotent("map.inOrder", call => TypeCalls.ReadWithVersionAsync(call, async (list, at) =>
@@ -49,6 +50,10 @@ internal static class MapCalls
         var items = new PageItems(call);
         return new(new PageQuery(call).Parse(isLive)) { WithVersions = items.VersionProperty is not null, Table = items.Table };
     }
+
+    /// <summary>Returns true if the item is JSON null.</summary>
+    /// <remarks>Null is stored as an object with one marker property. So an update must replace such an item, instead of merging into it.</remarks>
+    public static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
     private static async Task<Literal> AddAsync(CallArguments call)
     {
@@ -143,10 +148,6 @@ internal static class MapCalls
 
     private static async Task<Literal> FindAsync(CallArguments call) =>
         new PageItems(call).ToJson((await call.AskAsync<FoundItems>(ParseFind(call, isLive: false)).ConfigureAwait(false)).Items);
-
-    // Returns true if the item is JSON null. Null is stored as an object with one marker property.
-    // So an update must replace such an item, instead of merging properties into it.
-    private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
     private static string ParseKey(CallArguments call) => new PageItems(call).ParseKey();
 

@@ -43,6 +43,16 @@ export class ReplicatedMap extends ReplicatedObject {
     return this.#tables.get(key);
   }
 
+  /**
+   * @template T
+   * @param {(tx: import('./hhs.js').RowTransaction) => T} write
+   */
+  async transact(write) {
+    const { result, writes } = RowTransaction.collect(this, write);
+    await this.ask('map.transact', { writes });
+    return result;
+  }
+
   /** The items of a query, or all, now and after each change. */
   async *watch(query = {}, options) {
     const { signal = options?.signal, ...asked } = plain(query);
@@ -104,6 +114,7 @@ class MapTable extends ReplicatedMap {
   get place() { return { ...super.place, table: this.#table }; }
 
   table() { throw this.#needsMap(); }
+  async transact() { throw this.#needsMap(); }
   async authors(options) { return new Map([...await super.authors(options)].filter(([key]) => this.#has(key))); }
   async conflicts(at) { return (await super.conflicts(at)).filter(({ subject }) => this.#has(subject)); }
 
@@ -124,6 +135,57 @@ class MapTable extends ReplicatedMap {
   #has(key) { return key.startsWith(`${this.#table}:`); }
 
   #needsMap() { return new HhsError('InvalidOperation', `this call concerns all tables: make it on the map '${this.name}', not on its table ${this.#table}`); }
+}
+
+/** Collects the writes of `transact`. The peer applies them (PageTransaction.cs). */
+class RowTransaction {
+  #map;
+  /** @type {object[] | null} It is null when the callback has returned. */
+  #writes = [];
+
+  /** @param {ReplicatedMap} map */
+  constructor(map) { this.#map = map; }
+
+  /**
+   * @param {ReplicatedMap} map
+   * @param {(tx: RowTransaction) => any} write
+   */
+  static collect(map, write) {
+    if (typeof write !== 'function') throw new HhsError('InvalidOperation', 'transact takes a function, such as: tx => { tx.add(orders, order); }');
+    const tx = new RowTransaction(map), writes = tx.#writes;
+    let result;
+    try {
+      result = write(tx);
+    } finally {
+      tx.#writes = null;
+    }
+    if (typeof result?.then !== 'function') return { result, writes };
+    result.then(undefined, () => {});   // The rest of the callback fails for the reason below.
+    throw new HhsError('InvalidOperation', 'the callback of a transaction cannot be async, so nothing was written: await before it');
+  }
+
+  add(table, item) {
+    const key = `${this.#nameOf(table)}:n${newKey()}${newKey()}`;
+    this.put(table, key, item);
+    return key;
+  }
+
+  put(table, key, item) { this.#push(table, { action: 'put', key, item }); }
+  update(table, key, item) { this.#push(table, { action: 'update', key, item }); }
+  remove(table, key) { this.#push(table, { action: 'remove', key }); }
+
+  // The write is copied, because the caller may reuse its object for the next row.
+  #push(table, write) {
+    const name = this.#nameOf(table);
+    this.#writes.push(copyOf({ ...write, table: name, versionIn: table.versionIn }));
+  }
+
+  #nameOf(table) {
+    const { name, place: own } = this.#map, place = table?.place;
+    if (!this.#writes) throw new HhsError('InvalidOperation', `the transaction of '${name}' has ended: use it only within its callback, and before any await`);
+    if (place?.table && place.link === own.link && place.id === own.id) return place.table;
+    throw new HhsError('InvalidOperation', `'${place?.table ?? table?.name ?? table}' is not a table of the map '${name}': get one with its table(name)`);
+  }
 }
 
 const TableName = /^[\p{L}\p{Nd}_]{1,64}$/u;

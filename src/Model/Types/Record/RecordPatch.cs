@@ -40,8 +40,13 @@ internal sealed class RecordPatch
         // Such a list stores its items in fields, and their order in a nested list of keys.
         // An item without a key would be shown at the end.
         // A peer may receive only the first few operations, so insert keys first and delete keys last.
-        return [.. nested[false], .. keeps, .. _writes.Operations(), .. nested[true]];
+        var writes = !fields[false].Any() && UndoesTransaction() ? _writes.AsTransaction() : _writes.Operations();
+        return [.. nested[false], .. keeps, .. writes, .. nested[true]];
     }
+
+    private bool UndoesTransaction() => !_patch.IsRestore
+        && _record.HasTransactions
+        && Changed(ReplicatedRecord.FieldKey).Any(entry => ItemTransaction.IsTransaction(_record.Scope.PayloadOf(entry)));
 
     private void Plan(string field)
     {

@@ -130,7 +130,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         string[] fields = [];
         if (payload.Text("field") is { } field) fields = [field];
-        else if (payload.Has("fields")) fields = RecordPayloads.FieldsOf(payload);
+        else if (payload.Has("fields")) fields = FieldsChangedBy(payload);
         var overwritten = fields.SelectMany(name => Scope.Log.Cover(at, TagFilter.Of(FieldTag(name))));
         return base.RequiredAncestors(payload, at).Concat(overwritten);
     }
@@ -179,13 +179,16 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
             case "keep":
                 return [new Tag(FieldKey, operation.Text("field")!)];
             default:
-                return Array.ConvertAll(RecordPayloads.FieldsOf(operation), field => new Tag(FieldKey, field));
+                return Array.ConvertAll(FieldsChangedBy(operation), field => new Tag(FieldKey, field));
         }
     }
 
     /// <summary>The names of all fields that were ever written, in the order of their arrival.</summary>
     /// <remarks>Fields that one entry wrote are adjacent, so reading them in this order loads that entry's payload only once.</remarks>
     internal IEnumerable<string> AllFieldNames => Scope.TagsWithKey(FieldKey).Select(tag => tag.Value);
+
+    /// <summary>True if the record knows the marks of an <see cref="ItemTransaction"/>. Its removals must not bypass a schema or a permission.</summary>
+    internal bool HasTransactions => Schema is null && Scope.Parent is null && CapabilityFor("set") == CapabilityFor("remove");
 
     /// <summary>The index of the entries that assigned a nested object to a field.</summary>
     internal NestedObjectIndex ChildIndex => field ??= new(this);
@@ -268,6 +271,10 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     private sealed record CachedPayload(int Entry, Literal.Map Payload);
+
+    private string? CapabilityFor(string action) => Authority?.Rules.Requirements.GetValueOrDefault(action);
+
+    private string[] FieldsChangedBy(Literal.Map operation) => HasTransactions ? ItemTransaction.FieldsOf(operation) : RecordPayloads.FieldsOf(operation);
 
     // Caches the last payload. Adjacent fields were usually written by the same entry, and loading a payload is the most expensive step of a read.
     private Literal.Map PayloadOf(int entry)

@@ -5,6 +5,8 @@ internal sealed class ItemCallQueue
 {
     // The last pending call of each item, by key.
     private readonly Dictionary<string, CallTasks> _last = new(StringComparer.Ordinal);
+    // The last transaction, for which every later call waits.
+    private CallTasks _transaction = None;
 
     /// <summary>The number of items that have a pending call.</summary>
     public int Count
@@ -41,7 +43,7 @@ internal sealed class ItemCallQueue
     public async Task PutAsync(string key, Func<Task> put, CancellationToken cancel)
     {
         var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
-        var earlier = Enqueue(key, new(begun.Task, ended.Task));
+        var earlier = Enqueue(key, new(begun.Task, ended.Task), isPut: true);
         try
         {
             await earlier.LetsPutBegin.WaitAsync(cancel).ConfigureAwait(false);
@@ -56,14 +58,41 @@ internal sealed class ItemCallQueue
         }
     }
 
+    /// <summary>Runs a write of several items after all earlier calls have finished, and before any later one.</summary>
+    public async Task TransactAsync(Func<Task> write, CancellationToken cancel)
+    {
+        var ended = new TaskCompletionSource();
+        Task earlier;
+        lock (_last)
+        {
+            earlier = Task.WhenAll(_last.Values.Append(_transaction).Select(call => call.Ended));
+            var all = Task.WhenAll(earlier, ended.Task);
+            _transaction = new(all, all);
+            _last.Clear();
+        }
+        try
+        {
+            await earlier.WaitAsync(cancel).ConfigureAwait(false);
+            await write().ConfigureAwait(false);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
+    }
+
     // Queues a call for an item, and returns the tasks that it must wait for.
     // These cover all earlier calls, not only the previous one, because the previous call may be cancelled while an older one is still running.
-    private CallTasks Enqueue(string key, CallTasks own)
+    private CallTasks Enqueue(string key, CallTasks own, bool isPut = false)
     {
         lock (_last)
         {
             var earlier = _last.GetValueOrDefault(key, None);
-            var combined = _last[key] = new(Task.WhenAll(earlier.LetsPutBegin, own.LetsPutBegin), Task.WhenAll(earlier.Ended, own.Ended));
+            bool isHeldBack = !_transaction.LetsPutBegin.IsCompleted;
+            if (isHeldBack) earlier = earlier.And(_transaction);
+            var combined = _last[key] = earlier.And(own);
+            // The puts behind a transaction begin one by one. Otherwise those of different items would lose their order.
+            if (isHeldBack && isPut) _transaction = _transaction with { LetsPutBegin = combined.LetsPutBegin };
             _ = RemoveWhenEndedAsync(key, combined);
             return earlier;
         }
@@ -78,7 +107,10 @@ internal sealed class ItemCallQueue
         }
     }
 
-    private sealed record CallTasks(Task LetsPutBegin, Task Ended);
+    private sealed record CallTasks(Task LetsPutBegin, Task Ended)
+    {
+        public CallTasks And(CallTasks other) => new(Task.WhenAll(LetsPutBegin, other.LetsPutBegin), Task.WhenAll(Ended, other.Ended));
+    }
 
     private static readonly CallTasks None = new(Task.CompletedTask, Task.CompletedTask);
 }

@@ -36,8 +36,6 @@ namespace Hhs.Actors.Collections;
 internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format)
     : IReplicatedMap<T>, IChangeBatches<ItemChange<T>> where T : notnull
 {
-    private readonly ItemCallQueue _calls = new();
-
     // Limits the number of updates that run at once.
     // A caller may start any number of updates, and without this limit they would fill the record's message queue and delay all other callers.
     private readonly SemaphoreSlim _updateSlots = new(ConcurrentUpdatesMax, ConcurrentUpdatesMax);
@@ -56,6 +54,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     /// <summary>The table that this instance shows, or null if it shows the whole map.</summary>
     internal MapTable? Table { get; init; }
 
+    /// <summary>The order of the calls. The tables of one map share it.</summary>
+    internal ItemCallQueue Calls { get; init; } = new();
+
     /// <summary>Gets the reason when a read of many items leaves one out. It must not block or throw.</summary>
     internal Action<string>? OnUnreadable { get; init; }
 
@@ -71,7 +72,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     public async Task PutAsync(string key, T item, CancellationToken cancel = default)
     {
         var written = format.Write(RequireOwn(key), item);
-        await _calls.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
+        await Calls.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
     }
 
     public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
@@ -108,7 +109,19 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     {
         RequireOwn(key);
         ArgumentNullException.ThrowIfNull(change);
-        return await _calls.ChangeAsync(key, () => UpdateWithSlotAsync(key, change, cancel), cancel).ConfigureAwait(false);
+        return await Calls.ChangeAsync(key, () => UpdateWithSlotAsync(key, change, cancel), cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Applies the app's function to an item. Returns the properties and amounts to write, or null if nothing has changed.</summary>
+    internal StoredItem? EditOf(StoredItem seen, Func<T, T> change, out T changed)
+    {
+        var item = format.Read(seen);
+        // Serialize the original before calling `change`, because that callback may modify the item in place.
+        var before = format.WriteWithoutCounterLimits(seen.Key, item);
+        changed = change(item);
+        if (Differences(before, format.WriteWithoutCounterLimits(seen.Key, changed)) is not { } written) return null;
+        written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
+        return format.IsCaseSensitive ? written.InOwnSpelling(seen) : written;
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
@@ -118,7 +131,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         bool hasVersion = version.Length > 0;
         var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
         var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
-        var saved = await _calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
+        var saved = await Calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
         return saved is null ? item : format.Read(saved);   // `saved` is null if another writer removed the item right after it was saved.
 
         async Task<StoredItem?> SaveCoreAsync()
@@ -138,7 +151,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     }
 
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
-        await _calls.ChangeAsync(RequireOwn(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
+        await Calls.ChangeAsync(RequireOwn(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
 
     // Methods that read items.
 
@@ -314,17 +327,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         while (true)
         {
             if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
-            var item = format.Read(seen);
-            // Serialize the original before calling `change`, because that callback may modify the item in place.
-            var before = format.WriteWithoutCounterLimits(key, item);
-            var changed = change(item);
-            var written = Differences(before, format.WriteWithoutCounterLimits(key, changed));
-            if (written is not null)
-            {
-                written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
-                if (format.IsCaseSensitive) written = written.InOwnSpelling(seen);
-            }
-
+            var written = EditOf(seen, change, out var changed);
             bool isDone = written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false);
             if (isDone)
             {

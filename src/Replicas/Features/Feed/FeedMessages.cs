@@ -63,8 +63,12 @@ internal static class FeedMessages
     public record Item(string Key, byte[]? Before, byte[]? After, string? Author, long Time);
 
     /// <summary>An item with the write that a device has made to it. It is a class of its own, so that other feeds can read from older instances.</summary>
-    public sealed record WrittenItem(string Key, byte[]? Before, byte[]? After, string? Author, long Time, AuthoredWrite Write)
+    public record WrittenItem(string Key, byte[]? Before, byte[]? After, string? Author, long Time, AuthoredWrite Write)
         : Item(Key, Before, After, Author, Time);
+
+    /// <summary>A <see cref="WrittenItem"/> of a transaction. It is a class of its own for the same reason.</summary>
+    public sealed record TransactionItem(string Key, byte[]? Before, byte[]? After, string? Author, long Time, AuthoredWrite Write)
+        : WrittenItem(Key, Before, After, Author, Time, Write);
 
     private static readonly Reject NoFeed = new(RejectCode.InvalidOperation, "only a full copy of a map, list or log has a feed");
 }

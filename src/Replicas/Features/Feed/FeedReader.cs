@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
@@ -77,7 +78,9 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
         string[] keys = [.. (isMove ? moved : source.AffectedBy(step)).Distinct().Order(StringComparer.Ordinal)];
         if (keys.Length == 0) return 0;
         string? author = source.Target.AuthorOf(step.Entry);
-        long time = Stamp.In(source.Target.Scope.PayloadOf(step.Entry))?.Time ?? 0;
+        var payload = source.Target.Scope.PayloadOf(step.Entry);
+        long time = Stamp.In(payload)?.Time ?? 0;
+        bool isTransaction = ItemTransaction.IsTransaction(payload);
         for (int index = skip; index < keys.Length; index++)
         {
             if (IsFull) return index;
@@ -91,7 +94,9 @@ internal sealed class FeedReader(FeedSource source, DagVersion stored)
             bool isChange = isMove ? after is not null : !before.AsSpan().SequenceEqual(after);
             if (source.FindWrite(step.Entry, key) is { } write)
             {
-                _changes.Add(new FeedMessages.WrittenItem(key, before, after, author, time, write));
+                _changes.Add(isTransaction
+                    ? new FeedMessages.TransactionItem(key, before, after, author, time, write)
+                    : new FeedMessages.WrittenItem(key, before, after, author, time, write));
                 _bytesRead += write.Values.Length + write.Seen.Length;
             }
             else if (isChange) _changes.Add(new(key, before, after, author, time));

@@ -49,7 +49,8 @@ internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record
         var (log, payload) = (record.Scope.Log, record.Scope.PayloadOf(entry));
         if (payload.Text("action") is not ("set" or "remove")) return null;
         var write = ItemWrite.AllIn(payload, out _).FirstOrDefault(each => each.Key == key);
-        return write is null ? null : AuthoredWrite.Of(record, new(log.HashOf(entry), log.VersionOf(log.PrevOf(entry))), payload, write);
+        var basedOn = log.VersionOf(log.PrevOf(entry));
+        return write is null || write.IsEcho(payload, record, basedOn) ? null : AuthoredWrite.Of(record, new(log.HashOf(entry), basedOn), payload, write);
     }
 
     public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);

@@ -24,6 +24,7 @@ public sealed class ReplicatedRows
     private readonly ConcurrentDictionary<(string Name, object Serializer), object> _tables = [];
     private readonly ConcurrentDictionary<string, bool> _warnedTables = [];
     private readonly AppWarnings _warnings;
+    private readonly ItemCallQueue _calls = new();
 
     internal ReplicatedRows(HhsPeer app, string name, INamedObjects objects)
     {
@@ -48,6 +49,45 @@ public sealed class ReplicatedRows
     /// <inheritdoc cref="Table{T}(JsonTypeInfo{T}, string?)" path="/remarks"/>
     [RequiresUnreferencedCode(HhsPeer.NeedsReflection), RequiresDynamicCode(HhsPeer.NeedsReflection)]
     public IReplicatedMap<T> Table<T>(string? name = null) where T : notnull => GetTable<T>(null, name);
+
+    /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/server/rows.md#transactions.</summary>
+    /// <remarks>
+    /// The callback runs once, before this method returns, and cannot be asynchronous. If it throws, nothing is written.
+    /// A transaction can have 63 changes: each row counts as one, and so does each changed property of an existing row.
+    /// </remarks>
+    /// <exception cref="HhsException">The transaction is too large, or updates a row that does not exist. Nothing is written.</exception>
+    public Task TransactAsync(Action<RowTransaction> write, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(write);
+        return TransactAsync(transaction =>
+        {
+            write(transaction);
+            return true;
+        }, cancel);
+    }
+
+    /// <summary>Changes several rows together, and returns the callback's result, such as the key of a new row.</summary>
+    /// <inheritdoc cref="TransactAsync(Action{RowTransaction}, CancellationToken)" path="/remarks|/exception"/>
+    public async Task<TResult> TransactAsync<TResult>(Func<RowTransaction, TResult> write, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(write);
+        if (IsTask(typeof(TResult))) throw new ArgumentException("the callback of a transaction cannot be asynchronous: await before it", nameof(write));
+        var transaction = new RowTransaction(_map, Name);
+        TResult result;
+        MapTransaction changes;
+        try
+        {
+            result = write(transaction);
+        }
+        finally
+        {
+            changes = transaction.End();
+        }
+        await _calls.TransactAsync(WriteAsync, cancel).ConfigureAwait(false);
+        return result;
+
+        async Task WriteAsync() => await changes.WriteAsync(await _map.OpenAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Returns the current state of the sync of all tables with the server, and then each new state.</summary>
     /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
@@ -85,6 +125,7 @@ public sealed class ReplicatedRows
         return (ReplicatedMap<T>)_tables.GetOrAdd((table.Name, serializer), _ => new ReplicatedMap<T>(_map, serializer)
         {
             Table = table,
+            Calls = _calls,
             OnUnreadable = why => WarnOnce(table.Name, why),
         });
     }
@@ -100,6 +141,9 @@ public sealed class ReplicatedRows
         name ??= typeof(T).Name;
         return MapTable.WhyInvalid(name) is { } error ? throw new ArgumentException(error, nameof(name)) : new(name);
     }
+
+    private static bool IsTask(Type type) =>
+        type.IsAssignableTo(typeof(Task)) || type == typeof(ValueTask) || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ValueTask<>));
 
     private static JsonElement? JsonOf(Literal? item) => item is null ? null : JsonElement.Parse(ItemJson.Write(JsonText.Write(item)));
 }

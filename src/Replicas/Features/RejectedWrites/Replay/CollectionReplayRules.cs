@@ -41,9 +41,11 @@ internal sealed class CollectionReplayRules : IReplayRules
 
     public void Write(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
     {
-        // The intents of one entry all have the same type.
+        // The intents of one entry all have the same type, except in a transaction.
         switch (intents[0])
         {
+            case { IsInTransaction: true }: TransactionReplay.Write(intents, writer); break;
+            case RemovalEcho: TransactionReplay.WriteEcho(intents, writer); break;
             case ItemPut: ItemIntentWriter.Put(intents.Cast<ItemPut>(), writer); break;
             case ItemRemoval: ItemIntentWriter.Remove(intents, writer); break;
             case OrderCreation: OrderIntentWriter.EnsureOrder(writer); break;

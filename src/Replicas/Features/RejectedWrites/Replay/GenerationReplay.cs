@@ -83,7 +83,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
         var (write, rejection, lacksEarlierValues) = _items.Rebase(put, current, writer.IsUndo);
         if (rejection is not null) writer.Reject(WithRemovedItem(put, record, before), rejection);
         if (lacksEarlierValues) writer.Report(new(put.Key, Literal.Map.Empty, ItemRebaser.NotRestored));
-        return write is null ? null : write with { ReplacesUnseen = put.ReplacesUnseen };
+        return write is null ? null : write with { ReplacesUnseen = put.ReplacesUnseen, IsInTransaction = put.IsInTransaction };
     }
 
     // An app can add a removed item again with its old values. Those are not the user's own, so the rejected write must not keep them.
@@ -93,7 +93,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     private string? WhyRejected(WriteIntent intent, bool exists, ReplicatedRecord record, DagVersion before)
     {
         if (intent is OperationIntent) return "the history was erased, and only writes of items can be kept";
-        if (intent is OrderCreation) return null;
+        if (intent is OrderCreation or RemovalEcho) return null;
         // The first write of a key decides whether the server has erased its item. An undone removal would otherwise count as a new item.
         if (!_isGone.TryGetValue(intent.Key, out bool isGone))
             _isGone[intent.Key] = isGone = !exists && ItemHistory.Exists(record.View(before), intent.Key);

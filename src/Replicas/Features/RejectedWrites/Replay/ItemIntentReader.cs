@@ -10,38 +10,46 @@ internal static class ItemIntentReader
     /// <summary>Returns one intent for each item, or null if the operation writes anything other than items.</summary>
     public static IReadOnlyList<WriteIntent>? Read(ReplicatedRecord record, int entry, Literal.Map operation) => operation.Text("action") switch
     {
-        "set" => ReadWrites(record, entry, (Literal.Map)operation["fields"]!),
-        "remove" => ReadRemovals(record, entry, RecordPayloads.FieldsOf(operation)),
+        "set" => ReadWrites(record, entry, operation),
+        "remove" => ReadRemovals(record, entry, operation),
         _ => null,
     };
 
-    private static List<WriteIntent>? ReadRemovals(ReplicatedRecord record, int entry, string[] fields)
+    private static List<WriteIntent>? ReadRemovals(ReplicatedRecord record, int entry, Literal.Map operation)
     {
-        var parsed = Array.ConvertAll(fields, field => ItemLayout.ParseField(field));
+        var parsed = Array.ConvertAll(ItemTransaction.FieldsOf(operation), field => ItemLayout.ParseField(field));
         if (!parsed.All(field => field is (not null, ""))) return null;
         var log = record.Scope.Log;
         var before = record.View(log.VersionOf(entry)).AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
-        return [.. parsed.Select(field => new ItemRemoval(field.Key!, ItemHistory.FieldsOf(record, before, field.Key!).Read()))];
+        ItemRemoval[] removals = [.. parsed.Select(field => new ItemRemoval(field.Key!, ItemHistory.FieldsOf(record, before, field.Key!).Read()))];
+        if (!ItemTransaction.IsEcho(operation) || removals.Any(removal => removal.Before is not null)) return [.. removals];
+        return [.. removals.Select(removal => new RemovalEcho(removal.Key))];
     }
 
-    private static List<WriteIntent>? ReadWrites(ReplicatedRecord record, int entry, Literal.Map fields)
+    private static List<WriteIntent>? ReadWrites(ReplicatedRecord record, int entry, Literal.Map operation)
     {
-        var log = record.Scope.Log;
+        var (log, fields) = (record.Scope.Log, (Literal.Map)operation["fields"]!);
         var after = record.View(log.VersionOf(entry));
         var before = after.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
-        var propertiesByKey = fields.Entries.ToArray()
-            .Where(field => !IsAmount(fields, field.Key))
-            .Select(field => ItemLayout.ParseField(field.Key))
+        var propertiesByKey = ItemTransaction.FieldsOf(operation)
+            .Where(field => !IsAmount(fields, field))
+            .Select(field => ItemLayout.ParseField(field))
             .GroupBy(field => field.Key, field => field.Property);
         var intents = new List<WriteIntent>();
         foreach (var properties in propertiesByKey)
         {
-            if (properties.Key is not { } key || ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
+            if (properties.Key is not { } key) return null;
             var old = ItemHistory.FieldsOf(record, before, key).Read();
+            if (properties.Contains("") && !fields.Has(ItemLayout.Field(key, "")))
+            {
+                intents.Add(new ItemRemoval(key, old));
+                continue;
+            }
+            if (ItemHistory.FieldsOf(record, after, key).Read() is not { } item) return null;
             var edit = old is null ? null : ReadEdit(old, item, properties, fields);
             intents.Add(new ItemPut(item, edit, old) { ChoosesHiddenValue = edit is not null && ChoosesHiddenValue(old!, edit, before) });
         }
-        return intents;
+        return ItemTransaction.IsTransaction(operation) ? intents.ConvertAll(intent => intent with { IsInTransaction = true }) : intents;
     }
 
     // A written property belongs to the edit even if its value is the same, because that is how a conflict is resolved.

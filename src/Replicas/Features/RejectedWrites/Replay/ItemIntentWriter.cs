@@ -44,17 +44,16 @@ internal static class ItemIntentWriter
     {
         var view = ((ReplicatedRecord)writer.Target).View(writer.At);
         var byExistence = intents.ToLookup(intent => ItemHistory.Exists(view, intent.Key));
-        foreach (var missing in byExistence[false])
-        {
-            // A table's row may only have left this map, and then it is still in the server's database.
-            bool isRow = MapTable.NameOf(missing.Key) != "";
-            if (isRow && missing is ItemRemoval { FollowsOwnAddition: false }) writer.Reject(missing, ItemIsGone);
-        }
+        foreach (var missing in byExistence[false].Where(MayStillExist)) writer.Reject(missing, ItemIsGone);
         var present = byExistence[true].ToList();
         if (present.Count > 0) writer.Write(RecordPayloads.Remove([.. present.Select(intent => ItemLayout.Field(intent.Key, ""))]), present);
     }
 
-    private static Reject? AddFields(ItemPut intent, ItemFields stored, RecordView view, List<(string, Literal)> fields)
+    /// <summary>Returns true if the missing item of a removal is a table's row. It may only have left this map, and not the server's database.</summary>
+    public static bool MayStillExist(WriteIntent removal) => MapTable.NameOf(removal.Key) != "" && removal is ItemRemoval { FollowsOwnAddition: false };
+
+    /// <summary>Appends the fields of one item. Returns the reason if it cannot be written.</summary>
+    public static Reject? AddFields(ItemPut intent, ItemFields stored, RecordView view, List<(string, Literal)> fields)
     {
         // An edit of a missing item becomes its addition. So an item that was refused, and that the user has corrected, passes.
         if (intent.Edit is not { } edit || !intent.Item.Itself!.Equals(stored.Itself))

@@ -112,12 +112,14 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         if (isOfFormerKey) reasonForAll ??= RightLost;
         string writeId = rules.WriteIdOf(plan.Source, entry);
         var filtered = _undoFilter.Filter(entry, writeId, [.. intents.Select(intent => _unseen.Mark(entry, intent))]);
-        WriteOrReject(filtered.Where(intent => !doneKeys.Contains(intent.Key)), refusals, reasonForAll);
+        // A transaction is never saved in parts, so its replay leaves nothing to write.
+        var open = filtered.Where(intent => !doneKeys.Contains(intent.Key) && !(intent.IsInTransaction && replays.Count > 0));
+        WriteOrReject(entry, open, refusals, reasonForAll);
         _undoFilter.Record(writeId, filtered, writer.HasRejected);
         replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));
     }
 
-    private void WriteOrReject(IEnumerable<WriteIntent> intents, List<EntryRefusal> refusals, string? reasonForAll)
+    private void WriteOrReject(int entry, IEnumerable<WriteIntent> intents, List<EntryRefusal> refusals, string? reasonForAll)
     {
         var remaining = new List<WriteIntent>();
         foreach (var intent in intents)
@@ -130,6 +132,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
                 reason = null;
             }
             reason ??= reasonForAll;
+            if (reason is null && TransactionReplay.FollowsRejected(intent, plan.Source, entry, writer)) reason = TransactionReplay.AdditionRejected;
             if (reason is null) remaining.Add(intent);
             else writer.Reject(intent, reason);
         }

@@ -41,6 +41,9 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Whether the current original is an undo, revert or restore, whose values come from the history.</summary>
     public bool IsUndo { get; private set; }
 
+    /// <summary>If the current original is a transaction, the reason for which its first intent was rejected. Otherwise null.</summary>
+    public string? TransactionRejection { get; private set; }
+
     /// <summary>Starts the replay of one original entry.</summary>
     /// <param name="original">The entry's hash.</param>
     /// <param name="nonce">The nonce of the new entries, which carries the original's time and author name.</param>
@@ -48,7 +51,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <param name="isUndo">The value of <see cref="IsUndo"/>.</param>
     public void Begin(ContentHash original, string nonce, DagVersion at, bool isUndo)
     {
-        (_nonce, At, IsUndo) = (nonce, at, isUndo);
+        (_nonce, At, IsUndo, TransactionRejection) = (nonce, at, isUndo, null);
         _replayed[original] = _written = [];
         _rejectedKeys.Clear();
     }
@@ -89,6 +92,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     public void Reject(WriteIntent intent, string reason)
     {
         _rejectedKeys.Add(intent.Key);
+        if (intent.IsInTransaction) reason = TransactionRejection ??= TransactionReplay.Explain(reason);
         if (intent.ToRejected(reason) is { } write) Report(IsUndo ? write.WithoutOwnValues() : write);
     }
 

@@ -6,6 +6,9 @@ namespace Hhs.Actors.Replay;
 /// <param name="Key">The key by which the server refuses this part of the entry; empty if the entry has no parts.</param>
 internal abstract record WriteIntent(string Key)
 {
+    /// <summary>True if the entry is a transaction in a map, whose intents are written or rejected together.</summary>
+    public bool IsInTransaction { get; init; }
+
     /// <summary>Describes the change for the list of rejected writes. Returns null for bookkeeping that the user never sees.</summary>
     public virtual RejectedWrite? ToRejected(string reason) => null;
 }

@@ -1,4 +1,6 @@
+using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
@@ -153,7 +155,8 @@ internal sealed class BacklogReview
     private void Assume(ProposedWrite proposal, IReadOnlyList<ItemRefusal> refusals)
     {
         var keys = KeysOf(refusals);
-        bool refusesAll = keys.Contains("") || (keys.Count > 0 && proposal.Changes.All(change => keys.Contains(change.Key)));
+        bool isTransaction = ItemTransaction.IsTransaction((Literal.Map)_cursor.Current.Payload);
+        bool refusesAll = keys.Contains("") || (keys.Count > 0 && (isTransaction || proposal.Changes.All(change => keys.Contains(change.Key))));
         // If a part of the entry cannot be shown to the app, the app is not asked about the rest.
         bool isKnown = refusesAll || proposal.Refusals.Count == 0;
         _forecast.Assume(isKnown ? refusals : null);

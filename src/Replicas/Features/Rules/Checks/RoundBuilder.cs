@@ -1,5 +1,7 @@
 using System.Text;
 using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
@@ -19,6 +21,8 @@ internal sealed class RoundBuilder(bool isKeyRetired)
 
     public void Add(Entry entry, IReadOnlyList<ItemRefusal> refusals)
     {
+        // The device gives the reason of the first refusal to all items of a transaction.
+        if (entry.Payload is Literal.Map payload && ItemTransaction.IsTransaction(payload)) refusals = [.. refusals.Take(1)];
         var added = new List<EntryRefusal>();
         int bytes = 0;
         foreach (var (key, reason) in refusals.DistinctBy(refusal => refusal.Key))

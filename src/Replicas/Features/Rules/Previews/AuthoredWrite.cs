@@ -31,7 +31,9 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
         foreach (var (name, property) in write.Properties) values[name] = property.Value;
 
-        bool isSeenErased = WriteIds.HasUnseenMark(payload);
+        // The mark covers a whole entry. But a replay never turns a transaction's edit into an addition whose former item was unseen.
+        bool isAddedByTransaction = seenMain is null && write.Main is not null && ItemTransaction.IsTransaction(payload);
+        bool isSeenErased = WriteIds.HasUnseenMark(payload) && !isAddedByTransaction;
         KeyValuePair<string, Literal>[] seen = seenMain is null || isSeenErased ? [] : [.. values.Keys.Select(SeenPropertyOf)];
         bool isEdit = seenMain is not null || write.Main is null || isSeenErased;
         return new(id, isEdit, isSeenErased, JsonText.Write(Literal.Map.FromPairs([.. values])), JsonText.Write(Literal.Map.FromPairs(seen)));

@@ -68,7 +68,7 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
         if (otherField is not null) return Refused($"The field '{Surrogates.Replace(Reject.Excerpt(otherField))}' belongs to no item.");
         var changes = new List<ItemChange>();
         var refusals = new List<ItemRefusal>();
-        foreach (var write in writes)
+        foreach (var write in writes.Where(write => !write.IsEcho(operation, present.Record, entry.BasedOn)))
         {
             var ofItem = IsOncePerWrite ? [] : changes;
             if (new ItemPreview(present, entry, write).AddChangesTo(ofItem) is { } reason) refusals.Add(new(write.Key, reason));
@@ -78,7 +78,7 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
                 changes.Add(written with { Write = AuthoredWrite.Of(present.Record, entry, operation, write) });
             }
         }
-        return new(changes, refusals);
+        return new(ItemTransaction.IsTransaction(operation) ? changes.ConvertAll(change => change with { IsInTransaction = true }) : changes, refusals);
     }
 
     /// <summary>The reason for refusing an operation that the collection's API never writes.</summary>

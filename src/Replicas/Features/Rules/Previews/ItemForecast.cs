@@ -21,12 +21,13 @@ internal sealed class ItemForecast(ReplicatedRecord record, DagVersion basedOn, 
     private PresentItems _present = new(record);
     private IReadOnlyCollection<ItemWrite> _writes = [];
     private string? _movedKey;
-    private bool _mayBeUndo;
+    private bool _mayBeUndo, _isTransaction;
 
     public ProposedWrite? Preview(Entry entry, bool mayBeUndo)
     {
         (_present, _writes, _movedKey, _mayBeUndo) = (new(record), [], null, mayBeUndo);
         var operation = GuardedObject.WithoutEnvelope((Literal.Map)entry.Payload);
+        _isTransaction = ItemTransaction.IsTransaction(operation);
         if (isList && operation.Text("action") == "update")
         {
             _movedKey = _moves.Read(entry.Hash, operation);
@@ -47,6 +48,8 @@ internal sealed class ItemForecast(ReplicatedRecord record, DagVersion basedOn, 
         {
             // After a removal, the device writes the item anew, whether or not the server still has it.
             if (refusals is null || write.IsRemoval) _unknownKeys.Add(write.Key);
+            // The device rejects the later edits of an item that a refused transaction has added.
+            else if (_isTransaction && refusals.Count > 0) (AssumedItem(write.Key) is null ? _unknownKeys : _refusedKeys).Add(write.Key);
             else if (refusals.Any(refusal => refusal.Key == write.Key || refusal.Key.Length == 0)) _refusedKeys.Add(write.Key);
             else if (IsReplayedAsWritten(write) && Apply(write, AssumedItem(write.Key)) is { } after) _assumed[write.Key] = after;
             else _unknownKeys.Add(write.Key);
@@ -62,7 +65,7 @@ internal sealed class ItemForecast(ReplicatedRecord record, DagVersion basedOn, 
             var before = itemOf(write.Key);
             var after = write.IsRemoval ? null : Apply(write, before);
             if (after is null && !write.IsRemoval) return null;
-            if (before is not null || after is not null) changes.Add(new(write.Key, before?.Value, after?.Value));
+            if (before is not null || after is not null) changes.Add(new(write.Key, before?.Value, after?.Value) { IsInTransaction = _isTransaction });
         }
         return new(changes, []);
     }

@@ -1,3 +1,5 @@
+using Hhs.Actors.Replay;
+using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
@@ -17,6 +19,10 @@ internal sealed class ItemWrite(string key)
     /// <summary>The properties that are written to fields of their own.</summary>
     public Dictionary<string, PropertyWrite> Properties { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Returns true if this is a part of a transaction's echo, and changes nothing, because its author had already removed the item.</summary>
+    public bool IsEcho(Literal.Map operation, ReplicatedRecord record, DagVersion basedOn) =>
+        IsRemoval && Properties.Count == 0 && ItemTransaction.IsEcho(operation) && !ItemHistory.Exists(record.View(basedOn), Key);
+
     /// <summary>Splits a valid operation by item.</summary>
     /// <param name="operation">A <c>set</c> or <c>remove</c> operation.</param>
     /// <param name="otherField">A field of the operation that belongs to no item, or null if there is none.</param>
@@ -25,7 +31,7 @@ internal sealed class ItemWrite(string key)
         otherField = null;
         var values = operation["fields"] as Literal.Map ?? Literal.Map.Empty;
         var writes = new Dictionary<string, ItemWrite>(StringComparer.Ordinal);
-        foreach (string field in RecordPayloads.FieldsOf(operation))
+        foreach (string field in ItemTransaction.FieldsOf(operation))
         {
             if (ItemLayout.ParseField(field) is not ({ } key, var property))
             {

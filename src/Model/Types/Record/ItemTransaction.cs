@@ -1,0 +1,93 @@
+namespace Hhs.Model.Types.Record;
+
+/// <summary>The format of a transaction in a map: one <c>set</c> operation with a mark. Source: docs/protocol/row-transactions.md.</summary>
+/// <remarks>
+/// <para>
+/// The mark has the form of a field that belongs to no item, so the check of an earlier release refuses the whole entry.
+/// It gets no index tag, so the record never has it as a field. A malformed mark is an ordinary field, which every check refuses.
+/// </para>
+/// <para>
+/// The mark also lists the removed items, because a <c>set</c> has no other way to remove a field.
+/// Earlier releases do not read that list. For them, a second operation repeats the removals: the <i>echo</i>.
+/// </para>
+/// </remarks>
+internal static class ItemTransaction
+{
+    /// <summary>The mark of a transaction that removes nothing. Its value is always <c>true</c>, so that earlier releases see no conflict in it.</summary>
+    public const string Mark = "~hhs-transaction";
+
+    /// <summary>The mark of a transaction that removes items. Its value is the array of their keys.</summary>
+    public const string RemovalMark = "~hhs-removed";
+
+    /// <summary>Returns true if an operation is a transaction.</summary>
+    public static bool IsTransaction(Literal.Map operation) =>
+        operation["fields"] is Literal.Map fields && (HasMark(fields) || RemovedFieldsIn(fields).Length > 0);
+
+    /// <summary>Returns true if an operation claims to repeat the removals of a transaction.</summary>
+    public static bool IsEcho(Literal.Map operation) => operation["fields"] is Literal.Array && RecordPayloads.FieldsOf(operation).Contains(RemovalMark);
+
+    /// <summary>Returns the fields that a <c>set</c> or <c>remove</c> changes: without the marks, and with the main fields of the removed items.</summary>
+    public static string[] FieldsOf(Literal.Map operation)
+    {
+        string[] names = RecordPayloads.FieldsOf(operation);
+        if (!Array.Exists(names, IsReserved)) return names;
+        if (operation["fields"] is not Literal.Map fields) return Array.FindAll(names, name => !IsReserved(name));
+        string[] removed = RemovedFieldsIn(fields);
+        return [.. names.Where(name => !IsValidMark(name)), .. removed];
+
+        bool IsValidMark(string name) => name == Mark ? HasMark(fields) : name == RemovalMark && removed.Length > 0;
+    }
+
+    /// <summary>Returns the reason why the changes do not fit into one transaction, or null if they fit.</summary>
+    public static Reject? WhyTooLarge(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
+    {
+        int count = written.Count + removedKeys.Count;
+        if (count >= RecordPayloads.FieldsMax)
+        {
+            return new(RejectCode.OverLimit, $"a transaction can have {RecordPayloads.FieldsMax - 1} changes, and this one has {count}: "
+                + "each row counts as one, and so does each changed property of an existing row");
+        }
+        bool fits = JsonText.Write(Literal.Map.Of([.. written])).Length <= Patch.OperationBytesMax;
+        return fits ? null : new(RejectCode.OverLimit, $"a transaction can write {Patch.OperationBytesMax >> 10} KiB");
+    }
+
+    /// <summary>Returns the operation of a transaction.</summary>
+    public static Literal.Map Operation(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
+    {
+        (string, Literal) mark = (Mark, Literal.Boolean.True);
+        if (removedKeys.Count > 0) mark = (RemovalMark, new Literal.Array([.. removedKeys.Select(key => (Literal)key)]));
+        return RecordPayloads.Set([.. written, mark]);
+    }
+
+    /// <summary>Returns the echo. It also removes the list, in which earlier releases would otherwise see conflicts.</summary>
+    public static Literal.Map Echo(IEnumerable<string> removedKeys) => RecordPayloads.Remove([.. removedKeys.Select(MainFieldOf), RemovalMark]);
+
+    /// <summary>Returns a transaction, and its echo if it needs one. Returns nothing if there are no changes.</summary>
+    public static Literal.Map[] Operations(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
+    {
+        if (removedKeys.Count > 0) return [Operation(written, removedKeys), Echo(removedKeys)];
+        return written.Count > 0 ? [Operation(written, removedKeys)] : [];
+    }
+
+    private static bool IsReserved(string name) => name is Mark or RemovalMark;
+
+    private static bool HasMark(Literal.Map fields) => fields[Mark] is Literal.Boolean { Value: true };
+
+    // Returns nothing for a malformed list. A removed item must have no other field in the operation, because a check could not see its value.
+    private static string[] RemovedFieldsIn(Literal.Map fields)
+    {
+        if (fields[RemovalMark] is not Literal.Array list || fields.Count + list.Items.Length > RecordPayloads.FieldsMax) return [];
+        var usedKeys = fields.Entries.ToArray().Select(field => ItemLayout.ParseField(field.Key).Key).ToHashSet(StringComparer.Ordinal);
+        var removed = new List<string>();
+        foreach (var item in list.Items)
+        {
+            if (item is not Literal.String { Value: var key } || !IsKey(key) || !usedKeys.Add(key)) return [];
+            removed.Add(MainFieldOf(key));
+        }
+        return [.. removed];
+    }
+
+    private static bool IsKey(string key) => RecordPayloads.IsName(MainFieldOf(key)) && ItemLayout.ParseField(MainFieldOf(key)).Key is not null;
+
+    private static string MainFieldOf(string key) => ItemLayout.Field(key, "");
+}

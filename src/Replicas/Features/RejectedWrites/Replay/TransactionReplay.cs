@@ -1,0 +1,85 @@
+using Hhs.Actors.Collections;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Replay;
+
+/// <summary>Writes a map's <see cref="ItemTransaction"/> again as one entry, or rejects all its items.</summary>
+internal static class TransactionReplay
+{
+    /// <summary>Writes the intents of a transaction. If the writer has already rejected another of its intents, these get that reason too.</summary>
+    public static void Write(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
+    {
+        var view = ((ReplicatedRecord)writer.Target).View(writer.At);
+        var (written, removed) = (new List<(string, Literal)>(), new List<string>());
+        string? reason = writer.TransactionRejection;
+        foreach (var intent in intents)
+            reason ??= intent is ItemPut put ? AddPut(put, (ReplicatedRecord)writer.Target, view, written) : AddRemoval((ItemRemoval)intent, view, removed);
+        reason ??= ItemTransaction.WhyTooLarge(written, removed)?.Detail;
+
+        if (reason is not null)
+        {
+            foreach (var intent in intents) writer.Reject(intent, reason);
+        }
+        else if (written.Count + removed.Count > 0)
+        {
+            writer.Write(ItemTransaction.Operation(written, removed), intents, intents.Any(intent => intent is ItemPut { ReplacesUnseen: true }));
+        }
+    }
+
+    /// <summary>Repeats the removals that the replay of a transaction has made. A rejected transaction has made none.</summary>
+    public static void WriteEcho(IReadOnlyList<WriteIntent> intents, ReplayWriter writer)
+    {
+        var view = ((ReplicatedRecord)writer.Target).View(writer.At);
+        string[] keys = [.. intents.Select(intent => intent.Key).Where(key => !ItemHistory.Exists(view, key) && NeedsEcho(key))];
+        if (keys.Length > 0) writer.Write(ItemTransaction.Echo(keys), intents);
+
+        bool NeedsEcho(string key) => view.LatestWrites(ItemLayout.Field(key, "")).Any(entry => IsTransaction(writer.Target, entry));
+    }
+
+    /// <summary>Returns true if a write would add an item alone, although the user has added it in a transaction that was rejected.</summary>
+    /// <remarks>The replay of an edit adds a missing item. That would bring back an order without its lines.</remarks>
+    public static bool FollowsRejected(WriteIntent intent, ReplicatedObject source, int original, ReplayWriter writer)
+    {
+        if (intent is not ItemPut put || (put.Edit is null && !writer.IsUndo)) return false;
+        var (record, log, main) = ((ReplicatedRecord)source, source.Scope.Log, ItemLayout.Field(put.Key, ""));
+        var below = ((ReplicatedRecord)writer.Target).View(writer.At);
+        // An undo may bring back a saved item that the user has removed.
+        bool isMissing = put.Edit is null ? below.LatestWrites(main).Count == 0 : !ItemHistory.Exists(below, put.Key);
+        if (!isMissing) return false;
+        var additions = log.Cover(Before(original), TagFilter.Of(record.FieldTag(main)), entry => !ItemHistory.Exists(record.View(Before(entry)), put.Key));
+        return additions.Any(entry => IsTransaction(source, entry) && !WasKept(entry));
+
+        DagVersion Before(int entry) => log.VersionOf(log.PrevOf(entry));
+
+        bool WasKept(int entry) => writer.Replayed.TryGetValue(log.HashOf(entry), out var replays)
+            ? replays.Count > 0
+            : writer.Target.Scope.Log.Contains(log.HashOf(entry));
+    }
+
+    /// <summary>Returns the reason to show for a refused transaction. A server of an earlier release takes the mark for a stray field.</summary>
+    public static string Explain(string reason) => reason is $"The field '{ItemTransaction.Mark}' belongs to no item."
+        or $"The field '{ItemTransaction.RemovalMark}' belongs to no item." ? "The server must be updated before it can save transactions." : reason;
+
+    /// <summary>The reason for a write for which <see cref="FollowsRejected"/> is true.</summary>
+    public const string AdditionRejected = "the item was added in a transaction that was rejected";
+
+    private static bool IsTransaction(ReplicatedObject target, int entry) => ItemTransaction.IsTransaction(target.Scope.PayloadOf(entry));
+
+    private static string? AddPut(ItemPut put, ReplicatedRecord record, RecordView view, List<(string, Literal)> written)
+    {
+        var stored = ItemHistory.FieldsOf(record, view, put.Key);
+        // The mark for unseen values covers the whole entry, so the server could not tell this edit from the transaction's additions.
+        if (stored.Itself is null && put is { Edit: not null, ReplacesUnseen: true }) return ItemIntentWriter.ItemIsGone;
+        return ItemIntentWriter.AddFields(put, stored, view, written)?.Detail;
+    }
+
+    private static string? AddRemoval(ItemRemoval removal, RecordView view, List<string> removed)
+    {
+        if (!ItemHistory.Exists(view, removal.Key)) return ItemIntentWriter.MayStillExist(removal) ? ItemIntentWriter.ItemIsGone : null;
+        removed.Add(removal.Key);
+        return null;
+    }
+}
