@@ -86,10 +86,11 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
         // The device must learn first whether it may repeat these writes with a new key.
         if (round.IsKeyRetired) await session.ReopenAsync(name).On(link.Loop);
         if (!round.HasMore) link.Transport.ExpectLeaves(1);   // The refusals make the device reopen the object.
-        foreach (var (index, (entry, key, reason)) in round.Refusals.Index())
+        foreach (var (index, refusal) in round.Refusals.Index())
         {
             bool hasMore = round.HasMore || index < round.Refusals.Count - 1;
-            await link.SendAsync(new LoginMessage.Refused(name, entry, key, reason, hasMore)).On(link.Loop);
+            var message = new LoginMessage.Refused(name, refusal.Entry, refusal.Key, refusal.Reason, hasMore) { Detail = $"{refusal.Detail}" };
+            await link.SendAsync(message).On(link.Loop);
         }
     }
 

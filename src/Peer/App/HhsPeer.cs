@@ -294,6 +294,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public IAsyncEnumerable<SyncState> SyncStatesAsync(string name, CancellationToken cancel = default) => SyncStates.OfCollectionAsync(name, cancel);
 
+    /// <summary>Returns the keys of a map's items that have writes which the <see cref="Server"/> has not saved, and then each new set.</summary>
+    /// <remarks>
+    /// A set includes the keys of unsaved removals, and never changes. A key leaves when its last write is saved or rejected,
+    /// even if an attachment is still being uploaded. Source: docs/server/life-of-a-write.md#mark-unsaved-items.
+    /// </remarks>
+    /// <exception cref="HhsException">The name is not that of a map of the server, or the map cannot be opened.</exception>
+    public IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string name, CancellationToken cancel = default) =>
+        SyncStates.UnsavedKeysAsync(name, null, cancel);
+
     /// <summary>Returns the current state of the sync of all collections with the <see cref="Server"/>, and then each new state.</summary>
     /// <exception cref="HhsException">The peer has no server.</exception>
     public IAsyncEnumerable<StoreSyncState> StoreSyncStatesAsync(CancellationToken cancel = default) => SyncStates.OfStoreAsync(cancel);

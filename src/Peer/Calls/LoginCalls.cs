@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Replay;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Protocols.Login;
 using static Hhs.Peer.Calls.PageCall;
 
@@ -46,6 +47,14 @@ internal static class LoginCalls
         }
     }
 
+    /// <summary>Streams the keys of a map's unsaved items, and then the keys that join or leave them.</summary>
+    public static async IAsyncEnumerable<Literal> UnsavedKeysAsync(
+        LoopPeer peer, ContentHash id, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await foreach (var (added, removed) in peer.Login.States.UnsavedKeysAsync(id, table, cancel).ConfigureAwait(false))
+            yield return Literal.Map.Of(("added", CallResults.Texts(added)), ("removed", CallResults.Texts(removed)));
+    }
+
     /// <summary>Returns true if a collection that a page has opened is no longer on this device. Call it on the event loop.</summary>
     public static bool IsClosed(LoopPeer peer, ContentHash id) => !peer.Replicas.Has(peer.Replicas.Redirects.Resolve(id));
 
@@ -87,7 +96,10 @@ internal static class LoginCalls
     }
 
     private static Literal.Map ToJson(RejectedWrite write) =>
-        Literal.Map.Of(("key", write.Key), ("item", CallResults.OrNull(write.Item)), ("removed", write.Item is null), ("reason", write.Reason));
+        Literal.Map.Of(("key", write.Key), ("item", CallResults.OrNull(write.Item)), ("removed", write.Item is null), ("reason", write.Reason))
+            .WithIf("code", TextOrNone(write.Code)).WithIf("causeTable", TextOrNone(write.CauseTable)).WithIf("column", TextOrNone(write.Column));
+
+    private static Literal? TextOrNone(string? text) => text is null ? null : (Literal)text;
 
     private static Literal.Map ToJson(DownloadProgress progress) =>
         Literal.Map.Of(("received", progress.Received), ("expected", progress.Expected is { } expected ? expected : CallResults.Null));

@@ -48,6 +48,12 @@ internal static class PageChanges
             cancel.ThrowIfCancellationRequested();
             throw new HhsException(OpenViews.Closed);
         }
+        if (call.TextOrNull("as") == "unsaved")
+        {
+            await foreach (var keys in LoginCalls.UnsavedKeysAsync(peer, handle.Root, items.Table, cancel).ConfigureAwait(false)) yield return keys;
+            cancel.ThrowIfCancellationRequested();
+            throw new HhsException(OpenViews.Closed);
+        }
         if (call.TextOrNull("as") == "presence")
         {
             await foreach (var update in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return update;

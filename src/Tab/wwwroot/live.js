@@ -94,7 +94,7 @@ export function reused(before, now) {
     const items = new Map([...now].map(([key, item]) => [key, reused(before.get(key), item)]));
     return areSame([...before.keys()], [...items.keys()]) && areSame([...before.values()], [...items.values()]) ? before : items;
   }
-  if (!isObject(before) || !isObject(now)) return now;
+  if (!isObject(before) || !isObject(now) || now instanceof Set) return now;
   if (!Array.isArray(before) || !Array.isArray(now)) return JSON.stringify(before) === JSON.stringify(now) ? before : now;
   // By contents, since an insertion shifts the items behind it.
   const unused = new Map();
@@ -108,6 +108,7 @@ export function reused(before, now) {
 
 function emptyLike(value) {
   if (Array.isArray(value)) return [];
+  if (value instanceof Set) return new Set();
   return typeof value === 'string' ? '' : undefined;
 }
 

@@ -1,7 +1,7 @@
 // Maps of items, with their counters, forms, queries and tables, and lists of items. Types: hhs.d.ts.
 
 import { copyOf, HhsError } from './link.js';
-import { reused } from './live.js';
+import { live, reused } from './live.js';
 import { ReplicatedObject } from './objects.js';
 
 export class ReplicatedMap extends ReplicatedObject {
@@ -62,6 +62,27 @@ export class ReplicatedMap extends ReplicatedObject {
     } catch (failure) {
       if (failure.code !== 'Dropped') throw failure;
       yield new Map();
+    }
+  }
+
+  /**
+   * The keys are never stored results, because an old set would claim that later writes are saved.
+   * @returns {import('./hhs.js').Live<ReadonlySet<string>>}
+   */
+  unsavedKeys() { return live({ place: this.place, watch: (_, { signal }) => this.#watchUnsaved(signal) }); }
+
+  /**
+   * The peer tells only the keys that have come and gone.
+   * @param {AbortSignal} signal
+   */
+  async *#watchUnsaved(signal) {
+    const keys = new Set();
+    for await (const [{ added, removed, isAnew }, feed] of this.told({}, signal, 'unsaved')) {
+      if (isAnew) keys.clear();
+      if (!added) continue;   // the browser has deleted the store
+      for (const key of removed) keys.delete(key);
+      for (const key of added) keys.add(key);
+      if (feed.length === 0) yield new Set(keys);
     }
   }
 

@@ -128,7 +128,10 @@ export class ReplicatedObject {
       if (feed.length > 0 || !state.status) continue;
       if (runs !== JSON.stringify(state.rejected)) rejected = (await Promise.all(state.rejected.map(run => this.compare(...run)))).flat();
       runs = JSON.stringify(state.rejected);
-      const writes = [...rejected.map(write => ({ ...write, reason: ignoredReason })), ...refused.map(write => this.rejectedWrite(write))];
+      const writes = [
+        ...rejected.map(write => ({ ...write, reason: ignoredReason, code: 'not-allowed' })),
+        ...refused.map(({ key, item, removed, reason, ...detail }) => ({ ...this.rejectedWrite({ key, item, removed, reason }), ...detail })),
+      ];
       shown = reused(shown, this.ownRejected(writes));
       yield { ...state, rejected: shown };
     }

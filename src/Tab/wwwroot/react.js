@@ -58,6 +58,18 @@ export function useSync(object) {
   return object?.maps ? StoreNotYet : NotYet;
 }
 
+/**
+ * The keys of a map's unsaved items; undefined until they are known. A failure goes to the nearest error boundary.
+ * @param {import('./hhs.js').ReplicatedMap | null | undefined} map
+ */
+export function useUnsavedKeys(map) {
+  const { link, id, table } = map?.place ?? {};
+  const store = useMemo(() => map?.unsavedKeys(), [link, id, table]);
+  const keys = useSyncExternalStore(store?.subscribe ?? never, () => store?.error ?? store?.value, () => undefined);
+  if (keys instanceof Error) throw keys;
+  return keys;
+}
+
 const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
 const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
 [NotYet, StoreNotYet].forEach(markOutdated);

@@ -106,7 +106,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
             await h.goOnline();
             await until(() => state.access === 'none' && state.rejected.length > 0);
             const [{ reason }] = state.rejected;
-            same([state.unsaved, state.rejected], [0, [{ key: 'late', item: { title: 'late' }, removed: false, reason }]]);
+            same([state.unsaved, state.rejected], [0, [{ key: 'late', item: { title: 'late' }, removed: false, reason, code: 'not-allowed' }]]);
             same(reason.includes('right to write'), true);
             same(await board.add({ title: 'refused' }).then(() => 'done', () => 'refused'), 'refused');
             """);

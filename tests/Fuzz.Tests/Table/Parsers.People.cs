@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
@@ -44,6 +45,8 @@ internal static partial class Parsers
             }
             return Reading.Taken(() => Utf8(selection.Text), $"{meant}");
         }) { BytesPerByte = 400, Pace = 20_000 },
+        new("refusal-detail", ["RefusalDetail.TryParse"], () => Texts("too-long/Visit/notes", "gone/Straße/", "failed//"), bytes =>
+            RefusalDetail.TryParse(Text(bytes), out var detail) ? Reading.Taken(() => Utf8($"{detail}"), $"{detail.Column is null}") : Reading.No) { BytesPerByte = 200 },
         new("size", ["Sizes.TryParse"], () => Texts("512MiB", "10 GiB", "4096", "1b"), bytes => Sizes.TryParse(Text(bytes), out long size) && size > 0 ? Reading.Taken(() => Utf8($"{size}")) : Reading.No),
         new("name", [], () => Texts("shopping", $"{Alice.KeyId}", "e\u0301"), bytes => LocalNames.WhyInvalid(Text(bytes)) is { } why ? Reading.Refused(why) : Reading.Taken()) { BytesPerByte = 200 },
         new("object-id", ["ObjectNames.TryParse"], () => Texts($"{Alice.KeyId}", $" {Alice.KeyId}\u200b"), bytes => ObjectNames.TryParse(Text(bytes), out var id) ? Reading.Taken(() => Utf8($"{id}")) : Reading.No) { BytesPerByte = 200 },

@@ -91,6 +91,7 @@ internal static partial class Parsers
         new LoginMessage.Hello(2), new LoginMessage.Open("boards/a") { Copy = new(7, HasGrant: true, [Bob.KeyId]) },
         new LoginMessage.Held("boards/a", Bob.KeyId.Hash), new LoginMessage.Recheck("boards/a", Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "key", "why", More: true),
+        new LoginMessage.Refused("boards/a", Bob.KeyId.Hash, "Visit:1", "why", More: false) { Detail = "too-long/Visit/notes" },
         new ReceiptIssuer(Alice).Issue("boards/a", Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])),
         new LoginMessage.Moved("boards/a", 7, Alice.KeyId.Hash, Position.Of([Bob.KeyId.Hash])), new LoginMessage.Gone("boards/a", "why"),
         new LoginMessage.Saved("boards/a", [Alice.KeyId.Hash], [Bob.KeyId.Hash]), new LoginMessage.Size("boards/a", 900),

@@ -32,6 +32,7 @@ internal sealed partial class PeerWorkload(HhsPeer app, PeerWorkload.Friend frie
         Of(() => app.SyncAsync(Hang.Wait)),
         Of(() => app.SyncAsync(TimeSpan.Zero)),
         Of(() => app.SyncStatesAsync(BoardName).FirstAsync().AsTask()),
+        Of(() => app.UnsavedKeysAsync(BoardName).FirstAsync().AsTask()),
         Of(() => app.StoreSyncStatesAsync().FirstAsync().AsTask()),
         Of(() => app.CloseCollectionAsync("boards/unused")),
         Of(() => app.Maps("boards", WorkloadJson.Default.Card)["a"].CountAsync()),

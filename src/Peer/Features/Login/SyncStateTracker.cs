@@ -7,6 +7,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 using Hhs.Peer.Objects;
 using Hhs.Protocols.Sync;
 
@@ -57,6 +58,21 @@ internal sealed class SyncStateTracker(
         {
             if (ReferenceEquals(state, Closed)) yield break;
             yield return state;
+        }
+    }
+
+    /// <summary>Returns the keys of a map's unsaved items, and then each change of them. The stream ends when the map is closed.</summary>
+    /// <exception cref="HhsException">The object does not belong to the server.</exception>
+    public async IAsyncEnumerable<UnsavedKeysChange> UnsavedKeysAsync(ContentHash id, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        ServerCollection collection = null!;
+        await Loop.InvokeAsync(() => Refresh(collection = GetCollection(id))).ConfigureAwait(false);
+        var keys = new UnsavedKeys(table);
+        while (true)
+        {
+            var change = await Signals.WaitUntilAsync(collection.Name, () => Update(keys, collection), cancel).ConfigureAwait(false);
+            if (ReferenceEquals(change, KeysOfClosed)) yield break;
+            yield return change;
         }
     }
 
@@ -268,6 +284,15 @@ internal sealed class SyncStateTracker(
         return state;
     }
 
+    // Returns null if nothing has changed, or while the map cannot be read.
+    private UnsavedKeysChange? Update(UnsavedKeys keys, ServerCollection collection)
+    {
+        if (!IsOpen(collection)) return KeysOfClosed;
+        if (collection.IsGone || collection.IsUnloadedAndClean) return keys.Update(null, []);
+        if (objects.Find(collection.Id!.Value) is not { } driver || ServerCollection.ReadableObjectOf(driver) is not ReplicatedRecord map) return null;
+        return keys.Update(map, collection.Tally.FindUnsaved(map).Entries);
+    }
+
     // Other heads than the stored ones count only after the object is loaded, because they may mean that the server has lost writes.
     private bool HasServerHeads(ContentHash id) =>
         objects.Unloaded.Find(id)?.IsConfirmedBy(link.Server)
@@ -384,6 +409,7 @@ internal sealed class SyncStateTracker(
 
     private const int WritesPerDelay = 200, DelayFactorMax = 25;
     private static readonly SyncState Closed = new(Access.None, SyncStatus.Offline, "the collection is closed", 0, []);
+    private static readonly UnsavedKeysChange KeysOfClosed = new([], []);
     // The delay grows with the number of downloads, so that the cost of polling does not.
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1), GrantTimeout = TimeSpan.FromSeconds(5);

@@ -46,7 +46,8 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
     public void Add(LoginMessage.Refused refused)
     {
         bool isKnown = Windows?.Entries.Contains(refused.Entry) ?? (collection.Id is { } id && objects.Journal.Contains(id, refused.Entry));
-        if (isKnown && _openRound.Count + _refusals.Count < RefusalsMax) _openRound.Add(new(refused.Entry, refused.Key, refused.Reason));
+        if (isKnown && _openRound.Count + _refusals.Count < RefusalsMax)
+            _openRound.Add(new(refused.Entry, refused.Key, refused.Reason) { Detail = RefusalDetail.In(refused.Detail) });
         if (refused.More) return;
         _refusals.UnionWith(_openRound);
         _openRound.Clear();

@@ -147,7 +147,11 @@ internal abstract record LoginMessage
     /// <param name="Key">The key of the refused item, or an empty string for the whole entry. A key that no item can have is sent as empty.</param>
     /// <param name="Reason">The text for the user. It is cut to <see cref="ReasonUnitsMax"/> when it is sent.</param>
     /// <param name="More">True if further refusals of the same round follow. The device replays its writes after the last one.</param>
-    public sealed record Refused(string Name, ContentHash Entry, string Key, string Reason, bool More) : LoginMessage;
+    public sealed record Refused(string Name, ContentHash Entry, string Key, string Reason, bool More) : LoginMessage
+    {
+        /// <summary>The refusal's code, table and column in one text, or an empty text. Earlier releases neither send nor read it.</summary>
+        public string Detail { get; init; } = "";
+    }
 
     /// <summary>
     /// Proof that the server has accepted <paramref name="Heads"/> and all their ancestors. The device stores it, and sends it back before

@@ -117,8 +117,8 @@ internal static class LoginMessageCodec
             ["recheck", var name, .. var entries, "", var inOrder, var undo, var last] when ReadHashes([inOrder, undo, last]) is { } bounds =>
                 ReadRecheck(name, entries, new(bounds[0], bounds[1], bounds[2])),
             ["recheck", var name, .. var entries] => ReadRecheck(name, entries, null),
-            ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, ..] when ContentHash.TryParse(hash, out var entry) =>
-                new Refused(name, entry, key, reason, more == "1"),
+            ["refused", var name, var hash, var key, var reason, ("0" or "1") and var more, .. var rest] when ContentHash.TryParse(hash, out var entry) =>
+                new Refused(name, entry, key, reason, more == "1") { Detail = rest.FirstOrDefault("") },
             ["receipt", var name, { Length: MacUnits } mac, .. { Length: > 0 and <= Receipt.HeadsMax } heads] when ReadHashes(heads) is { } hashes =>
                 new Receipt(name, mac, Position.Of(hashes)),
             ["moved", var name, var number, var origin, .. var ids]
@@ -241,6 +241,7 @@ internal static class LoginMessageCodec
         Recheck(var name, var entries) { Bounds: { } bounds } =>
             ["recheck", name, .. entries.Select(entry => $"{entry}"), "", $"{bounds.LastInOrder}", $"{bounds.FirstUndo}", $"{bounds.Last}"],
         Recheck(var name, var entries) => ["recheck", name, .. entries.Select(entry => $"{entry}")],
+        Refused { Detail.Length: > 0 } refused => [.. PartsOf(refused with { Detail = "" }), refused.Detail],
         Refused(var name, var entry, var key, var reason, var more) =>
             ["refused", name, $"{entry}", key.Length <= KeyUnitsMax ? key : "", Shorten(reason), more ? "1" : "0"],
         Moved(var name, var generation, var id, var heads) moved =>

@@ -3,7 +3,10 @@ using System.Text;
 namespace Hhs.Actors.Objects;
 
 /// <summary>The refusal of one item in an entry. An empty key refuses the whole entry.</summary>
-internal readonly record struct EntryRefusal(ContentHash Entry, string Key, string Reason);
+internal readonly record struct EntryRefusal(ContentHash Entry, string Key, string Reason)
+{
+    public RefusalDetail? Detail { get; init; }
+}
 
 /// <summary>The refusals of one entry and of its descendants, or a part of them. A device removes all parts in one replay.</summary>
 /// <param name="Refusals">The refusals, oldest entry first; at least one.</param>
@@ -20,18 +23,25 @@ internal sealed record RefusalRound(IReadOnlyList<EntryRefusal> Refusals, bool I
     public ContentHash Root => Refusals[0].Entry;
 
     /// <summary>Returns the form in which the round is stored, and sent within a cluster.</summary>
+    /// <remarks>A detail follows its refusal as the refusal of an entry that does not exist, which the devices of all releases skip.</remarks>
     public byte[] ToBytes()
     {
         using var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes, Encoding.UTF8);
         writer.Write(IsKeyRetired);
-        foreach (var (entry, key, reason) in Refusals)
+        foreach (var refusal in Refusals)
+        {
+            Write(refusal.Entry, refusal.Key, refusal.Reason);
+            if (refusal.Detail is { } detail) Write(NoEntry, "", detail.ToString());
+        }
+        return bytes.ToArray();
+
+        void Write(ContentHash entry, string key, string text)
         {
             writer.Write(entry.ToString());
             writer.Write(key);
-            writer.Write(reason);
+            writer.Write(text);
         }
-        return bytes.ToArray();
     }
 
     /// <summary>Reads the result of <see cref="ToBytes"/>.</summary>
@@ -41,7 +51,13 @@ internal sealed record RefusalRound(IReadOnlyList<EntryRefusal> Refusals, bool I
         bool isKeyRetired = reader.ReadBoolean();
         var refusals = new List<EntryRefusal>();
         while (reader.BaseStream.Position < stored.Length)
-            refusals.Add(new(ContentHash.Parse(reader.ReadString()), reader.ReadString(), reader.ReadString()));
+        {
+            var (entry, key, text) = (ContentHash.Parse(reader.ReadString()), reader.ReadString(), reader.ReadString());
+            if (entry != NoEntry || refusals.Count == 0) refusals.Add(new(entry, key, text));
+            else refusals[^1] = refusals[^1] with { Detail = RefusalDetail.In(text) };
+        }
         return new(refusals, isKeyRetired);
     }
+
+    private static readonly ContentHash NoEntry = ContentHash.FromDigest(new byte[ContentHash.SizeBytes]);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Text.Json.Serialization.Metadata;
@@ -26,6 +27,20 @@ internal sealed class AppSyncStates(HhsPeer app)
         await running.WaitForLoginAsync(cancel).ConfigureAwait(false);
         await foreach (var state in running.Peer.Login.StoreStates.StatesAsync(cancel).ConfigureAwait(false))
             yield return running.Guard!.Refusal is null ? state : state with { Rejected = new Dictionary<string, IReadOnlyList<RejectedWrite>>() };
+    }
+
+    /// <inheritdoc cref="HhsPeer.UnsavedKeysAsync"/>
+    public async IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string name, MapTable? table, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var running = await app.Lifetime.OpenAsync(cancel);
+        var id = await app.ServerCollections.OpenAsync(name, "map", cancel).ConfigureAwait(false);
+        // Successive sets share their nodes, so a change does not copy a long backlog.
+        var keys = ImmutableHashSet<string>.Empty;
+        await foreach (var (added, removed) in running.Peer.Login.States.UnsavedKeysAsync(id, table, cancel).ConfigureAwait(false))
+        {
+            running.Guard!.ThrowIfRefused();
+            yield return keys = keys.Except(removed).Union(added);
+        }
     }
 
     /// <inheritdoc cref="HhsPeer.RejectedAsync"/>

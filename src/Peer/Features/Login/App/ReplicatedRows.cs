@@ -93,13 +93,24 @@ public sealed class ReplicatedRows
     /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
     public IAsyncEnumerable<SyncState> SyncStatesAsync(CancellationToken cancel = default) => _states.OfCollectionAsync(Name, cancel);
 
+    /// <summary>Returns the keys of all tables' rows that have unsaved writes, and then each new set.</summary>
+    /// <inheritdoc cref="HhsPeer.UnsavedKeysAsync" path="/remarks"/>
+    /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
+    public IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(CancellationToken cancel = default) => _states.UnsavedKeysAsync(Name, null, cancel);
+
+    /// <summary>Returns the keys of one table's rows that have unsaved writes, and then each new set.</summary>
+    /// <inheritdoc cref="HhsPeer.UnsavedKeysAsync" path="/remarks"/>
+    /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
+    public IAsyncEnumerable<IReadOnlySet<string>> UnsavedKeysAsync(string table, CancellationToken cancel = default) =>
+        _states.UnsavedKeysAsync(Name, TableOf<object>(ArgumentChecks.NotNull(table)), cancel);
+
     /// <summary>Returns the writes to all tables that the server did not accept, with the reasons. Source: docs/server/life-of-a-write.md#rejected.</summary>
     /// <remarks>They stay on the device until <see cref="DismissRejectedAsync"/>. <see cref="SyncStatesAsync"/> reports when there are new ones.</remarks>
     /// <exception cref="HhsException">The peer has no server, or the map cannot be opened.</exception>
     public async Task<IReadOnlyList<RejectedRow>> RejectedAsync(CancellationToken cancel = default)
     {
         var writes = await _states.RejectedAsync(Name, cancel).ConfigureAwait(false);
-        return [.. writes.Select(write => new RejectedRow(MapTable.NameOf(write.Key), write.Key, JsonOf(write.Item), write.Reason))];
+        return [.. writes.Select(ToRow)];
     }
 
     /// <summary>Returns the writes to one table that the server did not accept, as typed rows.</summary>
@@ -145,6 +156,11 @@ public sealed class ReplicatedRows
     private static bool IsTask(Type type) =>
         type.IsAssignableTo(typeof(Task)) || type == typeof(ValueTask) || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ValueTask<>));
 
+    private static RejectedRow ToRow(RejectedWrite write) => new(MapTable.NameOf(write.Key), write.Key, JsonOf(write.Item), write.Reason)
+    {
+        Code = write.Code, CauseTable = write.CauseTable, Column = write.Column,
+    };
+
     private static JsonElement? JsonOf(Literal? item) => item is null ? null : JsonElement.Parse(ItemJson.Write(JsonText.Write(item)));
 }
 
@@ -153,4 +169,14 @@ public sealed class ReplicatedRows
 /// <param name="Key">The whole key of the row.</param>
 /// <param name="Item">The whole row as the user saw it after the write; null if the write was a removal.</param>
 /// <param name="Reason">The reason, as a text for the user.</param>
-public sealed record RejectedRow(string Table, string Key, JsonElement? Item, string Reason);
+public sealed record RejectedRow(string Table, string Key, JsonElement? Item, string Reason)
+{
+    /// <inheritdoc cref="RejectedWrite.Code"/>
+    public string? Code { get; init; }
+
+    /// <inheritdoc cref="RejectedWrite.CauseTable"/>
+    public string? CauseTable { get; init; }
+
+    /// <inheritdoc cref="RejectedWrite.Column"/>
+    public string? Column { get; init; }
+}

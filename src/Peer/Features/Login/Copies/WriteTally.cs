@@ -30,6 +30,18 @@ internal sealed class WriteTally(ServerCollection collection)
     /// <param name="hasSharedEntries">True if separate adds can share an entry. Each of them is still a write to the user.</param>
     public CopyState ComputeState(ReplicatedObject target, bool hasSharedEntries)
     {
+        var (unsaved, access) = FindUnsaved(target);
+        var state = new CopyState(access, hasSharedEntries ? unsaved.Sum(entry => CountItems(target, entry)) : unsaved.Count());
+        if (state.IsAllSaved) _itemCounts.Clear();
+        if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
+        // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
+        if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;
+        return state with { Refused = _transactions, RejectedWrites = _transactions };
+    }
+
+    /// <summary>Returns the indices of the unsaved entries, and the user's access as far as the log shows it.</summary>
+    public (IEnumerable<int> Entries, Access Access) FindUnsaved(ReplicatedObject target)
+    {
         var log = target.Scope.Log;
         var saved = log.TryVersion(collection.Saved, out var version) && collection.Saved.Count > 0 ? version : log.VersionOf(0);
         var receipted = RejectsUnconfirmed ? collection.Receipts.Covered(log) : DagVersion.Empty;
@@ -45,13 +57,7 @@ internal sealed class WriteTally(ServerCollection collection)
         if (lacksGrant || awaitsReplay)
             unsaved = unsaved.Concat(log.EntriesIn(saved).Where(entry => RoleOf(entry) is KeyRole.Replaced or KeyRole.Current && isIgnored(entry)));
 
-        var access = lacksGrant && !awaitsReplay ? Access.Read : collection.Access;
-        var state = new CopyState(access, hasSharedEntries ? unsaved.Sum(entry => CountItems(target, entry)) : unsaved.Count());
-        if (state.IsAllSaved) _itemCounts.Clear();
-        if (target is GuardedObject) return state with { Rejected = _ranges, Refused = collection.Refused.All, RejectedWrites = Describe(target) };
-        // Two versions of a space cannot be shown as a list of writes, so all its rejected transactions are described one by one.
-        if (ListRejected(target) is var transactions && !transactions.SequenceEqual(_transactions)) _transactions = transactions;
-        return state with { Refused = _transactions, RejectedWrites = _transactions };
+        return (unsaved, lacksGrant && !awaitsReplay ? Access.Read : collection.Access);
 
         KeyRole RoleOf(int entry) => collection.RoleOf(target, entry);
 

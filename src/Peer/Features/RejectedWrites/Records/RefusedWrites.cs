@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -72,7 +73,8 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
     private IEnumerable<(string, byte[]?)> RemovalOf(string prefix) => journal.Settings(prefix).Select(setting => (setting.Key, (byte[]?)null));
 
     private static Literal ToLiteral(RejectedWrite write) =>
-        Literal.Map.Of(("key", write.Key), ("reason", write.Reason)).WithIf("item", write.Item).WithIf("own", write.OwnValues);
+        Literal.Map.Of(("key", write.Key), ("reason", write.Reason)).WithIf("item", write.Item).WithIf("own", write.OwnValues)
+            .WithIf("detail", write.Detail is { } detail ? (Literal)detail.ToString() : null);
 
     private static List<RejectedWrite> Parse(ReadOnlySpan<byte> lines)
     {
@@ -80,7 +82,8 @@ internal sealed class RefusedWrites(ContentHash id, IJournal journal)
         foreach (var line in lines.Split((byte)'\n'))
         {
             var map = (Literal.Map)LiteralReader.ReadTrusted(lines[line]);
-            writes.Add(new(map.Text("key")!, map["item"], map.Text("reason")!) { OwnValues = map["own"] });
+            var write = new RejectedWrite(map.Text("key")!, map["item"], map.Text("reason")!) { OwnValues = map["own"] };
+            writes.Add(write.With(RefusalDetail.In(map.Text("detail"))));
         }
         return writes;
     }

@@ -17,6 +17,9 @@ internal sealed class ItemRebaser
     /// <summary>The reason for a write that would have restored a value of the erased history.</summary>
     public const string NotRestored = "the history was erased, so earlier values were not restored";
 
+    /// <summary>The reason for a write whose place within a nested value is unknown without the history.</summary>
+    public const string PartChanged = "this part of the item was changed, and its history was erased";
+
     /// <summary>The result for one write.</summary>
     /// <param name="Write">The write for the new object, or null if nothing is to be written.</param>
     /// <param name="Rejection">The reason why the write is rejected as a whole, or null.</param>
@@ -81,6 +84,4 @@ internal sealed class ItemRebaser
         var changed = wanted.Where(property => !current.Has(property.Key, property.Value));
         return new(item.Key, item.Itself, Literal.Map.FromPairs([.. changed])) { Additions = additions };
     }
-
-    private const string PartChanged = "this part of the item was changed, and its history was erased";
 }

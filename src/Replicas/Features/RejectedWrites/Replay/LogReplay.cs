@@ -134,10 +134,15 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
             reason ??= reasonForAll;
             if (reason is null && TransactionReplay.FollowsRejected(intent, plan.Source, entry, writer)) reason = TransactionReplay.AdditionRejected;
             if (reason is null) remaining.Add(intent);
-            else writer.Reject(intent, reason);
+            else writer.Reject(intent, reason, DetailOf(intent, reason, refusals));
         }
         if (remaining.Count > 0) rules.Write(remaining, writer);
     }
+
+    // Only the item at fault gets the column.
+    private static RefusalDetail? DetailOf(WriteIntent intent, string reason, List<EntryRefusal> refusals) =>
+        refusals.Find(refusal => refusal.Key == intent.Key && refusal.Reason == reason).Detail
+        ?? refusals.Find(refusal => refusal.Reason == reason).Detail?.WithoutColumn();
 
     private bool IsFirstOfBranch(int original) => !OldLog.PrevOf(original).ToArray().Any(plan.Originals.Contains);
 

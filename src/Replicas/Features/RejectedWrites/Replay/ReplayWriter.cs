@@ -19,6 +19,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     private readonly HashSet<string> _rejectedKeys = new(StringComparer.Ordinal);   // Those of the current original.
     private List<ContentHash> _written = [];
     private string _nonce = "";
+    private RefusalDetail? _transactionDetail;
 
     /// <summary>The object that receives the writes.</summary>
     public ReplicatedObject Target => local.Replica.Object!;
@@ -89,11 +90,11 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     }
 
     /// <summary>Adds a change to the rejected writes.</summary>
-    public void Reject(WriteIntent intent, string reason)
+    public void Reject(WriteIntent intent, string reason, RefusalDetail? detail = null)
     {
         _rejectedKeys.Add(intent.Key);
-        if (intent.IsInTransaction) reason = TransactionRejection ??= TransactionReplay.Explain(reason);
-        if (intent.ToRejected(reason) is { } write) Report(IsUndo ? write.WithoutOwnValues() : write);
+        if (intent.IsInTransaction) (reason, detail) = RejectTransaction(reason, detail ?? DeviceRejections.DetailOf(intent.Key, reason));
+        if (intent.ToRejected(reason)?.With(detail) is { } write) Report(IsUndo ? write.WithoutOwnValues() : write);
     }
 
     /// <summary>Adds a write to the rejected writes, although a part of it may be written.</summary>
@@ -101,6 +102,13 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
 
     /// <summary>Returns whether the current original's change of an item was rejected.</summary>
     public bool HasRejected(string key) => _rejectedKeys.Contains(key);
+
+    // The later intents get the reason, code and table of the first, but not its column.
+    private (string Reason, RefusalDetail? Detail) RejectTransaction(string reason, RefusalDetail? detail)
+    {
+        if (TransactionRejection is { } first) return (first, _transactionDetail?.WithoutColumn());
+        return (TransactionRejection = TransactionReplay.Explain(reason), _transactionDetail = detail);
+    }
 
     private DagLog Log => local.Replica.Log;
 

@@ -15,13 +15,17 @@ internal static class TransactionReplay
         var view = ((ReplicatedRecord)writer.Target).View(writer.At);
         var (written, removed) = (new List<(string, Literal)>(), new List<string>());
         string? reason = writer.TransactionRejection;
-        foreach (var intent in intents)
-            reason ??= intent is ItemPut put ? AddPut(put, (ReplicatedRecord)writer.Target, view, written) : AddRemoval((ItemRemoval)intent, view, removed);
+        string lastKey = "";   // That of the item at fault, if there is one.
+        foreach (var intent in intents.TakeWhile(_ => reason is null))
+        {
+            reason = intent is ItemPut put ? AddPut(put, (ReplicatedRecord)writer.Target, view, written) : AddRemoval((ItemRemoval)intent, view, removed);
+            lastKey = intent.Key;
+        }
         reason ??= ItemTransaction.WhyTooLarge(written, removed)?.Detail;
 
         if (reason is not null)
         {
-            foreach (var intent in intents) writer.Reject(intent, reason);
+            foreach (var intent in intents) writer.Reject(intent, reason, DeviceRejections.DetailOf(lastKey, reason));
         }
         else if (written.Count + removed.Count > 0)
         {

@@ -25,10 +25,12 @@ internal sealed class RoundBuilder(bool isKeyRetired)
         if (entry.Payload is Literal.Map payload && ItemTransaction.IsTransaction(payload)) refusals = [.. refusals.Take(1)];
         var added = new List<EntryRefusal>();
         int bytes = 0;
-        foreach (var (key, reason) in refusals.DistinctBy(refusal => refusal.Key))
+        foreach (var item in refusals.DistinctBy(refusal => refusal.Key))
         {
+            var (key, reason) = item;
             var refusal = new EntryRefusal(entry.Hash, key.Length <= TextLengthMax ? key : "", reason[..Math.Min(reason.Length, TextLengthMax)]);
-            added.Add(refusal);
+            added.Add(refusal with { Detail = item.Detail });
+            if (item.Detail is { } detail) bytes += ContentHash.TextLength + Encoding.UTF8.GetByteCount(detail.ToString());
             bytes += ContentHash.TextLength + Encoding.UTF8.GetByteCount(refusal.Key) + Encoding.UTF8.GetByteCount(refusal.Reason);
             IsFull = bytes >= PartBytesMax;
             if (IsFull) break;

@@ -22,8 +22,8 @@ namespace Hhs.Actors.Objects;
 /// <param name="local">The object.</param>
 internal sealed class EarlierVerdicts(LocalObject local)
 {
-    // For each device, the reasons by write id and item key.
-    private readonly Dictionary<KeyId, Dictionary<(string WriteId, string Key), string>> _reasons = [];
+    // For each device, the refusals by write id and item key.
+    private readonly Dictionary<KeyId, Dictionary<(string WriteId, string Key), ItemRefusal>> _reasons = [];
 
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Accepted => field ??= new(local.Replica.Object!);
@@ -39,7 +39,7 @@ internal sealed class EarlierVerdicts(LocalObject local)
         var refusals = new List<ItemRefusal>();
         foreach (string key in HasItemKeys ? proposal.Changes.Select(change => change.Key) : [""])
         {
-            if (reasons.TryGetValue((writeId, key), out string? reason)) refusals.Add(new(key, reason));
+            if (reasons.TryGetValue((writeId, key), out var refusal)) refusals.Add(refusal);
         }
         return proposal with { Refusals = [.. refusals, .. proposal.Refusals] };
     }
@@ -65,9 +65,9 @@ internal sealed class EarlierVerdicts(LocalObject local)
     /// <summary>Returns those entries of the log whose writes the server has refused to any device.</summary>
     public IEnumerable<int> FindRefused(IEnumerable<int> entries)
     {
-        var reasons = new Dictionary<(string WriteId, string Key), string>();
+        var reasons = new Dictionary<(string WriteId, string Key), ItemRefusal>();
         foreach (var (_, stored) in local.Journal.Settings(CheckKeys.RefusedWrites(local.Replica.Id))) ReadInto(reasons, stored.ToArray());
-        var ids = reasons.Where(refusal => AlreadySaved.EntryIn(refusal.Value) is null).Select(refusal => refusal.Key.WriteId).ToHashSet();
+        var ids = reasons.Where(refusal => AlreadySaved.EntryIn(refusal.Value.Reason) is null).Select(refusal => refusal.Key.WriteId).ToHashSet();
         var scope = local.Replica.Object!.Scope;
         return ids.Count == 0 ? [] : entries.Where(entry => ids.Contains(WriteIdOf(scope.PayloadOf(entry), scope.Log.HashOf(entry))));
     }
@@ -76,13 +76,19 @@ internal sealed class EarlierVerdicts(LocalObject local)
     {
         using var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes, Encoding.UTF8);
-        foreach (var (entry, key, reason) in part.Refusals)
+        foreach (var refusal in part.Refusals)
         {
-            writer.Write(WriteIdOf(entries[entry]));
-            writer.Write(HasItemKeys ? key : "");
-            writer.Write(reason);
+            Write(WriteIdOf(entries[refusal.Entry]), HasItemKeys ? refusal.Key : "", refusal.Reason);
+            if (refusal.Detail is { } detail) Write(NoWrite, "", detail.ToString());
         }
         return bytes.ToArray();
+
+        void Write(string writeId, string key, string text)
+        {
+            writer.Write(writeId);
+            writer.Write(key);
+            writer.Write(text);
+        }
     }
 
     // In a map or list, the other items of a partly refused write come again under the same id. Any other write is refused whole.
@@ -100,7 +106,7 @@ internal sealed class EarlierVerdicts(LocalObject local)
     private string WriteIdOf(Literal.Map payload, ContentHash entry) =>
         local.Replica.Object is ReplicatedSpace ? WriteIds.OfTransaction(payload, entry) : WriteIds.Of(payload, entry);
 
-    private Dictionary<(string, string), string> ReasonsOf(KeyId device)
+    private Dictionary<(string, string), ItemRefusal> ReasonsOf(KeyId device)
     {
         if (_reasons.TryGetValue(device, out var reasons)) return reasons;
         reasons = [];
@@ -108,15 +114,20 @@ internal sealed class EarlierVerdicts(LocalObject local)
         return _reasons[device] = reasons;
     }
 
-    private static void ReadInto(Dictionary<(string, string), string> reasons, byte[] stored)
+    private static void ReadInto(Dictionary<(string, string), ItemRefusal> reasons, byte[] stored)
     {
         using var reader = new BinaryReader(new MemoryStream(stored), Encoding.UTF8);
+        (string, string)? added = null;
         while (reader.BaseStream.Position < stored.Length)
         {
-            var (writeId, key, reason) = (reader.ReadString(), reader.ReadString(), reader.ReadString());
-            reasons.TryAdd((writeId, key), reason);
+            var (writeId, key, text) = (reader.ReadString(), reader.ReadString(), reader.ReadString());
+            if (writeId != NoWrite) added = reasons.TryAdd((writeId, key), new(key, text)) ? (writeId, key) : null;
+            else if (added is { } last) reasons[last] = reasons[last] with { Detail = RefusalDetail.In(text) };
         }
     }
 
     private string PrefixOf(KeyId device) => $"{CheckKeys.RefusedWrites(local.Replica.Id)}{device}/";
+
+    // A detail follows its refusal under an id that no write has, so that earlier releases never find it.
+    private const string NoWrite = "";
 }
