@@ -16,7 +16,7 @@ public static class HhsRowsExtensions
     /// If the tables cannot be synced as declared, the host does not start, and the message names the entity and the cause.
     /// </remarks>
     /// <typeparam name="TDb">Your context. It is resolved outside of any HTTP request, directly or from its factory.</typeparam>
-    /// <typeparam name="TScope">The id of a scope, such as a user or team: <see cref="int"/>, <see cref="long"/>, <see cref="Guid"/> or a string.</typeparam>
+    /// <typeparam name="TScope">The id of a scope, such as a user or team: an integer of any type, a <see cref="Guid"/> or a string.</typeparam>
     /// <param name="hhs">The result of <c>AddHhs</c>.</param>
     /// <param name="family">The prefix of the maps' names, such as <c>carers</c> for <c>carers/1</c>.</param>
     /// <param name="configure">Declares the tables.</param>
@@ -31,7 +31,7 @@ public static class HhsRowsExtensions
         if (hhs.Services.Any(service => service.ServiceType == typeof(RowFamily) && family.Equals(service.ServiceKey)))
             throw new ArgumentException($"AddRows was already called for '{family}': declare all its tables in one call", nameof(family));
         var scopeFormat = IdFormat.Of(typeof(TScope))
-            ?? throw new ArgumentException($"the scope of '{family}' is a {typeof(TScope).Name}: use int, long, Guid or string");
+            ?? throw new ArgumentException($"the scope of '{family}' is a {typeof(TScope).Name}: use an integer type, Guid or string");
         var rows = new RowsDefinition(family, typeof(TDb), scopeFormat, services => services.GetService<IDbContextFactory<TDb>>()?.CreateDbContext());
         configure(new(rows));
         if (rows.Tables.Count == 0) throw new ArgumentException($"'{family}' has no table: call Table", nameof(configure));
@@ -46,6 +46,15 @@ public static class HhsRowsExtensions
         PublishingSetup.Add<TDb>(maps, rows);
         MaintenanceSetup.Add(maps, rows);
         return maps;
+    }
+
+    /// <summary>Lets devices add links between two rows of their scope.</summary>
+    /// <param name="links">The result of <c>Links</c>.</param>
+    public static TableBuilder<TDb, TScope, Dictionary<string, object>> CanAdd<TDb, TScope>(this TableBuilder<TDb, TScope, Dictionary<string, object>> links)
+        where TDb : DbContext where TScope : notnull
+    {
+        ArgumentNullException.ThrowIfNull(links);
+        return links.CanAdd(_ => new Dictionary<string, object>());
     }
 
     /// <summary>Adds the tables <see cref="HhsWrite"/>, <see cref="HhsKey"/> and <see cref="HhsScope"/>, which all families share.</summary>

@@ -8,11 +8,11 @@ public sealed class ModelErrorTests
 {
     private static readonly Dictionary<string, Action<RowsBuilder<ShopDb, string>>> Mistakes = new()
     {
-        ["Line: it has a composite key"] = rows => All<Line>(rows, l => l.A),
         ["Total: it has no primary key"] = rows => All<Total>(rows, t => t.Sum),
-        ["Holiday: its key Day is a DateOnly"] = rows => All<Holiday>(rows, h => h.Day),
+        ["Reading: its key Level is a Double"] = rows => All<Reading>(rows, r => r.Level),
         ["Carer: it is not an entity of ShopDb"] = rows => All<Carer>(rows, c => c.Name),
         ["Product: Title is not a mapped scalar property"] = rows => All<Product>(rows, p => p.Title),
+        ["Product: Name.Length is not a mapped scalar property"] = rows => All<Product>(rows, p => p.Name.Length),
         ["Product: Id is not the key"] = rows => All<Product>(rows, p => p.Id),
         ["Product: devices can set Price, but it is not synced"] = rows => All<Product>(rows, p => p.Name).CanEdit(p => p.Price),
         ["Product: devices cannot set Doubled, because its value is generated"] = rows => Editable<Product>(rows, p => p.Doubled),
@@ -23,7 +23,7 @@ public sealed class ModelErrorTests
         ["Product: Name has a merge function, but is not editable"] = rows => All<Product>(rows, p => p.Name).Merge(p => p.Name, (_, _, last) => last),
         ["Order: devices cannot set ProductCode, because it refers to Product, which has no table"] = rows => Editable<Order>(rows, o => o.ProductCode),
         ["Order: devices cannot set Barcode, because it refers to Product by an alternate key"] = rows => Editable<Order>(rows, o => o.Barcode),
-        ["Order: devices cannot set LineA, because it is part of a composite foreign key"] = rows => Editable<Order>(rows, o => o.LineA),
+        ["Order: devices cannot set LineA, because it refers to Line, which has no table"] = rows => Editable<Order>(rows, o => o.LineA),
         ["Shelf: 'a:b' cannot be a table's name"] = rows => All<Shelf>(rows, s => s.Label, "a:b"),
         ["Shelf: two tables have the name 'Order'"] = rows => _ = (All<Order>(rows, o => o.Shop), All<Shelf>(rows, s => s.Label, "Order")),
         ["Shelf: it has two tables"] = rows => _ = (All<Shelf>(rows, s => s.Shop), All<Shelf>(rows, s => s.Label, "Other")),
@@ -42,10 +42,9 @@ public sealed class ModelErrorTests
     }
 
     [Fact]
-    public void A_computed_or_renamed_column_is_refused_when_it_is_declared()
+    public void A_computed_column_is_refused_when_it_is_declared()
     {
-        Assert.Contains("not a property of the entity itself", ErrorOf(p => new { p.Name.Length }), StringComparison.Ordinal);
-        Assert.Contains("renames a column", ErrorOf(p => new { Label = p.Name }), StringComparison.Ordinal);
+        Assert.Contains("not a property of the entity itself", ErrorOf(p => new { Total = p.Price * 2 }), StringComparison.Ordinal);
 
         static string ErrorOf(Expression<Func<Product, object?>> columns) => Assert.Throws<ArgumentException>(() =>
             new ServiceCollection().AddHhs(_ => { }).AddRows<ShopDb, string>("shops", rows => All(rows, columns))).Message;

@@ -60,7 +60,7 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
         modelBuilder.Entity<Shelf>().HasQueryFilter(s => s.Label != "hidden");
         modelBuilder.Entity<Line>().HasKey(l => new { l.A, l.B });
         modelBuilder.Entity<Total>().HasNoKey();
-        modelBuilder.Entity<Holiday>().HasKey(h => h.Day);
+        modelBuilder.Entity<Reading>().HasKey(r => r.Level);
         modelBuilder.AddRowTables();
     }
 
@@ -134,4 +134,4 @@ internal sealed record Line(int A, int B);
 
 internal sealed record Total(int Sum);
 
-internal sealed record Holiday(DateOnly Day);
+internal sealed record Reading(double Level);

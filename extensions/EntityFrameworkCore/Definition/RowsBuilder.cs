@@ -26,14 +26,38 @@ public sealed class RowsBuilder<TDb, TScope> where TDb : DbContext where TScope 
 
     /// <summary>Declares which rows and columns of an entity each scope gets. Devices can only read them, until you allow more on the result.</summary>
     /// <param name="query">Returns the rows of all scopes, such as <c>db => db.Visits.Select(v => Row.For(v.CarerId, v))</c>.</param>
-    /// <param name="columns">The synced columns, such as <c>v => new { v.Start, v.Notes }</c>. The key is always synced, as <c>id</c>.</param>
+    /// <param name="columns">
+    /// The synced columns under their names on devices, such as <c>v => new { v.Start, v.Address.Street, Notes = v.Remarks }</c>.
+    /// Use <c>EF.Property</c> for a shadow property. The key is always synced, as <c>id</c>.
+    /// </param>
     /// <param name="name">The table's name on devices, or null for the name of the entity's class. It cannot change once devices have rows.</param>
     /// <exception cref="ArgumentException"><paramref name="columns"/> has something other than properties of the entity.</exception>
     public TableBuilder<TDb, TScope, TEntity> Table<TEntity>(
         Func<TDb, IQueryable<Row<TScope, TEntity>>> query, Expression<Func<TEntity, object?>> columns, string? name = null) where TEntity : class
     {
         ArgumentNullException.ThrowIfNull(query);
-        var table = new TableDefinition(name ?? typeof(TEntity).Name, typeof(TEntity), db => query((TDb)db), ColumnNames.Of(columns));
+        var table = new TableDefinition(name ?? typeof(TEntity).Name, typeof(TEntity), db => query((TDb)db), ColumnNames.WithDeviceNames(columns));
+        _rows.Tables.Add(table);
+        return new(table);
+    }
+
+    /// <summary>Declares a table for the links of a many-to-many relation. Devices can only read them, until you allow more on the result.</summary>
+    /// <remarks>A link has a reference for each side, which is named after its class, such as <c>jobId</c> and <c>tagId</c>.</remarks>
+    /// <param name="query">Returns the rows whose links each scope gets, such as <c>db => db.Jobs.Select(j => Row.For(j.OwnerId, j))</c>.</param>
+    /// <param name="relation">The collection of those rows, such as <c>j => j.Tags</c>.</param>
+    /// <param name="name">The table's name on devices, or null for the names of both classes, such as <c>JobTag</c>.</param>
+    /// <exception cref="ArgumentException"><paramref name="relation"/> is not a property of the entity.</exception>
+    public TableBuilder<TDb, TScope, Dictionary<string, object>> Links<TEntity, TTarget>(
+        Func<TDb, IQueryable<Row<TScope, TEntity>>> query, Expression<Func<TEntity, IEnumerable<TTarget>?>> relation, string? name = null)
+        where TEntity : class where TTarget : class
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        string collection = ColumnNames.OfOne(relation);
+        name ??= typeof(TEntity).Name + typeof(TTarget).Name;
+        var table = new TableDefinition(name, typeof(Dictionary<string, object>), db => LinkTables.Query(db, query((TDb)db), collection), [])
+        {
+            Relation = new(typeof(TEntity), collection),
+        };
         _rows.Tables.Add(table);
         return new(table);
     }

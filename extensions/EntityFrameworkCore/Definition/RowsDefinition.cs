@@ -21,9 +21,12 @@ internal sealed record RowsDefinition(string Family, Type ContextType, IdFormat 
     public Func<DbUpdateException, string?>? Explain { get; set; }
 }
 
-/// <summary>The declarations of one table. Columns have their C# names, and scopes their declared type.</summary>
-internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext, IQueryable> Query, IReadOnlyList<string> Columns)
+/// <summary>The declarations of one table. The sets name columns by their paths, and scopes have their declared type.</summary>
+internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext, IQueryable> Query, IReadOnlyList<DeclaredColumn> Columns)
 {
+    /// <summary>The many-to-many relation whose links are the rows, or null.</summary>
+    public DeclaredRelation? Relation { get; init; }
+
     public Func<object, object>? Create { get; set; }
 
     public HashSet<string> Addable { get; } = [];
@@ -38,6 +41,9 @@ internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext
 
     public List<Func<RuleCall, object, Task<string?>>> Rules { get; } = [];
 }
+
+/// <summary>A collection of an entity, as <c>Links</c> names it.</summary>
+internal sealed record DeclaredRelation(Type Owner, string Name);
 
 /// <summary>The app's merge of two edits. All values have the column's C# type.</summary>
 internal delegate object? MergeFunction(object? seen, object? stored, object? written);

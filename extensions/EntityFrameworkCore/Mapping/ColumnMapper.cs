@@ -2,100 +2,104 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Checks the declared columns of one table against the model, and finds the tables that they refer to.</summary>
+/// <summary>Checks the declared columns of one table against the model.</summary>
 internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnlyList<RowTable> tables)
 {
     private readonly TableDefinition _declared = table.Definition;
+    private readonly ReferenceMapper _references = new(table, tables);
+    private readonly Dictionary<string, ColumnPath> _paths = ColumnPath.AllOf(table.EntityType).ToDictionary(path => path.Name);
+
+    private IEnumerable<string> Settable => _declared.Editable.Union(_declared.Addable);
 
     /// <summary>Returns the column for <see cref="RowTable.SettableId"/>, or null.</summary>
     public RowColumn? MapSettableId()
     {
-        string name = table.Key.Name;
-        if (!IsNamedId(name) || !(_declared.Editable.Contains(name) || _declared.Addable.Contains(name))) return null;
-        var column = MapColumn(name);
-        return column.Target is null ? column : throw Refuse($"devices cannot set {name}, because it is both the key and a reference.");
+        if (FindId() is not { } id || !Settable.Contains(id.Path)) return null;
+        var column = MapColumn(id);
+        return column.Target is null ? column : throw Refuse($"devices cannot set {id.Path}, because it is both the key and a reference. "
+            + $"List it under another name, as in '{column.Target.Name}Id = row.{id.Path}'.");
     }
 
     public List<RowColumn> Map()
     {
-        if (_declared.Editable.Union(_declared.Addable).FirstOrDefault(name => !IsKeyNamedId(name) && !_declared.Columns.Contains(name)) is { } unsynced)
+        var id = FindId();
+        if (Settable.FirstOrDefault(path => path != id?.Path && !IsSynced(path)) is { } unsynced)
             throw Refuse($"devices can set {unsynced}, but it is not synced. Add it to the columns of Table.");
         if (_declared.Merges.Keys.FirstOrDefault(name => !_declared.Editable.Contains(name)) is { } merged)
             throw Refuse($"{merged} has a merge function, but is not editable. Add it to CanEdit.");
-        List<RowColumn> columns = [.. _declared.Columns.Where(name => !IsKeyNamedId(name)).Select(MapColumn)];
+        List<RowColumn> columns = [.. _declared.Columns.Where(column => column != id).Select(MapColumn)];
         if (columns.GroupBy(column => column.JsonName, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => same.Count() > 1) is { } twins)
             throw Refuse($"the names {string.Join(" and ", twins.Select(column => column.Name))} differ only in case. Sync only one of them.");
+        foreach (var part in columns.Where(column => column.FollowsReference)) RequireSettableReference(part, columns);
         return columns;
     }
 
-    private bool IsKeyNamedId(string name) => name == table.Key.Name && IsNamedId(name);
+    /// <summary>Returns the value for <see cref="RowTable.SettableReferences"/>. Call it after <see cref="Map"/>.</summary>
+    public List<RowReference> MapSettableReferences() =>
+        [.. Settable.SelectMany(path => _references.ReferencesOf(_paths[path], out _)).DistinctBy(reference => reference.ForeignKey)];
+
+    // Returns the key if its name on devices is Id. Each item has that anyway.
+    private DeclaredColumn? FindId()
+    {
+        if (table.KeyProperties is not [var key]) return null;
+        var listed = _declared.Columns.Where(column => column.Path == key.Name).DefaultIfEmpty(new(key.Name, key.Name));
+        return listed.FirstOrDefault(column => IsNamedId(column.Name));
+    }
+
+    private bool IsSynced(string path) => _declared.Columns.Any(column => column.Path == path);
 
     private static bool IsNamedId(string name) => name.Equals(RowTable.IdName, StringComparison.OrdinalIgnoreCase);
 
-    private RowColumn MapColumn(string name)
+    private RowColumn MapColumn(DeclaredColumn declared)
     {
-        var property = table.EntityType.FindProperty(name)
-            ?? throw Refuse($"{name} is not a mapped scalar property. For a related entity, sync the foreign key, and give that entity its own table.");
-        if (IsNamedId(name) && property != table.Key)
-            throw Refuse($"{name} is not the key, but each item has its key in 'id'. Rename the property, or do not sync it.");
-        if (table.KeyPrefix.Length + ItemKeys.IdLengthMax + name.Length > KeyAndNameLengthMax)
-            throw Refuse($"the names of the table and of {name} are too long together. Pass a shorter name to Table.");
+        string name = declared.Path;
+        var path = PathOf(declared);
+        var references = _references.ReferencesOf(path, out string? problem);
+        var own = references.Find(reference => ReferenceMapper.MainPartOf(reference.ForeignKey, part => IsSynced(path.Beside(part).Name)) == path.Property);
         bool canEdit = _declared.Editable.Contains(name);
-        var format = ValueFormat.Of(property, canEdit)
-            ?? throw Refuse($"{name} is a {property.ClrType.Name}, which cannot be synced. Give it a value converter to a type such as string.");
+        var format = own is { IsComposite: true } ? ValueFormat.OfId(path, declared.Name) : ValueFormat.Of(path, declared.Name, canEdit)
+            ?? throw Refuse($"{name} is a {path.Property.ClrType.Name}, which cannot be synced. Give it a value converter to a type such as string.");
         bool canSet = canEdit || _declared.Addable.Contains(name);
-        if (canSet && WhyReadOnly(property, canEdit) is { } why) throw Refuse($"devices cannot set {name}, because {why}.");
-        var target = TargetOf(property, out string? problem);
-        // The server could not check that such a reference stays within the scope.
-        if (canSet && problem is not null) throw Refuse($"devices cannot set {name}, because {problem}.");
+        // With a problem, the server could not check that the reference stays within the scope.
+        if (canSet && (WhyReadOnly(path, canEdit, references.Count > 0) ?? problem) is { } why) throw Refuse($"devices cannot set {name}, because {why}.");
         var merge = _declared.Merges.GetValueOrDefault(name);
-        if (merge is not null && target is not null) throw Refuse($"{name} is a reference, so it cannot have a merge function.");
-        return new(property, format, target, canSet && table.CanAdd, canEdit, merge);
+        if (merge is not null && references.Count > 0) throw Refuse($"{name} is a reference, so it cannot have a merge function.");
+        if (own is null && references.Count > 0) return new(path, declared.Name, format, null, false, false, null) { FollowsReference = true };
+        return new(path, declared.Name, format, own, canSet && table.CanAdd, canEdit, merge);
+    }
+
+    private ColumnPath PathOf(DeclaredColumn column)
+    {
+        var path = _paths.GetValueOrDefault(column.Path) ?? throw Refuse($"{column.Path} is not a mapped scalar property. "
+            + "For an owned or complex type, list its members. For a related entity, sync the foreign key, and give that entity its own table.");
+        if (IsNamedId(column.Name) && column != FindId())
+            throw Refuse($"{column.Path} is not the key by itself, but each item has its key in 'id'. List it as in 'Number = row.{column.Path}'.");
+        if (table.KeyPrefix.Length + ItemKeys.IdLengthMax + column.Name.Length > KeyAndNameLengthMax)
+            throw Refuse($"the names of the table and of {column.Name} are too long together. Pass a shorter name to Table.");
+        return path;
     }
 
     // A default value also counts as generated on addition, but such a column can be set.
-    private string? WhyReadOnly(IProperty property, bool isEdited)
+    private string? WhyReadOnly(ColumnPath path, bool isEdited, bool isReference)
     {
-        if (property == table.Key && isEdited) return "it is the key";
+        var property = path.Property;
+        if (property.IsPrimaryKey() && (isEdited || path.Objects.Count > 0)) return table.Ids.IsComposite ? "it is part of the key" : "it is the key";
         if (property.IsConcurrencyToken) return "it is a concurrency token";
         if (property == table.EntityType.FindDiscriminatorProperty()) return "it is the discriminator";
-        if (property == table.Key && property.ValueGenerated != ValueGenerated.Never) return "it is the key, and its value is generated";
+        if (property.IsPrimaryKey() && !isReference && property.ValueGenerated != ValueGenerated.Never) return "it is the key, and its value is generated";
+        if (path.Objects.Count > 0 && path.IsShadow) return "it is a shadow property of an owned or complex type";
         bool isGenerated = property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate);
         if (isGenerated || property.GetBeforeSaveBehavior() != PropertySaveBehavior.Save) return "its value is generated";
         return isEdited && property.GetAfterSaveBehavior() != PropertySaveBehavior.Save ? "EF Core saves no change of it, as for an alternate key" : null;
     }
 
-    // Returns null with a problem if the column is a foreign key that cannot travel as an item's key.
-    private RowTable? TargetOf(IProperty property, out string? problem)
+    private void RequireSettableReference(RowColumn part, List<RowColumn> columns)
     {
-        problem = null;
-        RowTable? target = null;
-        foreach (var foreignKey in property.GetContainingForeignKeys().Where(IsReferenceOfTable))
-        {
-            var principal = foreignKey.PrincipalEntityType;
-            var found = TableOf(principal);
-            if (foreignKey.Properties.Count > 1) problem = $"it is part of a composite foreign key to {principal.ClrType.Name}";
-            else if (!foreignKey.PrincipalKey.IsPrimaryKey()) problem = $"it refers to {principal.ClrType.Name} by an alternate key";
-            else if (found is null) problem = $"it refers to {principal.ClrType.Name}, which has no table. Declare one with the rows that a user may choose";
-            else if (target is not null && target != found) problem = $"it refers to both {target.Name} and {found.Name}";
-            if (problem is not null) return null;
-            target = found;
-        }
-        return target;
-    }
-
-    // With a table for each type, the key of a derived type also refers to its base type.
-    private bool IsReferenceOfTable(IForeignKey foreignKey) => !foreignKey.IsBaseLinking()
-        && (foreignKey.DeclaringEntityType.IsAssignableFrom(table.EntityType) || table.EntityType.IsAssignableFrom(foreignKey.DeclaringEntityType));
-
-    // Returns the table of the entity, or else of its nearest base type, or else of its only synced derived type.
-    private RowTable? TableOf(IEntityType entity)
-    {
-        for (var type = entity; type is not null; type = type.BaseType)
-        {
-            if (tables.FirstOrDefault(other => other.EntityType == type) is { } found) return found;
-        }
-        return tables.Where(other => entity.IsAssignableFrom(other.EntityType)).ToList() is [var derived] ? derived : null;
+        string name = part.Path.Name;
+        var main = columns.FindAll(column => column.Reference?.Parts.Any(other => other.Name == name) == true);
+        if (!Settable.Contains(name) || main.Exists(column => column.CanSetOnAdd || column.CanEdit)) return;
+        throw Refuse($"devices cannot set {name}, because it is part of a composite foreign key. "
+            + $"Let them set {main.FirstOrDefault()?.Path.Name ?? "its last column"}, in which that reference travels.");
     }
 
     private InvalidOperationException Refuse(string cause) => TableMapper.Error(rows, _declared, cause);

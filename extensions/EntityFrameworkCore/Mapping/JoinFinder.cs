@@ -25,19 +25,19 @@ internal enum ColumnUse
 internal sealed class JoinFinder : ExpressionVisitor
 {
     private readonly Type _entity;
-    private readonly string _column;
+    private readonly string[] _names;
     private readonly Stack<Expression> _path = new();
     private ColumnUse _use;
     private int _sources;
 
-    private JoinFinder(Type entity, string column) => (_entity, _column) = (entity, column);
+    private JoinFinder(Type entity, string column) => (_entity, _names) = (entity, column.Split('.'));
 
     /// <summary>Returns how a device could get other rows of <paramref name="queried"/> by setting a column of <paramref name="table"/>.</summary>
     public static ColumnUse UseOf(RowTable table, RowColumn column, RowTable queried, DbContext db)
     {
-        // A declared reference is checked at each write, and a foreign key's constraint keeps rows from referring to a key before it exists.
-        if (column.Target is not null || (column.Property == table.Key && table.EntityType.GetReferencingForeignKeys().Any())) return ColumnUse.Harmless;
-        return UseOf(table, column.Name, queried, db);
+        // A declared reference is checked at each write.
+        if (column.Target is not null || (column.Property.IsPrimaryKey() && IsJoinedAsParent(table, queried, db))) return ColumnUse.Harmless;
+        return UseOf(table, column.Path.Name, queried, db);
     }
 
     /// <summary>Returns the most dangerous use of any property of <paramref name="table"/> in the query of <paramref name="queried"/>.</summary>
@@ -61,6 +61,16 @@ internal sealed class JoinFinder : ExpressionVisitor
         return node;
     }
 
+    // A foreign key's constraint keeps rows from referring to a key before it exists. That says nothing about a join on one part of a key.
+    private static bool IsJoinedAsParent(RowTable table, RowTable queried, DbContext db)
+    {
+        var foreignKeys = table.EntityType.GetReferencingForeignKeys();
+        if (!table.Ids.IsComposite) return foreignKeys.Any();
+        if (table.KeyProperties.Any(part => UseOf(table, part.Name, queried, db) != ColumnUse.Join)) return false;
+        var entities = QueryShape.Of(db.Model, ScopeLookup.ExpressionOf(queried, db)).Entities;
+        return foreignKeys.Any(key => ReferenceMapper.IsReference(key) && entities.Contains(key.DeclaringEntityType.GetRootType()));
+    }
+
     private bool IsSource(Expression node) => node switch
     {
         QueryRootExpression root => IsEntity(root.ElementType),
@@ -68,13 +78,19 @@ internal sealed class JoinFinder : ExpressionVisitor
         _ => false,
     };
 
-    private Expression? OwnerOfColumn(Expression node) => node switch
+    // An owned or complex object that is passed on or compared as a whole counts as a use of each of its members.
+    private Expression? OwnerOfColumn(Expression node)
     {
-        MemberExpression { Expression: { } owner } member when member.Member.Name == _column && IsEntity(owner.Type) => owner,
-        MethodCallExpression { Method.Name: nameof(EF.Property), Arguments: [var owner, ConstantExpression name] }
-            when _column.Equals(name.Value) && IsEntity(owner.Type) => owner,
-        _ => null,
-    };
+        bool isWhole = _path.Select(ColumnNames.AccessIn).Take(2).All(outer => outer?.Owner != node);
+        var lengths = isWhole ? Enumerable.Range(1, _names.Length) : [_names.Length];
+        return lengths.Select(length => OwnerOf(node, length)).FirstOrDefault(owner => owner is not null);
+    }
+
+    private Expression? OwnerOf(Expression node, int length)
+    {
+        if (length == 0) return IsEntity(node.Type) ? node : null;
+        return ColumnNames.AccessIn(node) is var (owner, name) && name == _names[length - 1] ? OwnerOf(owner, length - 1) : null;
+    }
 
     private bool IsEntity(Type type) => type != typeof(object) && (type.IsAssignableFrom(_entity) || _entity.IsAssignableFrom(type));
 

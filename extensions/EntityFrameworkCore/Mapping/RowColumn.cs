@@ -1,22 +1,33 @@
 using System.Text.Json;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>A synced column.</summary>
-/// <param name="Property">The column in the model.</param>
+/// <param name="Path">The column in the model.</param>
+/// <param name="Name">The name on devices as it was declared, which messages for users have.</param>
 /// <param name="Format">Converts the column's values. A reference travels as an item's key instead, which <see cref="KeyStore"/> translates.</param>
-/// <param name="Target">The table that the column refers to, or null if it is no reference to a synced table.</param>
+/// <param name="Reference">The foreign key that travels in this column, or null. If it is composite, the column's value is the id of its parent.</param>
 /// <param name="CanSetOnAdd">True if a device's new row may set the column.</param>
 /// <param name="CanEdit">True if a device may change the column.</param>
 /// <param name="Merge">The app's merge of two edits, or null.</param>
-internal sealed record RowColumn(IProperty Property, ValueFormat Format, RowTable? Target, bool CanSetOnAdd, bool CanEdit, MergeFunction? Merge)
+internal sealed record RowColumn(
+    ColumnPath Path, string Name, ValueFormat Format, RowReference? Reference, bool CanSetOnAdd, bool CanEdit, MergeFunction? Merge)
 {
-    /// <summary>The name in C#.</summary>
-    public string Name => Property.Name;
+    public IProperty Property => Path.Property;
+
+    /// <summary>The table that the column refers to, or null if it is no reference to a synced table.</summary>
+    public RowTable? Target => Reference?.Target;
+
+    /// <summary>True for a part of a composite foreign key that travels in another column. Only that reference can set it.</summary>
+    public bool FollowsReference { get; init; }
 
     /// <summary>The name in an item.</summary>
-    public string JsonName { get; } = JsonNameOf(Property.Name);
+    public string JsonName { get; } = JsonNameOf(Name);
 
     public static string JsonNameOf(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
+
+    /// <summary>Returns the column's present value, which a later change of the row does not reach.</summary>
+    public object? ValueIn(EntityEntry row) => Reference is { IsComposite: true } ? Reference.IdIn(row) : RowCopy.SnapshotOf(Property, Path.ValueIn(row));
 }

@@ -1,10 +1,11 @@
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>A declared table that has been checked against the model.</summary>
-internal sealed class RowTable(TableDefinition definition, IEntityType entityType, IProperty key, IdFormat ids, IdFormat scopes)
+internal sealed class RowTable(TableDefinition definition, IEntityType entityType, IKey key, KeyFormat ids, IdFormat scopes)
 {
     public string Name => definition.Name;
 
@@ -15,10 +16,17 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
 
     public IEntityType EntityType => entityType;
 
-    /// <summary>The primary key.</summary>
-    public IProperty Key => key;
+    /// <summary>The columns of the primary key.</summary>
+    public IReadOnlyList<IProperty> KeyProperties => key.Properties;
 
-    public IdFormat Ids => ids;
+    public KeyFormat Ids => ids;
+
+    /// <summary>True if a part of the key is a reference. A row then gets its id from its parent, and not from a counter or by chance.</summary>
+    public bool HasParentsId { get; } = key.Properties.SelectMany(part => part.GetContainingForeignKeys())
+        .Any(foreignKey => ReferenceMapper.IsReference(foreignKey) && foreignKey.DeclaringEntityType.IsAssignableFrom(entityType));
+
+    /// <summary>False for a random Guid, which is never given to another row.</summary>
+    public bool CanIdReturn => ids.IsNumber || ids.IsText || HasParentsId;
 
     /// <summary>The synced columns, without <c>id</c>. They are set once all tables exist, because they refer to tables.</summary>
     public IReadOnlyList<RowColumn> Columns { get; set; } = [];
@@ -28,6 +36,9 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
 
     /// <summary>The columns that a device may set in a new row or by an edit.</summary>
     public IEnumerable<RowColumn> SettableColumns => Columns.Append(SettableId).OfType<RowColumn>().Where(column => column.CanSetOnAdd || column.CanEdit);
+
+    /// <summary>The foreign keys of which a device can change any part.</summary>
+    public IReadOnlyList<RowReference> SettableReferences { get; set; } = [];
 
     public TableQueries Queries => field ??= TableQueries.Create(this, scopes);
 
@@ -39,7 +50,10 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
     public RowColumn? FindColumn(string jsonName) => Columns.FirstOrDefault(column => column.JsonName == jsonName);
 
     /// <summary>Returns the id of a tracked row. A new row has its final id only after it is saved.</summary>
-    public string IdOf(EntityEntry row) => ids.ToText(row.Property(key.Name).CurrentValue!);
+    public string IdOf(EntityEntry row) => ids.Join([.. key.Properties.Select(part => row.Property(part.Name).CurrentValue)]);
+
+    /// <summary>Returns the entry of an entity that the context does not track yet. Several entities can share one class.</summary>
+    public EntityEntry EntryOf(DbContext db, object entity) => entityType.HasSharedClrType ? Queries.SharedEntryOf(db, entity) : db.Entry(entity);
 
     /// <summary>Returns a new entity from the app's factory. It requires <see cref="CanAdd"/>.</summary>
     public object Create(string scope) => definition.Create!(scopes.Parse(scope)!);

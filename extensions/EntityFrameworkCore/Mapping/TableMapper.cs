@@ -16,37 +16,51 @@ internal static class TableMapper
                 + "Call AddRowTables() in OnModelCreating, and add a migration.");
         }
         List<RowTable> tables = [];
-        foreach (var definition in rows.Tables) tables.Add(MapTable(rows, definition, db.Model, tables));
+        foreach (var definition in rows.Tables) tables.Add(MapTable(rows, definition, db, tables));
         foreach (var table in tables)
         {
             var mapper = new ColumnMapper(rows, table, tables);
             (table.Columns, table.SettableId) = (mapper.Map(), mapper.MapSettableId());
+            table.SettableReferences = mapper.MapSettableReferences();
         }
         foreach (var table in tables) RequireTranslation(rows, table, db);
         foreach (var table in tables) RequireDeclaredReferences(rows, table, tables, db);
         return ParentsFirst(tables);
     }
 
-    public static InvalidOperationException Error(RowsDefinition rows, TableDefinition table, string cause, Exception? inner = null) =>
-        new($"AddRows(\"{rows.Family}\") cannot sync {table.ClrType.Name}: {cause}", inner);
-
-    private static RowTable MapTable(RowsDefinition rows, TableDefinition table, IModel model, List<RowTable> earlier)
+    public static InvalidOperationException Error(RowsDefinition rows, TableDefinition table, string cause, Exception? inner = null)
     {
-        if (model.FindEntityType(table.ClrType) is not { } entity || entity.IsOwned())
+        string entity = table.ClrType == typeof(Dictionary<string, object>) ? table.Name : table.ClrType.Name;
+        return new($"AddRows(\"{rows.Family}\") cannot sync {entity}: {cause}", inner);
+    }
+
+    private static RowTable MapTable(RowsDefinition rows, TableDefinition table, DbContext db, List<RowTable> earlier)
+    {
+        if (table.Relation is not null) table = LinkTables.Complete(rows, table, db.Model);
+        if (FindEntity(table, db) is not { } entity || entity.IsOwned())
             throw Refuse($"it is not an entity of {rows.ContextType.Name}, or is an owned type. Pass an entity with its own key to Row.For.");
         if (earlier.Any(other => other.EntityType == entity)) throw Refuse("it has two tables. Declare one, and combine the queries with Concat.");
         if (earlier.Any(other => other.Name == table.Name)) throw Refuse($"two tables have the name '{table.Name}'. Pass another name to Table.");
         if (table.Name.Length is 0 or > NameLengthMax || !table.Name.All(letter => char.IsLetterOrDigit(letter) || letter == '_'))
             throw Refuse($"'{table.Name}' cannot be a table's name. Pass a name of 1 to {NameLengthMax} letters, digits or underscores to Table.");
         if (entity.FindPrimaryKey() is not { } primaryKey) throw Refuse("it has no primary key.");
-        if (primaryKey.Properties is not [var key]) throw Refuse("it has a composite key. Only a key of one column is supported.");
-        var ids = IdFormat.Of(key)
-            ?? throw Refuse($"its key {key.Name} is a {key.ClrType.Name}. A key must be an int, long, Guid or string, or have a value converter to one.");
+        var ids = new KeyFormat([.. primaryKey.Properties.Select(key => IdFormat.Of(key)
+            ?? throw Refuse($"its key {key.Name} is a {key.ClrType.Name}, which has no exact spelling. Give it a value converter to a type such as string."))]);
         bool isWritable = table.Create is not null || table.CanDelete || table.Editable.Count > 0;
         if (isWritable && entity.GetViewName() is not null && entity.GetTableName() is null) throw Refuse("it is a view, so devices can only read it.");
-        return new(table, entity, key, ids, rows.ScopeFormat);
+        return new(table, entity, primaryKey, ids, rows.ScopeFormat);
 
         InvalidOperationException Refuse(string cause) => Error(rows, table, cause);
+    }
+
+    // Several entities can share one class, as the links of many-to-many relations do. The query's sets, or else the table's name, tell which is meant.
+    private static IEntityType? FindEntity(TableDefinition table, DbContext db)
+    {
+        if (db.Model.FindEntityType(table.ClrType) is { } entity) return entity;
+        if (table.Relation is var (owner, relation)) return db.Model.FindEntityType(owner)!.FindSkipNavigation(relation)!.JoinEntityType;
+        var shared = db.Model.FindEntityTypes(table.ClrType).Where(type => !type.IsOwned()).ToList();
+        if (shared.Count > 1) shared = [.. shared.Intersect(QueryShape.Of(db.Model, ScopeLookup.WithSets(table.Query(db).Expression)).Sets)];
+        return shared is [var only] ? only : shared.Find(type => type.Name == table.Name);
     }
 
     private static void RequireTranslation(RowsDefinition rows, RowTable table, DbContext db)
@@ -67,7 +81,7 @@ internal static class TableMapper
         foreach (var column in table.SettableColumns)
         {
             if (tables.Find(other => JoinFinder.UseOf(table, column, other, db) == ColumnUse.Join) is not { } joined) continue;
-            throw Error(rows, table.Definition, $"devices cannot set {column.Name}, because the query of {joined.Name} joins on it, so a user could "
+            throw Error(rows, table.Definition, $"devices cannot set {column.Path.Name}, because the query of {joined.Name} joins on it, so a user could "
                 + "choose any rows for her scope. Declare it as a foreign key to a synced table, or let only the server set it.");
         }
     }

@@ -1,19 +1,20 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Runs the app's query of one table, filtered by scopes and by rows.</summary>
 /// <remarks>
 /// Scopes and ids are sent as parameters, so EF Core compiles each query once. A text that is no valid scope or id matches nothing.
-/// The results are filtered again in memory, because the database's collation may ignore case or trailing spaces.
+/// The results are filtered again in memory, because the database's collation may ignore case or trailing spaces,
+/// and because a filter by several composite keys also finds other combinations of their parts.
 /// </remarks>
 internal abstract class TableQueries
 {
     public static TableQueries Create(RowTable table, IdFormat scopes) => (TableQueries)Activator.CreateInstance(
-        typeof(TableQueries<,,>).MakeGenericType(scopes.ClrType, table.Definition.ClrType, table.Key.ClrType), table, scopes)!;
+        typeof(TableQueries<,>).MakeGenericType(scopes.ClrType, table.Definition.ClrType), table, scopes)!;
 
     /// <summary>Reads the synced columns of the scopes' rows, without tracking. Each row comes once for each of its scopes, in no fixed order.</summary>
     public abstract Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel);
@@ -24,7 +25,7 @@ internal abstract class TableQueries
     /// <summary>Like <see cref="ReadOneAsync"/>, for a row whose id the database may have stored in another spelling, such as a padded one.</summary>
     public abstract Task<RowData?> ReadSavedAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
-    /// <summary>Returns those of at most <see cref="BatchSize"/> rows that exist, in any scope or none. Global filters apply.</summary>
+    /// <summary>Returns those of the rows that exist, in any scope or none. Global filters apply.</summary>
     public abstract Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel);
 
     /// <summary>Returns those of the rows that the scope has.</summary>
@@ -39,12 +40,15 @@ internal abstract class TableQueries
     /// <summary>Loads a whole entity with tracking. Returns null if the scope does not have the row.</summary>
     public abstract Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
-    /// <summary>Returns the scopes that have any of the rows. With a collation that ignores case, it can include those of similar ids.</summary>
+    /// <summary>Returns the scopes that have any of the rows. It can include those of similar ids, by a collation or by shared parts.</summary>
     public abstract Task<HashSet<string>> ScopesOfAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel);
 
     /// <summary>Returns the query for the scopes of at most <see cref="BatchSize"/> rows, or of all rows if <paramref name="ids"/> is null.</summary>
     /// <remarks>The scopes have their declared type, and can repeat.</remarks>
     public abstract IQueryable<object> ScopesQuery(DbContext db, IEnumerable<string>? ids);
+
+    /// <summary>Returns the entry of an entity whose class other entities share.</summary>
+    public abstract EntityEntry SharedEntryOf(DbContext db, object entity);
 
     /// <summary>Returns the SQL of each kind of query, without connecting. Throws if EF Core cannot translate one.</summary>
     public abstract IReadOnlyList<string> Translate(DbContext db);
@@ -54,8 +58,9 @@ internal abstract class TableQueries
 }
 
 /// <inheritdoc/>
-internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdFormat scopeFormat) : TableQueries where TScope : notnull where TEntity : class
+internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat scopeFormat) : TableQueries where TScope : notnull where TEntity : class
 {
+    private readonly int _idsPerBatch = BatchSize / table.KeyProperties.Count;
     private Expression<Func<Row<TScope, TEntity>, object?[]>>? _projection;
 
     public override async Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel)
@@ -85,47 +90,28 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
         return found.Select(ToRow).Where(row => row.Scope == scope).MaxBy(row => row.Id == id);
     }
 
-    public override async Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel)
-    {
-        List<TKey> idValues = [.. ids.Select(table.Ids.Parse).OfType<TKey>()];
-        if (idValues.Count == 0) return [];
-        string key = table.Key.Name;
-        var existing = db.Set<TEntity>().Select(entity => EF.Property<TKey>(entity, key)).Where(id => idValues.Contains(id));
-        return [.. (await existing.ToListAsync(cancel).ConfigureAwait(false)).Select(id => table.Ids.ToText(id!))];
-    }
+    public override Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel) =>
+        IdsAmongAsync(QueryParts.SetOf<TEntity>(db, table.EntityType), ids, cancel);
 
     public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel)
     {
         HashSet<string> present = [];
-        foreach (string[] batch in ids.Chunk(BatchSize))
+        foreach (string[] batch in ids.Chunk(_idsPerBatch))
         {
             var found = await Columns(db, [scope], batch).ToListAsync(cancel).ConfigureAwait(false);
-            present.UnionWith(found.Select(ToRow).Where(row => row.Scope == scope).Select(row => row.Id));
+            present.UnionWith(found.Select(ToRow).Where(row => row.Scope == scope).Select(row => row.Id).Intersect(batch));
         }
         return present;
     }
 
     public override async Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel)
     {
-        string key = table.Key.Name;
-        var rows = Filter(db, [scope], null).Select(row => new { row.Scope, Id = EF.Property<TKey>(row.Entity, key) });
-        var found = await rows.ToListAsync(cancel).ConfigureAwait(false);
-        return [.. found.Where(row => scopeFormat.ToText(row.Scope) == scope).Select(row => table.Ids.ToText(row.Id!))];
+        var found = await Filter(db, [scope], null).Select(Projection(_ => [])).ToListAsync(cancel).ConfigureAwait(false);
+        return [.. found.Where(values => scopeFormat.ToText(values[0]!) == scope).Select(values => table.Ids.Join(values.AsSpan(1)))];
     }
 
-    public override async Task<HashSet<string>> IdsInTableAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel)
-    {
-        HashSet<string> present = [];
-        string key = table.Key.Name;
-        foreach (string[] batch in ids.Chunk(BatchSize))
-        {
-            List<TKey> values = [.. batch.Select(table.Ids.Parse).OfType<TKey>()];
-            var found = await db.Set<TEntity>().IgnoreQueryFilters().Where(row => values.Contains(EF.Property<TKey>(row, key)))
-                .Select(row => EF.Property<TKey>(row, key)).ToListAsync(cancel).ConfigureAwait(false);
-            present.UnionWith(found.Select(id => table.Ids.ToText(id!)));
-        }
-        return present;
-    }
+    public override Task<HashSet<string>> IdsInTableAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel) =>
+        IdsAmongAsync(QueryParts.SetOf<TEntity>(db, table.EntityType).IgnoreQueryFilters(), ids, cancel);
 
     public override async Task<object?> FindAsync(DbContext db, string scope, string id, CancellationToken cancel)
     {
@@ -136,7 +122,7 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
     public override async Task<HashSet<string>> ScopesOfAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel)
     {
         HashSet<string> scopes = [];
-        foreach (string[] batch in ids.Distinct().Chunk(BatchSize))
+        foreach (string[] batch in ids.Distinct().Chunk(_idsPerBatch))
             scopes.UnionWith((await ScopesQuery(db, batch).ToListAsync(cancel).ConfigureAwait(false)).Select(scopeFormat.ToText));
         return scopes;
     }
@@ -147,6 +133,8 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
         // The database's DISTINCT could merge two text scopes that differ only in case.
         return (scopeFormat.IsText ? scopes : scopes.Distinct()).Select(scope => (object)scope);
     }
+
+    public override EntityEntry SharedEntryOf(DbContext db, object entity) => db.Set<TEntity>(table.EntityType.Name).Entry((TEntity)entity);
 
     public override IReadOnlyList<string> Translate(DbContext db)
     {
@@ -167,10 +155,23 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
             List<TScope> scopeValues = [.. scopes.Select(scopeFormat.Parse).OfType<TScope>()];
             rows = rows.Where(row => scopeValues.Contains(row.Scope));
         }
-        if (ids is null) return rows;
-        List<TKey> idValues = [.. ids.Select(table.Ids.Parse).OfType<TKey>()];
-        string key = table.Key.Name;
-        return rows.Where(row => idValues.Contains(EF.Property<TKey>(row.Entity, key)));
+        return ids is null ? rows : QueryParts.Where(rows, row => HasId(Expression.Property(row, EntityMember), ids));
+    }
+
+    private Expression HasId(Expression entity, IEnumerable<string> ids) =>
+        QueryParts.HasKey(entity, table.KeyProperties, [.. ids.Select(table.Ids.Split).OfType<object?[]>()]);
+
+    private IEnumerable<Expression> KeyOf(Expression entity) => table.KeyProperties.Select(key => QueryParts.Read(entity, key));
+
+    private async Task<HashSet<string>> IdsAmongAsync(IQueryable<TEntity> rows, IEnumerable<string> ids, CancellationToken cancel)
+    {
+        HashSet<string> present = [];
+        foreach (string[] batch in ids.Chunk(_idsPerBatch))
+        {
+            var keys = QueryParts.Where(rows, row => HasId(row, batch)).Select(QueryParts.ArrayOf<TEntity>(KeyOf));
+            present.UnionWith((await keys.ToListAsync(cancel).ConfigureAwait(false)).Select(key => table.Ids.Join(key)).Intersect(batch));
+        }
+        return present;
     }
 
     private IQueryable<object?[]> Columns(DbContext db, IEnumerable<string> scopes, IEnumerable<string>? ids)
@@ -180,21 +181,31 @@ internal sealed class TableQueries<TScope, TEntity, TKey>(RowTable table, IdForm
         return Filter(db, scopes, ids).AsNoTracking().Select(projection);
     }
 
-    private RowData ToRow(object?[] values) => new(table, scopeFormat.ToText(values[0]!), table.Ids.ToText(values[1]!), values[2..]);
+    private RowData ToRow(object?[] values)
+    {
+        int at = 1 + table.KeyProperties.Count;
+        var row = new RowData(table, scopeFormat.ToText(values[0]!), table.Ids.Join(values.AsSpan(1..at)), new object?[table.Columns.Count]);
+        for (int index = 0; index < row.Values.Length; index++)
+        {
+            var reference = table.Columns[index].Reference;
+            row.Values[index] = reference is { IsComposite: true } ? reference.IdOf(values[at..(at + reference.Parts.Count)]) : values[at];
+            at += reference?.Parts.Count ?? 1;
+        }
+        return row;
+    }
+
+    private Expression<Func<Row<TScope, TEntity>, object?[]>> ProjectionIn(DbContext db) => Projection(entity => table.Columns.SelectMany(column =>
+        ParentKeys.CanDiffer(column)
+            ? ParentKeys.Select(db, column.Reference!, entity)
+            : (column.Reference?.Parts ?? [column.Path]).Select(path => path.ReadFrom(entity))));
 
     // Builds: row => new object[] { row.Scope, row.Entity.Id, row.Entity.FirstColumn, ... }
-    private Expression<Func<Row<TScope, TEntity>, object?[]>> ProjectionIn(DbContext db)
-    {
-        var row = Expression.Parameter(typeof(Row<TScope, TEntity>), "row");
-        var columns = table.Columns.Select(column =>
-            ParentKeys.CanDiffer(column) ? ParentKeys.Select(db, column.Target!, Read(column.Property)) : Read(column.Property));
-        Expression[] values = [Expression.Property(row, ScopeMember), Read(table.Key), .. columns];
-        var array = Expression.NewArrayInit(typeof(object), values.Select(value => Expression.Convert(value, typeof(object))));
-        return Expression.Lambda<Func<Row<TScope, TEntity>, object?[]>>(array, row);
-
-        Expression Read(IProperty property) =>
-            Expression.Call(typeof(EF), nameof(EF.Property), [property.ClrType], Expression.Property(row, EntityMember), Expression.Constant(property.Name));
-    }
+    private Expression<Func<Row<TScope, TEntity>, object?[]>> Projection(Func<Expression, IEnumerable<Expression>> columns) =>
+        QueryParts.ArrayOf<Row<TScope, TEntity>>(row =>
+        {
+            var entity = Expression.Property(row, EntityMember);
+            return [Expression.Property(row, ScopeMember), .. KeyOf(entity), .. columns(entity)];
+        });
 
     // Builds: row => (TScope?)row.Scope != null
     private static Expression<Func<Row<TScope, TEntity>, bool>> CreateHasScope()

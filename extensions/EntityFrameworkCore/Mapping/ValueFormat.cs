@@ -16,17 +16,18 @@ namespace Hhs.EntityFrameworkCore;
 internal sealed class ValueFormat
 {
     private readonly IProperty _property;
+    private readonly string _name;
     private readonly Type _plainType;
     private readonly ValueConverter? _converter;
     private readonly JsonSerializerOptions _options;
     private readonly Rounding _rounding;
-    private readonly bool _isEditable;
+    private readonly bool _isEditable, _isNullable;
 
-    private ValueFormat(IProperty property, ValueConverter? converter, bool isEditable)
+    private ValueFormat(ColumnPath path, string name, Type plainType, ValueConverter? converter, bool isEditable)
     {
-        (_property, _converter, _isEditable) = (property, converter, isEditable);
-        _plainType = converter?.ProviderClrType ?? property.ClrType;
-        var mapping = property.GetRelationalTypeMapping();
+        (_property, _name, _plainType, _converter) = (path.Property, name, plainType, converter);
+        (_isEditable, _isNullable) = (isEditable, path.IsNullable);
+        var mapping = _property.GetRelationalTypeMapping();
         _options = ValueOptions.For(mapping.StoreType, converter is null ? mapping.Converter : null);
         _rounding = Rounding.Of(mapping);
     }
@@ -35,12 +36,17 @@ internal sealed class ValueFormat
         (Nullable.GetUnderlyingType(_plainType) ?? _plainType) is { IsEnum: false } type && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
 
     /// <summary>Returns the format of a column, or null if its values cannot travel as JSON.</summary>
-    public static ValueFormat? Of(IProperty property, bool isEditable)
+    public static ValueFormat? Of(ColumnPath path, string name, bool isEditable)
     {
-        if (IsPlain(property.ClrType)) return new(property, null, isEditable);
+        var property = path.Property;
+        if (IsPlain(property.ClrType)) return new(path, name, property.ClrType, null, isEditable);
         var converter = property.GetValueConverter() ?? property.GetTypeMapping().Converter;
-        return converter is not null && !property.IsPrimitiveCollection && IsPlain(converter.ProviderClrType) ? new(property, converter, isEditable) : null;
+        if (converter is null || property.IsPrimitiveCollection || !IsPlain(converter.ProviderClrType)) return null;
+        return new(path, name, converter.ProviderClrType, converter, isEditable);
     }
+
+    /// <summary>Returns the format of a composite reference, whose value is the id of its parent.</summary>
+    public static ValueFormat OfId(ColumnPath path, string name) => new(path, name, typeof(string), null, isEditable: false);
 
     public JsonNode? ToJson(object? value) => ToPlain(value) is { } plain ? JsonSerializer.SerializeToNode(plain, _plainType, _options) : null;
 
@@ -59,7 +65,7 @@ internal sealed class ValueFormat
     };
 
     /// <summary>Returns a reason for the user if the column cannot hold a C# value, or else null.</summary>
-    public string? WhyInvalid(object? value) => ProblemOf(value) is { } problem ? $"{_property.Name} {problem}." : null;
+    public string? WhyInvalid(object? value) => ProblemOf(value) is { } problem ? $"{_name} {problem}." : null;
 
     /// <summary>Converts hostile JSON to the column's type, without the limits for saving. Use it for a value that a user has seen.</summary>
     public bool TryConvert(JsonElement json, out object? value)
@@ -99,7 +105,7 @@ internal sealed class ValueFormat
 
     private string? ProblemOf(object? value)
     {
-        if (value is null) return _property.IsNullable ? null : "is required";
+        if (value is null) return _isNullable ? null : "is required";
         object? plain = ToPlain(value);
         return plain switch
         {

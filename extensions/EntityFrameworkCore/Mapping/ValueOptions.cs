@@ -18,11 +18,13 @@ internal static class ValueOptions
     {
         if (storeType.TrimEnd('[', ']').Equals("date", StringComparison.OrdinalIgnoreCase)) return DayOnly;
         if (!storeType.StartsWith("timestamp", StringComparison.OrdinalIgnoreCase)) return AnyKind;
-        bool hasZone = storeType.Contains("with time zone", StringComparison.OrdinalIgnoreCase)
-            || storeType.StartsWith("timestamptz", StringComparison.OrdinalIgnoreCase);
+        bool hasZone = HasZone(storeType);
         if (ChoosesKind(converter, isUtc: hasZone)) return AnyKind;
         return hasZone ? UtcOnly : NeverUtc;
     }
+
+    public static bool HasZone(string storeType) =>
+        storeType.Contains("with time zone", StringComparison.OrdinalIgnoreCase) || storeType.StartsWith("timestamptz", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the time from a stored value to another. A stored time without a kind is compared by its digits.</summary>
     public static TimeSpan Between(DateTime stored, DateTime other) =>

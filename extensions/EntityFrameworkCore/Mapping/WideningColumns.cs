@@ -14,15 +14,15 @@ internal static class WideningColumns
         from queried in tables
         let cause = CauseOf(table, column, queried, db)
         where cause is not null
-        select $"devices can set {table.Name}.{column.Name}, and the query of {queried.Name} chooses rows {cause}";
+        select $"devices can set {table.Name}.{column.Path.Name}, and the query of {queried.Name} chooses rows {cause}";
 
     private static string? CauseOf(RowTable table, RowColumn column, RowTable queried, DbContext db)
     {
         if (JoinFinder.UseOf(table, column, queried, db) != ColumnUse.Harmless) return "by a condition on it";
         if (column.Target is not null) return null;
-        var generated = table.EntityType.GetProperties().Where(property => property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)).ToList();
-        var joined = generated.Find(property => MayDependOn(property, column.Property, generated)
-            && JoinFinder.UseOf(table, property.Name, queried, db) != ColumnUse.Harmless);
+        var generated = ColumnPath.AllOf(table.EntityType).Where(path => path.Property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)).ToList();
+        var joined = generated.Find(path => MayDependOn(path.Property, column.Property, generated.ConvertAll(other => other.Property))
+            && JoinFinder.UseOf(table, path.Name, queried, db) != ColumnUse.Harmless);
         return joined is null ? null : $"by {joined.Name}, which the database can compute from it";
     }
 

@@ -19,7 +19,7 @@ internal static class ReusedIds
         var highest = Parse(stored);
         foreach (var (table, id, _) in AddedRows(family, changes))
         {
-            if (table.Ids.IsNumber && !IsCoveredBy(highest, table, id)) highest[table.Name] = long.Parse(id, CultureInfo.InvariantCulture);
+            if (HasCounter(table) && !IsCoveredBy(highest, table, id)) highest[table.Name] = decimal.Parse(id, CultureInfo.InvariantCulture);
         }
         return highest.Count == 0 ? null : highest.ToJsonString();
     }
@@ -41,13 +41,13 @@ internal static class ReusedIds
         }
     }
 
-    // Neither a Guid nor a device's key is ever reused.
+    // Neither a random Guid nor a device's key is ever reused.
     private static IEnumerable<(RowTable Table, string Id, JsonObject Item)> AddedRows(RowFamily family, IEnumerable<Change<JsonObject>> changes)
     {
         foreach (var change in changes)
         {
             if (change is not { IsAdded: true, WriteId: null, After: { } item } || family.TableOf(change.Key) is not { } table) continue;
-            if (!table.Ids.IsNumber && !table.Ids.IsText) continue;
+            if (!table.CanIdReturn) continue;
             string? id = ItemKeys.IsHashed(table, change.Key) ? item[RowTable.IdName]?.ToString() : ItemKeys.IdIn(table, change.Key);
             if (id is not null) yield return (table, id, item);
         }
@@ -61,7 +61,9 @@ internal static class ReusedIds
     }
 
     private static bool IsCoveredBy(JsonObject highest, RowTable table, string id) =>
-        table.Ids.IsNumber && long.Parse(id, CultureInfo.InvariantCulture) <= (long?)highest[table.Name];
+        HasCounter(table) && decimal.Parse(id, CultureInfo.InvariantCulture) <= (decimal?)highest[table.Name];
+
+    private static bool HasCounter(RowTable table) => table.Ids.IsNumber && !table.HasParentsId;
 
     private static JsonObject Parse(string? highestIds) => highestIds is null ? [] : JsonNode.Parse(highestIds)!.AsObject();
 }

@@ -68,10 +68,10 @@ internal sealed class GoneRows(RowFamily family, DbContext db, CancellationToken
             await Gate.RunAsync(db, () => marks.Where(key => ids.Contains(key.Id)).ExecuteDeleteAsync(cancel), cancel).ConfigureAwait(false);
     }
 
-    // A Guid is never given to another row. And a table that no write can name needs no protection.
+    // A table that no write can name needs no protection.
     private bool NeedsMarks(RowTable table)
     {
-        if (!table.Ids.IsNumber && !table.Ids.IsText) return false;
+        if (!table.CanIdReturn) return false;
         var targets = family.Tables.SelectMany(other => other.SettableColumns).Select(column => column.Target).OfType<RowTable>();
         return table.CanDelete || table.Columns.Any(column => column.CanEdit) || targets.Any(target => target.EntityType.IsAssignableFrom(table.EntityType));
     }

@@ -48,8 +48,8 @@ internal sealed class KeyStore(Guid familyId)
         HashSet<string> hashed = [.. byForm[false].Where(key => ItemKeys.IsHashed(table, key))];
         if (hashed.Count > 0)
         {
-            var rows = await table.Queries.ReadAsync(db, [scope], cancel).ConfigureAwait(false);
-            spelled.AddRange(rows.Select(row => row.Id).Where(id => hashed.Contains(ItemKeys.Of(table, id))));
+            var inScope = await table.Queries.IdsAsync(db, scope, cancel).ConfigureAwait(false);
+            spelled.AddRange(inScope.Where(id => hashed.Contains(ItemKeys.Of(table, id))));
         }
         var present = await FindAsync(db, spelled.Select(id => (table, id)), cancel).ConfigureAwait(false);
         var plain = present.Keys.Where(pair => !ItemKeys.IsDeviceKey(table, pair.Value))

@@ -25,7 +25,7 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
             {
                 object?[] key = [.. foreignKey.PrincipalKey.Properties.Select(property => parent.Values[property])];
                 var children = await ReadChildrenAsync(foreignKey, key, isWhole: false).ConfigureAwait(false);
-                var isOutside = await FindOutsideAsync(foreignKey.DeclaringEntityType, children).ConfigureAwait(false);
+                var isOutside = await FindOutsideAsync(RowTypeOf(foreignKey), children).ConfigureAwait(false);
                 if (children.Exists(isOutside))
                 {
                     var whole = await ReadChildrenAsync(foreignKey, key, isWhole: true).ConfigureAwait(false);
@@ -56,14 +56,14 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
         foreach (var table in tables) outside.ExceptWith(await table.Queries.IdsInScopeAsync(db, write.Scope, outside, write.Cancel).ConfigureAwait(false));
         return row => outside.Contains(IdOf(row));
 
-        string IdOf(FoundRow row) => first.Ids.ToText(row.Values[first.Key]!);
+        string IdOf(FoundRow row) => first.Ids.Join([.. first.KeyProperties.Select(key => row.Values[key])]);
     }
 
     private IEnumerable<RowTable> TablesOf(IEntityType type) =>
         _tables.Where(table => table.EntityType.IsAssignableFrom(type) || type.IsAssignableFrom(table.EntityType));
 
-    private bool CanReachTable(IForeignKey foreignKey, HashSet<IForeignKey> visited) => TablesOf(foreignKey.DeclaringEntityType).Any()
-        || (visited.Add(foreignKey) && CascadesFrom(foreignKey.DeclaringEntityType).Any(next => CanReachTable(next, visited)));
+    private bool CanReachTable(IForeignKey foreignKey, HashSet<IForeignKey> visited) => TablesOf(RowTypeOf(foreignKey)).Any()
+        || (visited.Add(foreignKey) && CascadesFrom(RowTypeOf(foreignKey)).Any(next => CanReachTable(next, visited)));
 
     // EF Core itself deletes or unlinks the children that are loaded, with every behaviour except ClientNoAction.
     private static IEnumerable<IForeignKey> CascadesFrom(IEntityType type) => type.GetDerivedTypesInclusive()
@@ -71,25 +71,35 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
         .Where(foreignKey => foreignKey is { DeleteBehavior: not DeleteBehavior.ClientNoAction, IsOwnership: false })
         .Where(foreignKey => !foreignKey.IsBaseLinking());
 
+    // A foreign key of an owned object is a column of its owner's row.
+    private static IEntityType RowTypeOf(IForeignKey foreignKey)
+    {
+        var type = foreignKey.DeclaringEntityType;
+        while (type.FindOwnership() is { IsUnique: true } ownership) type = ownership.PrincipalEntityType;
+        return type;
+    }
+
     private static IEnumerable<IProperty> KeysOf(IEntityType type) => type.GetKeys().SelectMany(key => key.Properties).Distinct();
 
     private Task<List<FoundRow>> ReadChildrenAsync(IForeignKey foreignKey, object?[] key, bool isWhole)
     {
-        var type = foreignKey.DeclaringEntityType;
+        var type = RowTypeOf(foreignKey);
         List<IProperty> wanted = [.. isWhole ? type.GetProperties() : KeysOf(type)];
         return (Task<List<FoundRow>>)ReadMethod.MakeGenericMethod(type.ClrType).Invoke(this, [foreignKey, key, wanted])!;
     }
 
     private async Task<List<FoundRow>> ReadAsync<T>(IForeignKey foreignKey, object?[] key, List<IProperty> wanted) where T : class
     {
-        var type = foreignKey.DeclaringEntityType;
-        var rows = (type.HasSharedClrType ? db.Set<T>(type.Name) : db.Set<T>()).IgnoreQueryFilters().AsNoTracking();
-        foreach (var (name, value) in foreignKey.Properties.Select(column => column.Name).Zip(key))
-            rows = rows.Where(row => Equals(EF.Property<object>(row, name), value));
-        var entity = Expression.Parameter(typeof(T), "row");
-        var reads = wanted.Select(column => Expression.Call(typeof(EF), nameof(EF.Property), [column.ClrType], entity, Expression.Constant(column.Name)));
-        var array = Expression.NewArrayInit(typeof(object), reads.Select(read => Expression.Convert(read, typeof(object))));
-        var found = await rows.Select(Expression.Lambda<Func<T, object?[]>>(array, entity)).ToListAsync(write.Cancel).ConfigureAwait(false);
+        var type = RowTypeOf(foreignKey);
+        var rows = QueryParts.SetOf<T>(db, type).IgnoreQueryFilters().AsNoTracking();
+        foreach (var (part, value) in foreignKey.Properties.Zip(key))
+        {
+            var path = ColumnPath.AllOf(type).First(each => each.Property == part);
+            Expression<Func<object?>> parameter = () => value;
+            rows = QueryParts.Where(rows, row => QueryParts.AreEqual(path.ReadFrom(row), parameter.Body));
+        }
+        var projection = QueryParts.ArrayOf<T>(row => wanted.Select(column => QueryParts.Read(row, column)));
+        var found = await rows.Select(projection).ToListAsync(write.Cancel).ConfigureAwait(false);
         return found.ConvertAll(row => new FoundRow(type, wanted.Zip(row).ToDictionary()));
     }
 

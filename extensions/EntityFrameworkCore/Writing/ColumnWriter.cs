@@ -18,6 +18,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     private readonly Dictionary<RowColumn, object?> _values = [];
     private readonly Dictionary<RowColumn, object?> _former = [];
     private readonly Dictionary<RowColumn, (MergeBase Base, JsonElement Written)> _merges = [];
+    // A device may send the other parts of a composite reference too. They must be those that the reference sets.
+    private readonly Dictionary<RowColumn, JsonElement> _otherParts = [];
 
     /// <summary>The files that the write has attached.</summary>
     public List<Attachment> Files { get; } = [];
@@ -29,6 +31,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     public async Task SetOnNewRowAsync(EntityEntry row)
     {
         foreach (var column in table.Columns) _expected[column] = default;
+        new NestedObjects(table, row).CreateRequired();
         foreach (var written in write.Change.Written)
         {
             var column = written.Name == RowTable.IdName ? table.SettableId : table.FindColumn(written.Name);
@@ -36,15 +39,16 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             {
                 // A device's class sends all its properties, including those that only the server fills.
                 if (await IsUnsetAsync(row, column, written.Value).ConfigureAwait(false)) continue;
-                throw Refuse.Setting(column, written.Name);
+                if (column is not { FollowsReference: true }) throw Refuse.Setting(column, written.Name);
+                _otherParts[column] = written.Value;
+                continue;
             }
             _expected[column] = written.Value;
             bool isNull = written.Value.ValueKind == JsonValueKind.Null;
-            if (isNull && (!column.Property.IsNullable || row.Property(column.Property).CurrentValue is null)) continue;
+            if (isNull && (!column.Property.IsNullable || column.Path.ValueIn(row) is null)) continue;
             _values[column] = await ReadAsync(column, written.Value).ConfigureAwait(false);
         }
-        await SetAsync(row).ConfigureAwait(false);
-        if (table.SettableColumns.FirstOrDefault(column => IsMissing(row, column)) is { } missing) throw Refuse.Required(missing);
+        await SetAsync(row, isNew: true).ConfigureAwait(false);
     }
 
     /// <summary>Merges each written property with the stored one. Returns false if the row stays as it is.</summary>
@@ -57,7 +61,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written).ConfigureAwait(false);
             else if (!KeepsId(row, written)) throw Refuse.Changing(null, written.Name);
         }
-        await SetAsync(row).ConfigureAwait(false);
+        await SetAsync(row, isNew: false).ConfigureAwait(false);
         row.DetectChanges();
         return _values.Count > 0;
     }
@@ -77,7 +81,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
 
     // A trigger or a setter can keep the former value without an error.
     private bool IsDropped(RowColumn column, object? stored) =>
-        _former.TryGetValue(column, out object? former) && column.Format.AreEqual(stored, former) && !column.Format.IsRounded(_values[column], stored);
+        _former.TryGetValue(column, out object? former) && column.Format.AreEqual(stored, former)
+        && (column.Reference is { IsComposite: true } || !column.Format.IsRounded(_values[column], stored));
 
     private void KeepMergeBase(RowColumn column, object? merged)
     {
@@ -90,6 +95,11 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         bool isStored = await MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
         // Two equal edits count as one. But two users who each add 1 to a number have made two changes, which its merge function must see.
         if (isStored && (column.Merge is null || !column.Format.IsNumber || written.IsSeenErased)) return;
+        if (column.FollowsReference)
+        {
+            _otherParts[column] = written.Value;
+            return;
+        }
         if (!column.CanEdit) throw Refuse.Changing(column, written.Name);
         object? value = await ReadAsync(column, written.Value).ConfigureAwait(false);
         if (await HasSeenAsync(column, stored, written).ConfigureAwait(false)) _expected[column] = written.Value;
@@ -101,7 +111,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     // Devices get a text reference in the spelling of its parent's key, which the entity may lack.
     private async Task<object?> StoredValueAsync(EntityEntry row, RowColumn column)
     {
-        object? value = RowCopy.SnapshotOf(column.Property, row.Property(column.Property).CurrentValue);
+        object? value = column.ValueIn(row);
         if (value is null || !ParentKeys.CanDiffer(column)) return value;
         var published = await table.Queries.ReadOneAsync(db, write.Scope, table.IdOf(row), write.Cancel).ConfigureAwait(false);
         return published is null ? value : table.Columns.Zip(published.Values).First(pair => pair.First == column).Second;
@@ -116,8 +126,10 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
 
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
     {
-        bool knowsSeen = column.Format.TryConvert(written.Seen, out object? seen) && !written.IsSeenErased && (seen is not null || column.Property.IsNullable);
-        if (column.Merge is null || !knowsSeen) throw Refuse.Conflict(column);
+        bool knowsSeen = column.Format.TryConvert(written.Seen, out object? seen) && !written.IsSeenErased;
+        // The function does not expect null for a required property, which is null while its optional object is missing.
+        bool fitsType = column.Property.IsNullable || (seen, stored, value) is (not null, not null, not null);
+        if (column.Merge is null || !knowsSeen || !fitsType) throw Refuse.Conflict(column);
         string? entry = await _receipts.TakeMergeBaseAsync(db, column).ConfigureAwait(false);
         var earlier = entry is null ? null : MergeBase.Decrypt(column, entry, MergeBase.KeyOf(write, column, written.Seen, stored));
         var start = earlier ?? new(seen, stored);
@@ -133,15 +145,24 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         return column.Format.WhyInvalid(value) is { } reason ? throw Refuse.Value(column, value, reason) : value;
     }
 
-    private async Task SetAsync(EntityEntry row)
+    private async Task SetAsync(EntityEntry row, bool isNew)
     {
         foreach (var (column, value) in _values)
         {
-            var files = FileKeeper.FilesIn(value).Except(FileKeeper.FilesIn(row.Property(column.Property).CurrentValue)).ToList();
+            var files = FileKeeper.FilesIn(value).Except(FileKeeper.FilesIn(column.Path.ValueIn(row))).ToList();
             if (!await write.Family.Files.TryClaimAsync(write, db, files).ConfigureAwait(false)) throw Refuse.ForeignFile(column);
             Files.AddRange(files);
         }
-        Setters.Run(table, row, _values);
+        var assignments = new Assignments(table, row, isNew);
+        var made = assignments.Of(_values);
+        Setters.Run(table, row, made);
+        if (isNew && table.SettableColumns.FirstOrDefault(column => IsMissing(row, column)) is { } missing) throw Refuse.Required(missing);
+        foreach (var (column, json) in _otherParts)
+        {
+            if (!column.Format.Matches(column.ValueIn(row), json)) throw Refuse.Mismatch(column);
+        }
+        foreach (var (reference, cause) in assignments.FindRedirected(made, _values.Keys))
+            await _references.RequireAsync(cause, reference.Target, reference.IdIn(row)!).ConfigureAwait(false);
     }
 
     private async Task<bool> MatchesAsync(RowColumn column, object? value, JsonElement json) =>
@@ -151,8 +172,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     {
         if (EmptyValues.Contains(json.GetRawText())) return true;
         if (column is null) return false;
-        return column.Format.Matches(DefaultOf(column), json)
-            || await MatchesAsync(column, row.Property(column.Property).CurrentValue, json).ConfigureAwait(false);
+        if (column.Reference is not { IsComposite: true } && column.Format.Matches(Assignments.DefaultOf(column.Path), json)) return true;
+        return await MatchesAsync(column, column.ValueIn(row), json).ConfigureAwait(false);
     }
 
     // An app can save a copy of a new row that it made before the row got its id.
@@ -160,17 +181,16 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         written.Name == RowTable.IdName && written.Value.GetRawText() is var id && (EmptyValues.Contains(id) || id.Trim('"') == table.IdOf(row));
 
     // A required reference that nobody has set would refer to the row with the id 0.
-    private static bool IsMissing(EntityEntry row, RowColumn column)
+    private bool IsMissing(EntityEntry row, RowColumn column)
     {
-        if (column.Property.IsNullable || column.Property.ValueGenerated != ValueGenerated.Never) return false;
-        object? value = row.Property(column.Property).CurrentValue;
-        return value is null || (column.Target is not null && value.Equals(DefaultOf(column)) && !HasParentObject(row, column));
+        if (column.Path.IsNullable || column.Property.ValueGenerated != ValueGenerated.Never) return false;
+        if (column.Target is not null && (_values.ContainsKey(column) || HasParentObject(row, column))) return false;
+        object? value = column.Path.ValueIn(row);
+        return value is null || (column.Target is not null && value.Equals(Assignments.DefaultOf(column.Path)));
     }
 
-    private static bool HasParentObject(EntityEntry row, RowColumn column) => column.Property.GetContainingForeignKeys()
-        .Any(foreignKey => foreignKey.DependentToPrincipal is { } parent && row.Reference(parent).CurrentValue is not null);
-
-    private static object? DefaultOf(RowColumn column) => column.Property.ClrType.IsValueType ? Activator.CreateInstance(column.Property.ClrType) : null;
+    private static bool HasParentObject(EntityEntry row, RowColumn column) => column.Path.Objects.Count == 0
+        && column.Reference!.ForeignKey.DependentToPrincipal is { } parent && row.Reference(parent).CurrentValue is not null;
 
     private static readonly HashSet<string> EmptyValues = ["null", "0", "false", "\"\"", "[]", $"\"{Guid.Empty}\""];
 }

@@ -70,8 +70,8 @@ internal sealed class Departures(DeviceWrite write, DbContext db)
 
         public bool CanLoseRowsBy(EntityEntry row) => row.State switch
         {
-            EntityState.Added => !IsMonotonic && IsJoined(row.Metadata),
-            EntityState.Modified => IsJoined(row.Metadata) && row.Properties.Any(property => property.IsModified && Names.Contains(property.Metadata.Name)),
+            EntityState.Added => (!IsMonotonic || row.Metadata.IsOwned()) && IsJoined(row.Metadata),
+            EntityState.Modified => IsJoined(row.Metadata) && RunningSave.ModifiedNames(row).Any(Names.Contains),
             EntityState.Deleted => CascadesToJoined(row.Metadata, []),
             _ => false,
         };

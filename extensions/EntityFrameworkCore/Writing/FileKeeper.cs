@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -79,7 +80,7 @@ internal sealed class FileKeeper(RowFamily family)
         {
             foreach (var (table, column) in Tables.SelectMany(table => table.Columns.Where(HasFiles).Select(column => (table, column))))
             {
-                var query = ValuesMethod.MakeGenericMethod(table.EntityType.ClrType, column.Property.ClrType).Invoke(null, [session.Db, column.Name]);
+                var query = ValuesMethod.MakeGenericMethod(table.EntityType.ClrType, column.Property.ClrType).Invoke(null, [session.Db, table, column.Path]);
                 await foreach (object value in ((IAsyncEnumerable<object>)query!).WithCancellation(cancel).ConfigureAwait(false))
                     keys.UnionWith(FilesIn(value).Select(KeyOf));
             }
@@ -113,8 +114,12 @@ internal sealed class FileKeeper(RowFamily family)
     }
 
     // A row that a global filter hides, such as a soft-deleted one, can come back.
-    private static IAsyncEnumerable<TValue> ValuesOf<TEntity, TValue>(DbContext db, string column) where TEntity : class where TValue : class =>
-        db.Set<TEntity>().IgnoreQueryFilters().Select(row => EF.Property<TValue>(row, column)).Where(value => value != null).AsAsyncEnumerable();
+    private static IAsyncEnumerable<TValue> ValuesOf<TEntity, TValue>(DbContext db, RowTable table, ColumnPath column) where TEntity : class where TValue : class
+    {
+        var row = Expression.Parameter(typeof(TEntity), "row");
+        var read = Expression.Lambda<Func<TEntity, TValue>>(column.ReadFrom(row), row);
+        return QueryParts.SetOf<TEntity>(db, table.EntityType).IgnoreQueryFilters().Select(read).Where(value => value != null).AsAsyncEnumerable();
+    }
 
     private static bool HasFiles(RowColumn column) =>
         column.Property.ClrType == typeof(Attachment) || column.Property.ClrType.IsAssignableTo(typeof(IEnumerable<Attachment>));

@@ -26,6 +26,12 @@ internal sealed class References(DeviceWrite write, DbContext db)
         return table.Ids.Parse(id);
     }
 
+    /// <summary>Refuses a reference that a write has changed through a shared part, if its user may not refer to the new parent.</summary>
+    public async Task RequireAsync(RowColumn cause, RowTable table, string id)
+    {
+        if (!await MayReferToAsync(table, id).ConfigureAwait(false)) throw Refuse.ReferenceGone(cause, table);
+    }
+
     /// <summary>Returns true if hostile JSON is a key of the row with this id.</summary>
     public async Task<bool> MatchesAsync(RowColumn column, object? id, JsonElement json)
     {

@@ -27,6 +27,14 @@ internal static class RowCopy
     public static object? SnapshotOf(IProperty property, object? value) =>
         value is byte[] bytes ? bytes.Clone() : property.GetValueComparer().Snapshot(value);
 
+    /// <summary>Sets a member as EF Core does when it loads a row: through its field, if it has one.</summary>
+    public static void Set(object entity, IPropertyBase property, object? value)
+    {
+        // A field can have a narrower type than its property.
+        if (property.FieldInfo is { } field && (value is null || field.FieldType.IsInstanceOfType(value))) field.SetValue(entity, value);
+        else if (property.PropertyInfo is { CanWrite: true } member) member.SetValue(entity, value, BindingFlags.DoNotWrapExceptions, null, null, null);
+    }
+
     private static void CopyOwned(EntityEntry row, object copy, INavigation navigation)
     {
         if (!navigation.IsCollection)
@@ -41,12 +49,5 @@ internal static class RowCopy
         var created = (IEnumerable)accessor.GetOrCreate(copy, forMaterialization: true);
         foreach (object part in created.Cast<object>().ToList()) accessor.Remove(copy, part);
         foreach (object part in parts.CurrentValue) accessor.Add(copy, parts.FindEntry(part) is { } entry ? Of(entry) : part, forMaterialization: true);
-    }
-
-    private static void Set(object entity, IPropertyBase property, object? value)
-    {
-        // A field can have a narrower type than its property.
-        if (property.FieldInfo is { } field && (value is null || field.FieldType.IsInstanceOfType(value))) field.SetValue(entity, value);
-        else if (property.PropertyInfo is { CanWrite: true } member) member.SetValue(entity, value, BindingFlags.DoNotWrapExceptions, null, null, null);
     }
 }

@@ -33,7 +33,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
         if (!table.CanAdd) throw Refuse.Adding(table);
         if (!ItemKeys.IsDeviceKey(table, _key) || await _keys.IdOfAsync(_db, table, write.Scope, _key, _cancel).ConfigureAwait(false) is not null)
             throw Refuse.UsedKey(table);
-        var row = _db.Entry(table.Create(write.Scope));
+        var row = table.EntryOf(_db, table.Create(write.Scope));
         await _columns.SetOnNewRowAsync(row).ConfigureAwait(false);
         // A key's value generator may need the database.
         await _db.AddAsync(row.Entity, _cancel).ConfigureAwait(false);

@@ -10,29 +10,34 @@ internal static class Setters
 {
     /// <summary>Sets all values, or throws <see cref="WriteRefusedException"/>.</summary>
     /// <remarks>A setter can check its value against another column, such as an end against a start. So it is repeated if others have succeeded.</remarks>
-    public static void Run(RowTable table, EntityEntry row, IReadOnlyDictionary<RowColumn, object?> values)
+    public static void Run(RowTable table, EntityEntry row, List<Assignment> assignments)
     {
-        List<RowColumn> pending = [.. table.Columns.Prepend(table.SettableId).OfType<RowColumn>().Where(values.ContainsKey)];
+        var nested = new NestedObjects(table, row);
+        var pending = nested.RemoveEmptied(assignments);
         while (pending.Count > 0)
         {
-            List<(RowColumn Column, WriteRefusedException Error)> refused = [];
-            foreach (var column in pending)
+            List<(Assignment Assignment, WriteRefusedException Error)> refused = [];
+            foreach (var assignment in pending)
             {
-                if (TrySet(table, row, column, values[column]) is { } error) refused.Add((column, error));
+                if (TrySet(table, row, assignment) is { } error) refused.Add((assignment, error));
             }
             if (refused.Count == pending.Count) throw refused[0].Error;
-            pending = refused.ConvertAll(refusal => refusal.Column);
+            pending = refused.ConvertAll(refusal => refusal.Assignment);
         }
+        nested.RequireMembers(assignments);
     }
 
     // Returns the refusal, or null.
-    private static WriteRefusedException? TrySet(RowTable table, EntityEntry row, RowColumn column, object? value)
+    private static WriteRefusedException? TrySet(RowTable table, EntityEntry row, Assignment assignment)
     {
+        var (column, path, value) = assignment;
         try
         {
-            if (table.Definition.Setters.TryGetValue(column.Name, out var set)) set(row.Entity, value);
-            else if (PublicSetterOf(column) is { } setter) setter.Invoke(row.Entity, BindingFlags.DoNotWrapExceptions, null, [value], null);
-            else row.Property(column.Property).CurrentValue = value;
+            if (table.Definition.Setters.TryGetValue(path.Name, out var set)) set(row.Entity, value);
+            else if (value is null && !path.Property.IsNullable) return Refuse.Required(column);
+            else if (path.Objects.Count > 0) new NestedObjects(table, row).Change(path.Objects, owner => SetMember(owner, path, value));
+            else if (PublicSetterOf(path) is not null) SetMember(row.Entity, path, value);
+            else row.Property(path.Property).CurrentValue = value;
             return null;
         }
         catch (ValidationException invalid)
@@ -46,7 +51,13 @@ internal static class Setters
         }
     }
 
-    private static MethodInfo? PublicSetterOf(RowColumn column) => column.Property.PropertyInfo?.GetSetMethod();
+    private static void SetMember(object owner, ColumnPath path, object? value)
+    {
+        if (PublicSetterOf(path) is { } setter) setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+        else RowCopy.Set(owner, path.Property, value);
+    }
+
+    private static MethodInfo? PublicSetterOf(ColumnPath path) => path.IsShadow ? null : path.Property.PropertyInfo?.GetSetMethod();
 
     // With lazy loading, a setter can run a query.
     private static bool IsAboutValue(Exception error) =>

@@ -1,49 +1,72 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using System.Text.Json.Nodes;
+using System.Text.Json;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Converts a scope or a primary key to text and back. Each value has exactly one spelling, so equal texts mean equal values.</summary>
+/// <summary>Converts a scope or one column of a key to text and back. Each value has exactly one spelling, so equal texts mean equal values.</summary>
+/// <remarks>The spellings are stored, so they must not change.</remarks>
 internal sealed class IdFormat
 {
     private readonly Type _plainType;
     private readonly ValueConverter? _converter;
+    private readonly JsonSerializerOptions _options;
+    private readonly bool _hasZone;
 
-    private IdFormat(Type plainType, ValueConverter? converter) => (_plainType, _converter) = (plainType, converter);
+    private IdFormat(Type plainType, ValueConverter? converter, string storeType = "", ValueConverter? storeConverter = null)
+    {
+        (_plainType, _converter) = (plainType, converter);
+        (_options, _hasZone) = (ValueOptions.For(storeType, storeConverter), ValueOptions.HasZone(storeType));
+    }
 
     /// <summary>The type of the values in C#.</summary>
     public Type ClrType => _converter?.ModelClrType ?? _plainType;
 
-    public bool IsText => _plainType == typeof(string);
+    public bool IsNumber => IsInteger(_plainType);
 
-    public bool IsNumber => _plainType == typeof(int) || _plainType == typeof(long);
+    public bool IsGuid => _plainType == typeof(Guid);
 
-    /// <summary>A spelling that fits the type.</summary>
-    public string Sample => _plainType == typeof(Guid) ? Guid.AllBitsSet.ToString() : "1";
+    /// <summary>True if the spelling can have any length and any characters.</summary>
+    public bool IsText => !IsNumber && !IsGuid;
 
-    /// <summary>Returns the format of int, long, Guid or string, and null for any other type.</summary>
-    public static IdFormat? Of(Type type) => IsPlain(type) ? new(type, null) : null;
+    /// <summary>A text for translating a query. It fits the type, unless that is a rare one such as a date.</summary>
+    public string Sample => IsGuid ? Guid.AllBitsSet.ToString() : "1";
 
-    /// <summary>Returns the format of a key that has one of those types, or is converted to one. Returns null for any other key.</summary>
+    /// <summary>Returns the format of a scope, which is an integer, a Guid or a string. Returns null for any other type.</summary>
+    public static IdFormat? Of(Type type) => IsInteger(type) || IsCommon(type) ? new(type, null) : null;
+
+    /// <summary>Returns the format of a key's column, or null if neither its type nor that of its converter has a spelling.</summary>
     public static IdFormat? Of(IProperty key)
     {
-        if (Of(Nullable.GetUnderlyingType(key.ClrType) ?? key.ClrType) is { } plain) return plain;
-        var converter = key.GetValueConverter() ?? key.GetTypeMapping().Converter;
-        return converter is not null && IsPlain(converter.ProviderClrType) ? new(converter.ProviderClrType, converter) : null;
+        var type = Nullable.GetUnderlyingType(key.ClrType) ?? key.ClrType;
+        var mapping = key.GetRelationalTypeMapping();
+        var converter = key.GetValueConverter() ?? mapping.Converter;
+        if (converter is not null && UsesConverter(type, converter.ProviderClrType)) return new(converter.ProviderClrType, converter, mapping.StoreType);
+        return IsPlain(type) ? new(type, null, mapping.StoreType, converter) : null;
     }
 
-    public string ToText(object value) => Convert.ToString(_converter is null ? value : _converter.ConvertToProvider(value), CultureInfo.InvariantCulture)!;
+    public string ToText(object value) => (_converter is null ? value : _converter.ConvertToProvider(value)) switch
+    {
+        DateTime time => TextOf(_hasZone && time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time),
+        DateTimeOffset time => time.ToString($"{TimeFormat}zzz", CultureInfo.InvariantCulture),
+        DateOnly day => day.ToString("O", CultureInfo.InvariantCulture),
+        TimeOnly time => time.ToString("HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
+        decimal number => number.ToString("0.############################", CultureInfo.InvariantCulture),
+        bool flag => flag ? "true" : "false",
+        byte[] bytes => Convert.ToBase64String(bytes),
+        var plain => Convert.ToString(plain, CultureInfo.InvariantCulture)!,
+    };
 
     /// <summary>Returns the value of a hostile text, or null if the text is not the spelling of a value that a database can look up.</summary>
     public object? Parse(string text)
     {
-        if (ParsePlain(text) is not { } plain) return null;
         try
         {
+            if (!IsStorable(text) || ParsePlain(text) is not { } plain) return null;
             object? value = _converter is null ? plain : _converter.ConvertFromProvider(plain);
             return value is not null && ToText(value) == text ? value : null;
         }
@@ -54,17 +77,19 @@ internal sealed class IdFormat
         }
     }
 
-    /// <summary>Returns the value of an item's property <c>id</c>.</summary>
-    public JsonNode ToJson(string text) =>
-        IsNumber ? JsonValue.Create(long.Parse(text, CultureInfo.InvariantCulture)) : JsonValue.Create(string.Concat(text.EnumerateRunes()));
-
     private object? ParsePlain(string text)
     {
-        if (_plainType == typeof(int)) return int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
-        if (_plainType == typeof(long)) return long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
-        if (_plainType == typeof(Guid)) return Guid.TryParse(text, out var guid) ? guid : null;
-        return IsStorable(text) ? text : null;
+        if (_plainType == typeof(string)) return text;
+        if (_plainType == typeof(bool)) return text == "true";
+        if (IsGuid) return Guid.TryParse(text, out var guid) ? guid : null;
+        if (_plainType.IsEnum) return Enum.TryParse(_plainType, text, out object? member) && Enum.IsDefined(_plainType, member) ? member : null;
+        // The options give a time the kind that its column needs.
+        if (!IsNumber) return JsonSerializer.SerializeToElement(text).Deserialize(_plainType, _options);
+        bool isNumber = decimal.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out decimal number);
+        return isNumber ? Convert.ChangeType(number, _plainType, CultureInfo.InvariantCulture) : null;
     }
+
+    private static string TextOf(DateTime time) => time.ToString(TimeFormat, CultureInfo.InvariantCulture) + (time.Kind == DateTimeKind.Utc ? "Z" : "");
 
     // PostgreSQL fails on a parameter with a NUL or a lone surrogate.
     private static bool IsStorable(ReadOnlySpan<char> text)
@@ -77,5 +102,21 @@ internal sealed class IdFormat
         return true;
     }
 
-    private static bool IsPlain(Type type) => type == typeof(int) || type == typeof(long) || type == typeof(Guid) || type == typeof(string);
+    // The common types come first, because stored keys have their spelling.
+    private static bool UsesConverter(Type type, Type converted) =>
+        !IsCommon(type) && (IsCommon(converted) || (IsPlain(converted) && (type.IsEnum || !IsPlain(type))));
+
+    private static bool IsCommon(Type type) => type == typeof(int) || type == typeof(long) || type == typeof(Guid) || type == typeof(string);
+
+    private static bool IsInteger(Type type) => !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;
+
+    private static bool IsPlain(Type type) => IsCommon(type) || IsInteger(type) || type.IsEnum || RareTypes.Contains(type);
+
+    private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
+
+    private static readonly HashSet<Type> RareTypes =
+    [
+        typeof(bool), typeof(char), typeof(decimal), typeof(byte[]),
+        typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+    ];
 }

@@ -14,7 +14,7 @@ internal static partial class ItemKeys
     /// <summary>Returns the key of a row that has no key in <see cref="HhsKey"/>.</summary>
     public static string Of(RowTable table, string id)
     {
-        string escaped = table.Ids.IsText ? Escape(id) : id;
+        string escaped = table.Ids.IsText ? Escape(id, table.Ids.IsComposite) : id;
         return table.KeyPrefix + (escaped.Length <= IdLengthMax ? escaped : $"#{Hashes.Of(id):N}");
     }
 
@@ -36,13 +36,13 @@ internal static partial class ItemKeys
     private static string? SuffixOf(RowTable table, string key) =>
         key.StartsWith(table.KeyPrefix, StringComparison.Ordinal) ? key[table.KeyPrefix.Length..] : null;
 
-    private static string Escape(string id)
+    private static string Escape(string id, bool keepsCommas)
     {
         var escaped = new StringBuilder(id.Length);
         bool looksLikeDeviceKey = DeviceSuffix().IsMatch(id);
         foreach (char unit in id)
         {
-            bool isPlain = char.IsAsciiLetterOrDigit(unit) || unit is '-' or '_' or '.' or '@';
+            bool isPlain = char.IsAsciiLetterOrDigit(unit) || unit is '-' or '_' or '.' or '@' || (keepsCommas && unit == ',');
             if (isPlain && !(looksLikeDeviceKey && unit == 'n')) escaped.Append(unit);
             else escaped.Append(CultureInfo.InvariantCulture, $"~{(int)unit:x4}");
         }

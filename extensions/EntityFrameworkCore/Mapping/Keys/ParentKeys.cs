@@ -8,17 +8,24 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>Reads a text foreign key in the spelling of its parent's key. A database can ignore case or trailing spaces, but items' keys do not.</summary>
 internal static class ParentKeys
 {
-    public static bool CanDiffer(RowColumn column) => column.Property.ClrType == typeof(string) && column.Target?.Key.ClrType == typeof(string);
+    public static bool CanDiffer(RowColumn column) => column.Target?.KeyProperties.Any(key => key.ClrType == typeof(string)) == true;
 
-    // Builds: parents.Select(parent => parent.Id).Where(id => id == foreignKey).FirstOrDefault() ?? foreignKey
-    public static Expression Select(DbContext db, RowTable target, Expression foreignKey)
+    /// <summary>Returns an expression for each part of a foreign key.</summary>
+    /// <remarks>For a text, it builds: <c>parents.Where(p => p.Id == foreignKey).Select(p => p.Id).FirstOrDefault() ?? foreignKey</c>.</remarks>
+    public static IEnumerable<Expression> Select(DbContext db, RowReference reference, Expression row)
     {
-        var entity = db.Model.FindEntityType(target.EntityType.Name)!;
+        var entity = db.Model.FindEntityType(reference.Target.EntityType.Name)!;
         var parents = new EntityQueryRootExpression(db.GetService<IAsyncQueryProvider>(), entity);
-        ParameterExpression parent = Expression.Parameter(entity.ClrType, "parent"), id = Expression.Parameter(typeof(string), "id");
-        var key = Expression.Lambda(Expression.Call(typeof(EF), nameof(EF.Property), [id.Type], parent, Expression.Constant(target.Key.Name)), parent);
-        var ids = Expression.Call(typeof(Queryable), nameof(Queryable.Select), [parent.Type, id.Type], parents, key);
-        var same = Expression.Call(typeof(Queryable), nameof(Queryable.Where), [id.Type], ids, Expression.Lambda(Expression.Equal(id, foreignKey), id));
-        return Expression.Coalesce(Expression.Call(typeof(Queryable), nameof(Queryable.FirstOrDefault), [id.Type], same), foreignKey);
+        var parent = Expression.Parameter(entity.ClrType, "parent");
+        var pairs = reference.Parts.Zip(reference.Target.KeyProperties, (part, key) => (Own: part.ReadFrom(row), Key: QueryParts.Read(parent, key))).ToList();
+        var isParent = Expression.Lambda(pairs.Select(pair => QueryParts.AreEqual(pair.Key, pair.Own)).Aggregate(Expression.AndAlso), parent);
+        var same = Expression.Call(typeof(Queryable), nameof(Queryable.Where), [parent.Type], parents, isParent);
+        return pairs.Select(pair => pair.Own.Type == typeof(string) ? Expression.Coalesce(FirstOf(pair.Key), pair.Own) : pair.Own);
+
+        Expression FirstOf(Expression key)
+        {
+            var keys = Expression.Call(typeof(Queryable), nameof(Queryable.Select), [parent.Type, key.Type], same, Expression.Lambda(key, parent));
+            return Expression.Call(typeof(Queryable), nameof(Queryable.FirstOrDefault), [key.Type], keys);
+        }
     }
 }

@@ -19,7 +19,8 @@ internal sealed partial class QueryDependencies
 
     public QueryDependencies(RowFamily family, DbContext db)
     {
-        _uses = family.Tables.SelectMany(table => UsesBy(family, table, db)).ToLookup(pair => pair.Entity.Name, pair => pair.Use);
+        var uses = family.Tables.SelectMany(table => UsesBy(family, table, db).Concat(UsesOfOwnedTypes(family, table)));
+        _uses = uses.ToLookup(pair => pair.Entity.Name, pair => pair.Use);
         var unused = db.Model.GetEntityTypes().Where(entity => entity.BaseType is null && !_uses.Contains(entity.Name));
         _hiddenCascades = [.. unused.Where(entity => CascadesToUsed(entity, [])).Select(entity => entity.Name)];
     }
@@ -34,6 +35,20 @@ internal sealed partial class QueryDependencies
         .Where(key => key.DeleteBehavior is DeleteBehavior.Cascade or DeleteBehavior.SetNull)
         .Select(key => key.DeclaringEntityType.GetRootType())
         .Any(dependent => _uses.Contains(dependent.Name) || CascadesToUsed(dependent, visited));
+
+    // EF Core saves an owned object as an entity of its own. Unless it has its owner's key, only a pass finds the scopes that show it.
+    private static IEnumerable<(IEntityType Entity, EntityUse Use)> UsesOfOwnedTypes(RowFamily family, RowTable table)
+    {
+        ScopeLookup[] ownRows = [new(family, table, null)];
+        var owned = table.Columns.SelectMany(column => column.Path.Objects).OfType<INavigation>().Select(navigation => navigation.TargetEntityType);
+        return owned.Distinct().Select(entity => (entity, HasOwnersKey(entity)
+            ? new EntityUse(new HashSet<string>(), ownRows, ownRows)
+            : new EntityUse(entity.GetMembers().Select(member => member.Name).ToHashSet(), null, [])));
+    }
+
+    private static bool HasOwnersKey(IEntityType entity) => entity.FindOwnership() is not { } ownership
+        || (ownership.Properties.SequenceEqual(entity.FindPrimaryKey()!.Properties)
+            && ownership.PrincipalKey.IsPrimaryKey() && HasOwnersKey(ownership.PrincipalEntityType));
 
     private static List<(IEntityType Entity, EntityUse Use)> UsesBy(RowFamily family, RowTable table, DbContext db)
     {

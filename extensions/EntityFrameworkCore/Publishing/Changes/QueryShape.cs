@@ -26,6 +26,9 @@ internal sealed class QueryShape : ExpressionVisitor
     /// <summary>The root types of all entities that the query reads.</summary>
     public List<IEntityType> Entities { get; } = [];
 
+    /// <summary>The entities of the query's sets.</summary>
+    public IReadOnlyList<IEntityType> Sets => _sets;
+
     /// <summary>The names of the properties that the query reads, of any entity.</summary>
     public HashSet<string> Names { get; } = [];
 
@@ -83,6 +86,7 @@ internal sealed class QueryShape : ExpressionVisitor
         var (owner, name) = (node.Method.DeclaringType, node.Method.Name);
         if (owner == typeof(EF) && node.Arguments is [var entity, ConstantExpression { Value: string property }])
             AddMember((entity is UnaryExpression cast ? cast.Operand : entity).Type, property);
+        else if (ColumnNames.AccessIn(node) is var (_, indexed)) Names.Add(indexed);
         bool isTest = name is "Any" or "Contains";
         bool isOperator = owner == typeof(Queryable) || owner == typeof(Enumerable) || (isTest && owner != typeof(string));
         if (isOperator && !(isTest ? !_mayBeNegated : MonotonicOperators.Contains(name))) IsMonotonic = false;

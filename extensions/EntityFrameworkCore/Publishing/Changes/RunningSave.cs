@@ -44,6 +44,9 @@ internal sealed class RunningSave(QueryDependencies dependencies)
         return rows;
     }
 
+    public static IEnumerable<string> ModifiedNames(EntityEntry entry) =>
+        entry.Properties.Concat<MemberEntry>(entry.ComplexProperties).Where(member => member.IsModified).Select(member => member.Metadata.Name);
+
     private void Add(EntityEntry entry, EntityUse use)
     {
         bool canMoveRows = entry.State != EntityState.Modified || ModifiedNames(entry).Any(use.Names.Contains);
@@ -54,9 +57,6 @@ internal sealed class RunningSave(QueryDependencies dependencies)
             if (entry.State != EntityState.Added && canMoveRows) Former.Add(lookup, KeyOf(entry));
         }
     }
-
-    private static IEnumerable<string> ModifiedNames(EntityEntry entry) =>
-        entry.Properties.Concat<MemberEntry>(entry.ComplexProperties).Where(member => member.IsModified).Select(member => member.Metadata.Name);
 
     private static object?[] KeyOf(EntityEntry entry) => [.. entry.Metadata.FindPrimaryKey()!.Properties.Select(key => entry.Property(key).CurrentValue)];
 }

@@ -1,7 +1,5 @@
 using System.Linq.Expressions;
-using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Query;
 
 namespace Hhs.EntityFrameworkCore;
@@ -13,11 +11,14 @@ namespace Hhs.EntityFrameworkCore;
 internal sealed class ScopeLookup(RowFamily family, RowTable table, EntityPath? path)
 {
     /// <summary>Returns the query for all scopes of a table, in which each set is an <see cref="EntityQueryRootExpression"/>.</summary>
-    public static Expression ExpressionOf(RowTable table, DbContext db) => new SetInliner().Visit(table.Queries.ScopesQuery(db, null).Expression)!;
+    public static Expression ExpressionOf(RowTable table, DbContext db) => WithSets(table.Queries.ScopesQuery(db, null).Expression);
+
+    /// <summary>Returns a query in which each set is an <see cref="EntityQueryRootExpression"/>.</summary>
+    public static Expression WithSets(Expression query) => new SetInliner().Visit(query)!;
 
     public async Task<HashSet<string>> FindAsync(DbContext db, List<object?[]> keys, CancellationToken cancel)
     {
-        if (path is null) return await table.Queries.ScopesOfAsync(db, keys.Select(key => table.Ids.ToText(key[0]!)), cancel).ConfigureAwait(false);
+        if (path is null) return await table.Queries.ScopesOfAsync(db, keys.Select(key => table.Ids.Join(key)), cancel).ConfigureAwait(false);
         HashSet<string> scopes = [];
         foreach (var batch in keys.Chunk(TableQueries.BatchSize))
         {
@@ -31,28 +32,14 @@ internal sealed class ScopeLookup(RowFamily family, RowTable table, EntityPath? 
     // Builds, for example: row.Team.Members.Any(member => ids.Contains(member.Id))
     private Expression Reaches(Expression row, int step, object?[][] keys)
     {
-        if (step == path!.Navigations.Count)
-            return path.Entity.FindPrimaryKey()!.Properties.Select((key, index) => IsIn(row, key, keys, index)).Aggregate(Expression.AndAlso);
+        if (step == path!.Navigations.Count) return QueryParts.HasKey(row, path.Entity.FindPrimaryKey()!.Properties, keys);
         var navigation = path.Navigations[step];
         var owner = navigation.DeclaringEntityType.ClrType;
-        var next = PropertyOf(owner.IsAssignableFrom(row.Type) ? row : Expression.Convert(row, owner), navigation);
+        var next = QueryParts.Read(owner.IsAssignableFrom(row.Type) ? row : Expression.Convert(row, owner), navigation);
         if (!navigation.IsCollection) return Reaches(next, step + 1, keys);
         var element = Expression.Parameter(navigation.TargetEntityType.ClrType);
         return Expression.Call(typeof(Enumerable), nameof(Enumerable.Any), [element.Type], next, Expression.Lambda(Reaches(element, step + 1, keys), element));
     }
-
-    private static Expression IsIn(Expression row, IProperty column, object?[][] keys, int index)
-    {
-        var values = Array.CreateInstance(column.ClrType, keys.Length);
-        for (int at = 0; at < keys.Length; at++) values.SetValue(keys[at][index], at);
-        // EF Core makes a parameter of a field, so it compiles the query only once.
-        object box = Activator.CreateInstance(typeof(StrongBox<>).MakeGenericType(values.GetType()), [values])!;
-        var parameter = Expression.Field(Expression.Constant(box), nameof(StrongBox<>.Value));
-        return Expression.Call(typeof(Enumerable), nameof(Enumerable.Contains), [column.ClrType], parameter, PropertyOf(row, column));
-    }
-
-    private static MethodCallExpression PropertyOf(Expression row, IPropertyBase property) =>
-        Expression.Call(typeof(EF), nameof(EF.Property), [property.ClrType], row, Expression.Constant(property.Name));
 
     // Adds a condition to one of a query's sets.
     private sealed class SetFilter(int setIndex, Func<Expression, Expression> condition) : ExpressionVisitor

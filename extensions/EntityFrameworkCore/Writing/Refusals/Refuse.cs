@@ -56,6 +56,9 @@ internal static class Refuse
     public static WriteRefusedException NoKey(RowColumn column) =>
         new($"{column.Name} must be the key of a {column.Target!.Name}.", RefusalCodes.Invalid, column.JsonName);
 
+    public static WriteRefusedException Mismatch(RowColumn column) =>
+        new($"{column.Name} does not fit the row's other columns.", RefusalCodes.Invalid, column.JsonName);
+
     public static WriteRefusedException ReferenceNotSaved(RowColumn column, RowTable target) =>
         new($"Its {target.Name} was not saved.", RefusalCodes.ReferenceNotSaved, column.JsonName);
 
