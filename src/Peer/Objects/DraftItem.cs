@@ -1,9 +1,10 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Peer.Objects;
 
 /// <summary>One item while a <see cref="MapTransaction"/> changes it.</summary>
 /// <param name="key">The item's key.</param>

@@ -1,13 +1,15 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Collections;
+namespace Hhs.Peer.Objects;
 
 /// <summary>Collects changes of several items of a map, and writes their result as one <see cref="ItemTransaction"/>.</summary>
 /// <remarks>The changes run outside the record, on the items as they were read. They run again if another write has changed one of those.</remarks>
@@ -43,7 +45,6 @@ internal sealed class MapTransaction
         }
     }
 
-    // Only devices write transactions, so the command never travels within a cluster.
     private sealed class Write(DraftItem[] drafts) : IConcurrentCommand
     {
         public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)

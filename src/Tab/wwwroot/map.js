@@ -204,7 +204,8 @@ class RowTransaction {
   #nameOf(table) {
     const { name, place: own } = this.#map, place = table?.place;
     if (!this.#writes) throw new HhsError('InvalidOperation', `the transaction of '${name}' has ended: use it only within its callback, and before any await`);
-    if (place?.table && place.link === own.link && place.id === own.id) return place.table;
+    // After the store was cleared, the map and its tables find their new id one by one.
+    if (place?.table && place.link === own.link && (place.id === own.id || (name !== null && table.name === name))) return place.table;
     throw new HhsError('InvalidOperation', `'${place?.table ?? table?.name ?? table}' is not a table of the map '${name}': get one with its table(name)`);
   }
 }

@@ -142,6 +142,29 @@ public sealed class RowTransactionTests : IAsyncDisposable
         Assert.Equal((1, 63), (await _orders.CountAsync(), await _lines.CountAsync()));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_undo_removes_no_line_if_it_would_keep_their_new_order()
+    {
+        var writer = new Writer();
+        string order = await writer.DoAsync(() => AddOrderAsync(_rows, _orders, _lines));
+        await _orders.UpdateAsync(order, row => row with { Note = "changed" });
+
+        Assert.Contains($"'{order}' has been changed since", (await Assert.ThrowsAsync<HhsException>(() => writer.UndoAsync())).Message);
+        Assert.Equal(order, (await _lines.ToDictionaryAsync()).Values.Single().Order);
+    }
+
+    // It has the code of docs/types/collections.md.
+    private static async Task<string> AddOrderAsync(ReplicatedRows rows, IReplicatedMap<Order> orders, IReplicatedMap<Line> lines)
+    {
+        string key = await rows.TransactAsync(tx =>
+        {
+            string order = tx.Add(orders, new("Customer:7"));
+            tx.Add(lines, new(order, Quantity: 3));
+            return order;
+        });
+        return key;
+    }
+
     private async Task<string> DescribeAsync()
     {
         var quantities = (await _lines.ToDictionaryAsync()).Values.Select(line => line.Quantity).Order();

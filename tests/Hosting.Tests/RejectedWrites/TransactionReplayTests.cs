@@ -40,7 +40,7 @@ public sealed class TransactionReplayTests
         Assert.Equal((1, 0), await CountEntriesAsync(server));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("refusal"), InlineData("forgotten"), InlineData("new key")]
     public async Task A_replayed_transaction_is_one_entry_and_counts_once_also_on_a_restored_device(string cause)
     {

@@ -40,6 +40,30 @@ public sealed class MapTableCallsTests
         Assert.Equal(next, await NextAsync(messages));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_transaction_writes_all_its_rows_or_none(bool isPrivate)
+    {
+        await using var page = await PageMap.MakeAsync(isPrivate);
+        await page.DoAsync("map.put", "{'key':'Order:1','item':{'a':1,'b':1}}");
+        await page.DoAsync("map.put", "{'key':'Line:1','item':{'n':1}}");
+        string before = await page.DoAsync("map.all");
+        const string Writes = "{'action':'put','table':'Line','key':'Line:2','item':{'n':2,'_rev':'x'},'versionIn':'_rev'},"
+            + "{'action':'update','table':'Order','key':'Order:1','item':{'b':2}},{'action':'remove','table':'Line','key':'Line:1'}";
+
+        Assert.Contains("there is no row 'Line:1'", await RefusalAsync("{'action':'update','table':'Line','key':'Line:1','item':{'n':3}}"));
+        Assert.Contains("is not a key of the table Order", await RefusalAsync("{'action':'remove','table':'Order','key':'Line:2'}"));
+        Assert.Equal(before, await page.DoAsync("map.all"));
+
+        var step = (Literal.Map)await page.AskAsync("map.transact", $"{{'writes':[{Writes}],'step':true}}");
+        Assert.Equal("[{'item':{'a':1,'b':2},'key':'Order:1'},{'item':{'n':2},'key':'Line:2'}]", await page.DoAsync("map.all"));
+        await page.DoAsync("object.undo", $"{{'entries':{PageMap.Text(step["wrote"]!)}}}");
+        await page.RestartAsync();
+        Assert.Equal(before, await page.DoAsync("map.all"));
+
+        Task<string> RefusalAsync(string last) => page.RefusalAsync("map.transact", $"{{'writes':[{Writes},{last}]}}");
+    }
+
     private static async Task<string> NextAsync(IAsyncEnumerator<Literal> messages)
     {
         Assert.True(await messages.MoveNextAsync());

@@ -40,13 +40,25 @@ internal sealed class RecordPatch
         // Such a list stores its items in fields, and their order in a nested list of keys.
         // An item without a key would be shown at the end.
         // A peer may receive only the first few operations, so insert keys first and delete keys last.
-        var writes = !fields[false].Any() && UndoesTransaction() ? _writes.AsTransaction() : _writes.Operations();
+        var writes = !fields[false].Any() && UndoneTransactions() is [_, ..] undone ? AsTransaction(undone, items) : _writes.Operations();
         return [.. nested[false], .. keeps, .. writes, .. nested[true]];
     }
 
-    private bool UndoesTransaction() => !_patch.IsRestore
-        && _record.HasTransactions
-        && Changed(ReplicatedRecord.FieldKey).Any(entry => ItemTransaction.IsTransaction(_record.Scope.PayloadOf(entry)));
+    private int[] UndoneTransactions() => _patch.IsRestore || !_record.HasTransactions
+        ? []
+        : [.. Changed(ReplicatedRecord.FieldKey).Where(entry => ItemTransaction.IsTransaction(_record.Scope.PayloadOf(entry)))];
+
+    // An undo keeps an added item that was changed since. Removing only the others could leave an order without its lines.
+    private IEnumerable<Literal.Map> AsTransaction(int[] undone, ItemPatch items)
+    {
+        var keys = _record.FieldsOf(undone).Select(ItemLayout.ParseField).Where(field => field.Property.Length == 0).Select(field => field.Key!);
+        if (keys.FirstOrDefault(key => IsNew(key) && items.ExistsAfterPatch(key)) is not { } changed) return _writes.AsTransaction();
+        throw new ArgumentException($"the transaction cannot be undone, because its new item '{Reject.Excerpt(changed)}' has been changed since");
+
+        bool IsNew(string key) => Exists(_from, key) && !Exists(_to, key);
+
+        bool Exists(PatchVersion version, string key) => ItemLayout.AddedValueOf(_record.CandidatesIn(version, ItemLayout.Field(key, ""))) is not null;
+    }
 
     private void Plan(string field)
     {

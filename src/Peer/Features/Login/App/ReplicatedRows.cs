@@ -8,6 +8,7 @@ using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Peer.App;
+using Hhs.Peer.Objects;
 
 namespace Hhs.Peer;
 
@@ -50,7 +51,7 @@ public sealed class ReplicatedRows
     [RequiresUnreferencedCode(HhsPeer.NeedsReflection), RequiresDynamicCode(HhsPeer.NeedsReflection)]
     public IReplicatedMap<T> Table<T>(string? name = null) where T : notnull => GetTable<T>(null, name);
 
-    /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/server/rows.md#transactions.</summary>
+    /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/types/collections.md.</summary>
     /// <remarks>
     /// The callback runs once, before this method returns, and cannot be asynchronous. If it throws, nothing is written.
     /// A transaction can have 63 changes: each row counts as one, and so does each changed property of an existing row.

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Peer.Objects;
 
 namespace Hhs.Peer;
 

@@ -31,7 +31,7 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
         foreach (var (name, property) in write.Properties) values[name] = property.Value;
 
-        // The mark covers a whole entry. But a replay never turns a transaction's edit into an addition whose former item was unseen.
+        // The mark for unseen values covers a whole entry. A transaction's additions are still true ones, because its replay rejects an edit of a removed item.
         bool isAddedByTransaction = seenMain is null && write.Main is not null && ItemTransaction.IsTransaction(payload);
         bool isSeenErased = WriteIds.HasUnseenMark(payload) && !isAddedByTransaction;
         KeyValuePair<string, Literal>[] seen = seenMain is null || isSeenErased ? [] : [.. values.Keys.Select(SeenPropertyOf)];

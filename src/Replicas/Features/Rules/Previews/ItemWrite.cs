@@ -1,4 +1,3 @@
-using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
@@ -21,7 +20,10 @@ internal sealed class ItemWrite(string key)
 
     /// <summary>Returns true if this is a part of a transaction's echo, and changes nothing, because its author had already removed the item.</summary>
     public bool IsEcho(Literal.Map operation, ReplicatedRecord record, DagVersion basedOn) =>
-        IsRemoval && Properties.Count == 0 && ItemTransaction.IsEcho(operation) && !ItemHistory.Exists(record.View(basedOn), Key);
+        IsRemoval
+        && Properties.Count == 0
+        && ItemTransaction.IsEcho(operation)
+        && ItemLayout.AddedValueOf(record.View(basedOn).Candidates(ItemLayout.Field(Key, ""))) is null;
 
     /// <summary>Splits a valid operation by item.</summary>
     /// <param name="operation">A <c>set</c> or <c>remove</c> operation.</param>
