@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hhs.Hosting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -58,13 +59,36 @@ public static class HhsRowsExtensions
     }
 
     /// <summary>Adds the tables <see cref="HhsWrite"/>, <see cref="HhsKey"/> and <see cref="HhsScope"/>, which all families share.</summary>
-    /// <remarks>Call it at the end of <c>OnModelCreating</c>, so that your settings for all entities do not change them. Then add a migration.</remarks>
+    /// <remarks>
+    /// Call it at the end of <c>OnModelCreating</c>, so that your settings for all entities do not change them.
+    /// Then add a migration, or call <see cref="EnsureRowTablesAsync"/>.
+    /// </remarks>
     /// <param name="model">The builder of your context's model.</param>
     public static ModelBuilder AddRowTables(this ModelBuilder model)
     {
         ArgumentNullException.ThrowIfNull(model);
         StorageModel.AddTo(model);
         return model;
+    }
+
+    /// <summary>Creates the tables of <see cref="AddRowTables"/> if they are missing, for a database without migrations. It changes no other table.</summary>
+    /// <remarks>Call it before the app starts, outside of a transaction. Several instances may call it at once.</remarks>
+    /// <param name="database">The <c>Database</c> of your context. The database itself must exist.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The model lacks the tables.</exception>
+    public static Task EnsureRowTablesAsync(this DatabaseFacade database, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        return new StorageScript(database).EnsureAsync(cancel);
+    }
+
+    /// <summary>Returns the SQL that <see cref="EnsureRowTablesAsync"/> would run, without connecting. The script is safe to repeat.</summary>
+    /// <param name="database">The <c>Database</c> of your context.</param>
+    /// <exception cref="InvalidOperationException">The model lacks the tables.</exception>
+    public static string GenerateRowTablesScript(this DatabaseFacade database)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        return new StorageScript(database).Generate();
     }
 
     /// <summary>Adds a health check that fails while a family of rows is paused after a restore, or while its tables cannot be read.</summary>

@@ -169,12 +169,17 @@ public sealed class HhsBuilder
             throw new InvalidOperationException("call Check on the result of AddMaps, AddLists, AddLogs, AddSpaces, AddMap, AddList or AddLog. "
                 + "Texts, private collections and a single AddSpace cannot be checked");
         }
-        if (served.Rule?.Callback is not null) throw new InvalidOperationException($"'{served.Name}' has a check already: put all its rules into one");
+        if (served.Rule is { Callback: not null } or { EntryCheck: not null })
+            throw new InvalidOperationException($"'{served.Name}' has a check already: put all its rules into one");
         if (options is { OncePerWrite: true } && served.Kind != "map")
             throw new InvalidOperationException($"'{served.Name}' is no map: OncePerWrite works only with AddMaps and AddMap");
         served.Rule = new(served.Name, createReader(options ?? new()), check);
         return this;
     }
+
+    /// <summary>Gives the maps that were just registered a check that applies each entry as a whole.</summary>
+    internal void CheckEntries(EntryCheck check) =>
+        _registered!.Rule = new(_registered.Name, _registered.CreateReader!(new() { OncePerWrite = true }), null) { EntryCheck = check };
 
     /// <summary>Names the collections that a user's devices hold, in the family that was just registered. Source: docs/server/many-collections.md.</summary>
     /// <remarks>

@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
@@ -40,5 +39,5 @@ internal sealed class Writes(RowsServer<SalesDb> server)
     }
 
     private Task<string?> SendAsync(Change<JsonObject> change) =>
-        new WriteTransaction(new(server.Family, "1", change, new ClaimsPrincipal(), CancellationToken.None)).RunAsync();
+        server.WriteAsync([change]);
 }

@@ -25,7 +25,7 @@ public sealed class ValueTests
              "bytes":"AAEC", "tags":["x","y"], "kinds":["Tool"], "mail":"ann@shop.example",
              "photo":{"attachment":"{{{Zeros}}}", "key":"{{{Zeros}}}", "name":"a.png", "size":3}}
             """);
-        var entry = db.Entry(table.Create("ann"));
+        var entry = db.Entry(new Product { Shop = "ann" });
         foreach (var property in written.EnumerateObject())
         {
             var column = table.FindColumn(property.Name)!;

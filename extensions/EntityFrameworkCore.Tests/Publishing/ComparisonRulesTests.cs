@@ -68,6 +68,7 @@ public sealed class ComparisonRulesTests
         Assert.Equal(new(ComparisonState.Backlog, new(Seconds(100), 3)), step);
         step = ComparisonRules.BeforeReading(step.Waits, new() { Version = 4 }, isPaused: false, isRecovering: false, At(102));
         Assert.Equal(ComparisonState.Ready, step.State);
+        Assert.Equal((false, true), (ComparisonRules.IsBacklogOverdue(step.Waits, At(101)), ComparisonRules.IsBacklogOverdue(step.Waits, At(102))));
         Assert.Equal(new(), ComparisonRules.AfterAttempt(step.Waits, ComparisonOutcome.Outdated));
     }
 

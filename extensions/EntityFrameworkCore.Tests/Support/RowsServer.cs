@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Hosting;
 using Hhs.Hosting.Tests;
@@ -96,6 +97,13 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
     {
         await using var scope = Services.CreateAsyncScope();
         return await work(scope.ServiceProvider.GetRequiredService<TDb>());
+    }
+
+    /// <summary>Passes the changes of one entry straight to the check, as a modified client could. Returns the first reason, or null.</summary>
+    public async Task<string?> WriteAsync(IEnumerable<Change<JsonObject>> changes, CancellationToken cancel = default)
+    {
+        var rows = changes.Select(change => new DeviceWrite(Family, Family.ScopeOf(change.Name)!, change, new ClaimsPrincipal(), cancel));
+        return await EntryWriter.WriteAsync(new([.. rows])) is [var refusal, ..] ? refusal.Reason : null;
     }
 
     /// <summary>Returns a new device that has opened the user's scope, and has synced.</summary>

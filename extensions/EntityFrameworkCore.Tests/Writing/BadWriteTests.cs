@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Microsoft.Extensions.DependencyInjection;
@@ -158,7 +157,7 @@ public sealed class BadWriteTests
     private async Task<string?> DecideAsync(RowsServer<CareDb> server, Change<JsonObject> change, CancellationTokenSource? timeout = null)
     {
         _clock.Offset += TimeSpan.FromSeconds(1);
-        return await WritingSetup.DecideAsync(new(server.Family, change.UserId!, change, new ClaimsPrincipal(), timeout?.Token ?? default));
+        return await server.WriteAsync([change], timeout?.Token ?? default);
     }
 
     private static Change<JsonObject> Deletion(int carer, string key) => new($"carers/{carer}", key, $"{carer}", [], null) { WriteId = "deletion" };

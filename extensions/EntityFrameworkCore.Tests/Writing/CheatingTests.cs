@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
@@ -125,8 +124,7 @@ public sealed class CheatingTests
 
     private static WrittenProperty Property(string name, string json) => new(name, JsonElement.Parse(json), JsonElement.Parse("null"));
 
-    private static Task<string?> SendAsync<TDb>(RowsServer<TDb> server, Change<JsonObject> change) where TDb : DbContext =>
-        new WriteTransaction(new(server.Family, server.Family.ScopeOf(change.Name)!, change, new ClaimsPrincipal(), CancellationToken.None)).RunAsync();
+    private static Task<string?> SendAsync<TDb>(RowsServer<TDb> server, Change<JsonObject> change) where TDb : DbContext => server.WriteAsync([change]);
 
     private static Task<string> DumpAsync(RowsServer<CareDb> server) => server.WithDbAsync(async db => JsonSerializer.Serialize<object[]>(
     [

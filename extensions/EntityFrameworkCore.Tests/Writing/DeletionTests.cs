@@ -67,7 +67,7 @@ public sealed class DeletionTests
         [
             cascade.FindRowsOutsideAsync, () => family.Files.UsedKeysAsync(CancellationToken.None),
             () => family.Tables[0].Queries.IdsInTableAsync(session.Db, ["1"], default), new GoneRows(family, session.Db, default).PruneAsync,
-            () => new Receipts(write).FindAsync(session.Db), () => new Receipts(write).HasAdjustmentAsync(session.Db, "0"),
+            () => new BatchReceipts(new([write])).FindAsync(session.Db), () => new Receipts(write).HasAdjustmentAsync(session.Db, "0"),
         ];
         foreach (var query in queries) await Assert.ThrowsAsync<EntryPointNotFoundException>(query);
     }

@@ -25,6 +25,22 @@ public sealed class MySqlWritingTests
         new DeletionTests().A_deletion_in_a_tree_neither_deletes_nor_unlinks_another_users_row(Provider.MySql);
 
     [Fact(Timeout = Hang.Test)]
+    public Task The_rows_of_a_transaction_are_saved_together() =>
+        new BatchTests().The_rows_of_a_transaction_are_saved_together_once_and_are_judged_on_the_result(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_transaction_is_refused_whole() =>
+        new BatchTests().A_transaction_is_refused_whole_and_no_step_of_it_opens_a_door_for_the_next(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task Concurrent_orders_each_get_the_next_number() =>
+        new BatchTests().Concurrent_orders_each_get_the_next_number_and_never_oversell(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_database_without_migrations_gets_the_packages_tables() =>
+        new Mapping.RowTablesTests().A_database_without_migrations_gets_only_the_packages_tables_by_a_call_or_a_script(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
     public Task A_read_only_database_makes_writes_wait() =>
         new OutageTests().A_database_that_is_down_makes_writes_wait_even_if_Explain_has_a_reason_for_everything(Provider.MySql);
 

@@ -7,6 +7,7 @@ namespace Hhs.EntityFrameworkCore;
 public sealed class RowChange<TDb, TScope, TEntity> where TDb : DbContext where TScope : notnull where TEntity : class
 {
     /// <summary>The context that will save the change. Its queries run in the write's transaction.</summary>
+    /// <remarks>They do not show this change yet. They show the earlier rows of a device's transaction, such as the row's new parent.</remarks>
     public required TDb Db { get; init; }
 
     /// <summary>The scope to which the device has written.</summary>

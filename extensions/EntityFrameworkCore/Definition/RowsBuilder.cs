@@ -62,6 +62,23 @@ public sealed class RowsBuilder<TDb, TScope> where TDb : DbContext where TScope 
         return new(table);
     }
 
+    /// <summary>Adds a rule for all rows of a transaction together, such as "an order needs a line". It also gets each single write.</summary>
+    /// <remarks>It runs after the tables' rules, when the rows are saved but not committed. Like them, it must change nothing outside the context.</remarks>
+    /// <param name="rule">Returns null to accept the rows, or else the reason for the user.</param>
+    public RowsBuilder<TDb, TScope> Check(Func<RowBatch<TDb, TScope>, string?> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return Check(batch => Task.FromResult(rule(batch)));
+    }
+
+    /// <inheritdoc cref="Check(Func{RowBatch{TDb, TScope}, string})"/>
+    public RowsBuilder<TDb, TScope> Check(Func<RowBatch<TDb, TScope>, Task<string?>> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        _rows.Rules.Add(call => rule(new(call)));
+        return this;
+    }
+
     private static TimeSpan RequirePositive(TimeSpan value)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(value, TimeSpan.Zero);

@@ -19,6 +19,8 @@ internal sealed record RowsDefinition(string Family, Type ContextType, IdFormat 
     public TimeSpan KeepReceipts { get; set; } = TimeSpan.FromDays(90);
 
     public Func<DbUpdateException, string?>? Explain { get; set; }
+
+    public List<Func<BatchCall, Task<string?>>> Rules { get; } = [];
 }
 
 /// <summary>The declarations of one table. The sets name columns by their paths, and scopes have their declared type.</summary>
@@ -27,7 +29,10 @@ internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext
     /// <summary>The many-to-many relation whose links are the rows, or null.</summary>
     public DeclaredRelation? Relation { get; init; }
 
-    public Func<object, object>? Create { get; set; }
+    public Func<CreateCall, Task<object>>? Create { get; set; }
+
+    /// <summary>False if <see cref="Create"/> takes only the scope.</summary>
+    public bool CreateReadsValues { get; set; }
 
     public HashSet<string> Addable { get; } = [];
 
@@ -50,3 +55,12 @@ internal delegate object? MergeFunction(object? seen, object? stored, object? wr
 
 /// <summary>The input of a table's rules. See <see cref="RowChange{TDb, TScope, TEntity}"/>.</summary>
 internal sealed record RuleCall(DbSession Session, string Scope, ClaimsPrincipal User, object? Before, object? After, CancellationToken Cancel);
+
+/// <summary>The input of a table's <c>create</c>. See <see cref="RowAddition{TDb, TScope, TEntity}"/>.</summary>
+internal sealed record CreateCall(DbSession Session, object Scope, ClaimsPrincipal User, Func<string, object?> ValueOf, CancellationToken Cancel);
+
+/// <summary>The input of the rules for a batch. See <see cref="RowBatch{TDb, TScope}"/>.</summary>
+internal sealed record BatchCall(DbSession Session, object Scope, ClaimsPrincipal User, IReadOnlyList<BatchRow> Rows, CancellationToken Cancel);
+
+/// <summary>A changed entity. A new one has no <paramref name="Before"/>, and a deleted one no <paramref name="After"/>.</summary>
+internal sealed record BatchRow(object? Before, object? After);

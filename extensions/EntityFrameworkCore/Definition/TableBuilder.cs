@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -14,12 +15,35 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
     /// <summary>Lets devices add rows. A new row may set the given columns, and those of <see cref="CanEdit"/>.</summary>
     /// <param name="create">Returns a new entity for a scope, with the values that the server decides, such as its owner.</param>
     /// <param name="columns">The synced columns that only a new row may set, or null for none.</param>
+    [OverloadResolutionPriority(2)]
     public TableBuilder<TDb, TScope, TEntity> CanAdd(Func<TScope, TEntity> create, Expression<Func<TEntity, object?>>? columns = null)
     {
         ArgumentNullException.ThrowIfNull(create);
-        _table.Create = scope => create((TScope)scope);
-        if (columns is not null) _table.Addable.UnionWith(ColumnNames.Of(columns));
-        return this;
+        return AllowAdding(call => Task.FromResult<object>(create((TScope)call.Scope)), readsValues: false, columns);
+    }
+
+    /// <summary>Lets devices add rows, whose entities you create with the help of the context, the user or the written values.</summary>
+    /// <remarks>
+    /// The written columns are set afterwards, as usual. If a concurrent write takes a key or number that you have chosen, the function runs again.
+    /// A <c>ValidationException</c> refuses the write with its text. Once you have read a value, other exceptions refuse it too,
+    /// except an <see cref="InvalidOperationException"/>, a <see cref="NullReferenceException"/> and the errors of a database or network.
+    /// </remarks>
+    /// <param name="create">Returns a new entity, such as <c>add => new Order(add.Scope, add.Value(o => o.CustomerId))</c>.</param>
+    /// <param name="columns">The synced columns that only a new row may set, or null for none.</param>
+    [OverloadResolutionPriority(1)]
+    public TableBuilder<TDb, TScope, TEntity> CanAdd(
+        Func<RowAddition<TDb, TScope, TEntity>, TEntity> create, Expression<Func<TEntity, object?>>? columns = null)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        return AllowAdding(call => Task.FromResult<object>(create(new(call))), readsValues: true, columns);
+    }
+
+    /// <inheritdoc cref="CanAdd(Func{RowAddition{TDb, TScope, TEntity}, TEntity}, Expression{Func{TEntity, object}})"/>
+    public TableBuilder<TDb, TScope, TEntity> CanAdd(
+        Func<RowAddition<TDb, TScope, TEntity>, Task<TEntity>> create, Expression<Func<TEntity, object?>>? columns = null)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        return AllowAdding(async call => await create(new(call)).ConfigureAwait(false), readsValues: true, columns);
     }
 
     /// <summary>Lets devices change columns. A public setter runs, and its exception refuses the write.</summary>
@@ -83,6 +107,13 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
             Services = call.Session.Services,
             CancellationToken = call.Cancel,
         }));
+        return this;
+    }
+
+    private TableBuilder<TDb, TScope, TEntity> AllowAdding(Func<CreateCall, Task<object>> create, bool readsValues, LambdaExpression? columns)
+    {
+        (_table.Create, _table.CreateReadsValues) = (create, readsValues);
+        if (columns is not null) _table.Addable.UnionWith(ColumnNames.Of(columns));
         return this;
     }
 }

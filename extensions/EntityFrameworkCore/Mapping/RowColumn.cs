@@ -28,6 +28,14 @@ internal sealed record RowColumn(
 
     public static string JsonNameOf(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
 
+    /// <summary>The properties that a value of the column can set.</summary>
+    public IReadOnlyList<ColumnPath> Parts => Reference is { IsComposite: true } ? Reference.Parts : [Path];
+
+    /// <summary>Returns the value of each of the <see cref="Parts"/>, by its path. A null sets only the column's own property.</summary>
+    public IEnumerable<(string Path, object? Value)> Split(object? value) => Reference is { IsComposite: true } && value is string id
+        ? Parts.Zip(Reference.Target.Ids.Split(id)!, (part, each) => (part.Name, (object?)each))
+        : [(Path.Name, RowCopy.SnapshotOf(Property, value))];
+
     /// <summary>Returns the column's present value, which a later change of the row does not reach.</summary>
     public object? ValueIn(EntityEntry row) => Reference is { IsComposite: true } ? Reference.IdIn(row) : RowCopy.SnapshotOf(Property, Path.ValueIn(row));
 }

@@ -55,9 +55,6 @@ internal sealed class RowTable(TableDefinition definition, IEntityType entityTyp
     /// <summary>Returns the entry of an entity that the context does not track yet. Several entities can share one class.</summary>
     public EntityEntry EntryOf(DbContext db, object entity) => entityType.HasSharedClrType ? Queries.SharedEntryOf(db, entity) : db.Entry(entity);
 
-    /// <summary>Returns a new entity from the app's factory. It requires <see cref="CanAdd"/>.</summary>
-    public object Create(string scope) => definition.Create!(scopes.Parse(scope)!);
-
     /// <summary>Runs the app's rules, and returns the first reason, or null.</summary>
     public async Task<string?> CheckAsync(RuleCall call)
     {

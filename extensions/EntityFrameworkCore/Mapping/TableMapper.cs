@@ -13,7 +13,8 @@ internal static class TableMapper
         if (db.Model.FindEntityType(typeof(HhsScope)) is null)
         {
             throw new InvalidOperationException($"AddRows(\"{rows.Family}\"): the model of {rows.ContextType.Name} lacks the package's tables. "
-                + "Call AddRowTables() in OnModelCreating, and add a migration.");
+                + "Call AddRowTables() in OnModelCreating, and add a migration or call EnsureRowTablesAsync. "
+                + "In a scaffolded context, call it in OnModelCreatingPartial, which the next scaffolding keeps.");
         }
         List<RowTable> tables = [];
         foreach (var definition in rows.Tables) tables.Add(MapTable(rows, definition, db, tables));

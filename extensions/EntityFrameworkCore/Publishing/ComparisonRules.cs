@@ -54,7 +54,10 @@ internal static class ComparisonRules
         return backlogGoesOn ? WaitForBacklog(waits, row.Version, now) : new(ComparisonState.Ready, waits);
     }
 
-    /// <summary>Decides whether the differences still hold, from the scope's row before and after the reading.</summary>
+    /// <summary>Returns true if the next reading counts even if devices write meanwhile. It needs a lock then, or could split a transaction.</summary>
+    public static bool IsBacklogOverdue(ScopeWaits waits, Moment now) => now.Elapsed - waits.BacklogSince >= BacklogWaitMax;
+
+    /// <summary>Decides whether the differences still hold, from the scope's row before and after the reading, and the time at which that began.</summary>
     public static ComparisonStep AfterReading(ScopeWaits waits, HhsScope before, HhsScope after, bool isPaused, Moment now)
     {
         if (isPaused) return new(ComparisonState.Paused, waits);

@@ -39,7 +39,7 @@ internal sealed partial class FailureLog(RowFamily family)
     [LoggerMessage(101, LogLevel.Information, "The rows of '{Family}' are published again")]
     private static partial void LogRecovered(ILogger log, string family);
 
-    public const string Advice = "If the table HhsScope, HhsWrite or HhsKey is missing, add a migration and apply it. "
+    public const string Advice = "If the table HhsScope, HhsWrite or HhsKey is missing, add a migration and apply it, or call EnsureRowTablesAsync. "
         + "If your SaveChanges has thrown, note that it runs without an HttpContext, and also for these three entities.";
 
     private static readonly TimeSpan RepeatEvery = TimeSpan.FromMinutes(10);

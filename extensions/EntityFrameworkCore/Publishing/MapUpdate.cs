@@ -12,6 +12,7 @@ namespace Hhs.EntityFrameworkCore;
 /// <remarks>
 /// It writes only the properties that differ, because each written property can conflict with a device's unsaved edit.
 /// An item that a device has changed since the map was read is left for the next comparison.
+/// The rows of a device's transaction are written in one entry.
 /// </remarks>
 /// <param name="family">The family.</param>
 /// <param name="scope">The scope.</param>
@@ -21,7 +22,9 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     private readonly IReplicatedMap<JsonObject> _map = family.Maps[scope];
     private readonly List<Difference> _differences = [];
     private readonly ConcurrentBag<Guid> _unpublishable = [];
+    private readonly PublishedTransactions _transactions = new(family, scope);
     private IReadOnlyDictionary<string, JsonObject> _shown = null!;
+    private Dictionary<string, string> _transactionsByKey = [];
 
     /// <summary>The version in the map's marker, as last read or written.</summary>
     public long MapVersion { get; private set; }
@@ -68,6 +71,13 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
         _differences.AddRange(_shown.Where(item => !kept.Contains(item.Key)).Select(item => new Difference(item.Key, item.Value, null)));
     }
 
+    /// <summary>Looks for transactions among the differences, if the scope's version shows that a device has written since the last publication.</summary>
+    public async Task FindTransactionsAsync(DbContext db, long version, CancellationToken cancel)
+    {
+        if (_differences.Count < 2 || version == MapVersion || WasEmpty) return;
+        _transactionsByKey = await _transactions.FindAsync(db, _differences.Select(item => item.Key), cancel).ConfigureAwait(false);
+    }
+
     /// <summary>Raises the map's marker to a version that the tables have committed.</summary>
     public async Task WriteMarkerAsync(long version, CancellationToken cancel)
     {
@@ -82,12 +92,45 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     public async Task WriteAsync(long version, CancellationToken cancel)
     {
         await WriteMarkerAsync(version, cancel).ConfigureAwait(false);
-        var byTable = _differences.ToLookup(difference => family.TableOf(difference.Key));
+        var transactions = _differences.Where(item => _transactionsByKey.ContainsKey(item.Key)).GroupBy(item => _transactionsByKey[item.Key])
+            .Where(rows => rows.Count() > 1).ToList();
+        if (transactions.Count > 0 && await WriteTogetherAsync(_differences, cancel).ConfigureAwait(false) == EntryOutcome.Written) return;
+
+        List<Difference> others = [.. _differences.Except(transactions.SelectMany(rows => rows))];
+        await PutSinglyAsync(others, cancel).ConfigureAwait(false);
+        foreach (var rows in transactions)
+        {
+            var outcome = await WriteTogetherAsync(rows, cancel).ConfigureAwait(false);
+            if (outcome == EntryOutcome.ChangedMeanwhile) IsComplete = false;
+            if (outcome != EntryOutcome.TooLarge) continue;
+            // The server's own values, such as the ids, can need more room than the device's entry had.
+            await PutSinglyAsync(rows, cancel).ConfigureAwait(false);
+            others.AddRange(rows);
+        }
+        await RemoveSinglyAsync(others, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<EntryOutcome> WriteTogetherAsync(IEnumerable<Difference> differences, CancellationToken cancel)
+    {
+        var items = differences.Select(item => (item.Key, item.Shown, item is { Shown: not null, Wanted: not null } ? item.Changed() : item.Wanted)).ToList();
+        var outcome = await _transactions.WriteAsync(items, cancel).ConfigureAwait(false);
+        if (outcome == EntryOutcome.Written) CountPublished(items.Count);
+        return outcome;
+    }
+
+    private async Task PutSinglyAsync(IEnumerable<Difference> differences, CancellationToken cancel)
+    {
+        var byTable = differences.ToLookup(difference => family.TableOf(difference.Key));
         foreach (var table in family.Tables)
         {
             foreach (var batch in byTable[table].Where(item => item.Shown is null).Chunk(BatchSize)) await AddAsync(table, batch, cancel).ConfigureAwait(false);
             await ForEachAsync(byTable[table].Where(item => item is { Shown: not null, Wanted: not null }), ChangeAsync, cancel).ConfigureAwait(false);
         }
+    }
+
+    private async Task RemoveSinglyAsync(IEnumerable<Difference> differences, CancellationToken cancel)
+    {
+        var byTable = differences.ToLookup(difference => family.TableOf(difference.Key));
         // The items without a table are from a table that the app no longer declares.
         foreach (var table in family.Tables.Reverse().Append(null))
             await ForEachAsync(byTable[table].Where(item => item.Wanted is null), RemoveAsync, cancel).ConfigureAwait(false);
@@ -115,10 +158,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
 
     private async Task ChangeAsync(Difference item, CancellationToken cancel)
     {
-        var changed = item.Shown!.DeepClone().AsObject();
-        foreach (var (name, _) in item.Shown.Where(property => !item.Wanted!.ContainsKey(property.Key))) changed.Remove(name);
-        foreach (var (name, value) in item.Wanted!.Where(property => !RowItems.AreSame(property.Value, item.Shown[property.Key])))
-            changed[name] = value?.DeepClone();
+        var changed = item.Changed();
         var result = await _map.UpdateAsync(item.Key, now => JsonNode.DeepEquals(now, item.Shown) ? changed : now, cancel).ConfigureAwait(false);
         if (result != changed) IsComplete = false;
     }
@@ -154,6 +194,15 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     private sealed record Difference(string Key, JsonObject? Shown, JsonObject? Wanted)
     {
         public Guid Hash => Hashes.Of(Key, Wanted?.ToJsonString());
+
+        /// <summary>Returns the shown item with the properties that differ. Both items must exist.</summary>
+        public JsonObject Changed()
+        {
+            var changed = Shown!.DeepClone().AsObject();
+            foreach (var (name, _) in Shown.Where(property => !Wanted!.ContainsKey(property.Key))) changed.Remove(name);
+            foreach (var (name, value) in Wanted!.Where(property => !RowItems.AreSame(property.Value, Shown[property.Key]))) changed[name] = value?.DeepClone();
+            return changed;
+        }
     }
 
     [LoggerMessage(102, LogLevel.Error, "{Table} {Id} cannot be published to '{Family}/{Scope}'. "

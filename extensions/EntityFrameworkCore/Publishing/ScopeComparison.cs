@@ -64,7 +64,9 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
             bool isRunning = await family.Scopes.IsRunningAsync(db, scope, update.MapVersion, cancel).ConfigureAwait(false);
             return ComparisonRules.OutcomeOf(isRunning ? ComparisonState.Overtaken : ComparisonState.Paused);
         }
-        var rows = await ReadRowsAsync(db, scope, cancel).ConfigureAwait(false);
+        var began = Now;
+        bool needsLock = ComparisonRules.IsBacklogOverdue(_waits[scope], began);
+        var rows = await (needsLock ? ReadLockedRowsAsync(db, scope, cancel) : ReadRowsAsync(db, scope, cancel)).ConfigureAwait(false);
         // A new scope stays unpublished, so that no device opens it and takes the table for empty.
         if (update.WasEmpty) rows.RequireReadableTables();
         var keys = await family.Keys.FindAsync(db, rows.Rows.SelectMany(RowItems.RowsNamedBy), cancel).ConfigureAwait(false);
@@ -76,7 +78,7 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
         await update.FindDifferencesAsync(db, rows, keys, cancel).ConfigureAwait(false);
 
         var (later, isPaused) = await ReadStateAsync(db, scope, cancel).ConfigureAwait(false);
-        var state = Decide(scope, waits => ComparisonRules.AfterReading(waits, row, later, isPaused, Now));
+        var state = Decide(scope, waits => ComparisonRules.AfterReading(waits, row, later, isPaused, began));
         if (state == ComparisonState.Ready) state = await AskFollowerAsync(later, update, cancel).ConfigureAwait(false);
         if (state != ComparisonState.Ready) return ComparisonRules.OutcomeOf(state);
 
@@ -104,6 +106,7 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
     {
         // The marks come first, because the map has the last copy of a gone row.
         await new GoneRows(family, db, cancel).MarkGoneAsync(update.Removed).ConfigureAwait(false);
+        await update.FindTransactionsAsync(db, row.Version, cancel).ConfigureAwait(false);
         if (update.WasEmpty) results.BeginFilling(row.Scope);
         return await leases.TryPublishAsync(db, row, version => update.WriteAsync(version, cancel), cancel).ConfigureAwait(false);
     }
@@ -124,6 +127,16 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
 
     private async Task<ScopeRows> ReadRowsAsync(DbContext db, string scope, CancellationToken cancel) =>
         (await RowReader.ReadAsync(family, db, [scope], cancel).ConfigureAwait(false))[scope];
+
+    // Each write of a device locks the scope's row first, so none can commit between the queries of two tables.
+    private Task<ScopeRows> ReadLockedRowsAsync(DbContext db, string scope, CancellationToken cancel) =>
+        family.Services.GetRequiredService<DbWriteGate>().RunAsync(db, scope, () => db.Database.CreateExecutionStrategy().ExecuteAsync(async _ =>
+        {
+            using var transaction = await db.Database.BeginTransactionAsync(cancel).ConfigureAwait(false);
+            await family.Scopes.Query(db, scope)
+                .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, row => row.Version), cancel).ConfigureAwait(false);
+            return await ReadRowsAsync(db, scope, cancel).ConfigureAwait(false);
+        }, cancel), cancel);
 
     // One query reads both, because versions are raised during a pause.
     private async Task<(HhsScope Row, bool IsPaused)> ReadStateAsync(DbContext db, string scope, CancellationToken cancel)

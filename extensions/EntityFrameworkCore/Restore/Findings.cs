@@ -21,7 +21,8 @@ internal static class Findings
             row.UserId = write.UserId is null ? null : StorageModel.Fit(write.UserId, StorageModel.UserIdLengthMax);
             // Sorting by the time must give the order of the writes, and PostgreSQL stores whole microseconds.
             row.Time = now.AddMicroseconds(index);
-            row.Values = JsonSerializer.Serialize(new Details(kind, write.Time, values, write.After ?? write.Before), Json);
+            string? transaction = write.IsInTransaction ? write.WriteId : null;
+            row.Values = JsonSerializer.Serialize(new Details(kind, write.Time, values, write.After ?? write.Before, transaction), Json);
             yield return row;
         }
     }
@@ -51,10 +52,15 @@ internal static class Findings
         return new(row.Scope, row.ItemKey, row.UserId, details.Kind, details.Values)
         {
             Item = details.Item,
+            TransactionId = details.TransactionId,
             WrittenAt = details.WrittenAt,
             FoundAt = new(row.Time, TimeSpan.Zero),
         };
     }
+
+    /// <summary>Returns the scope and the id of a finding's transaction, or null if it belongs to none.</summary>
+    public static (string Scope, string Id)? TransactionOf(HhsWrite row) =>
+        row.Outcome == WriteOutcome.Lost && ToLostWrite(row).TransactionId is { } id ? (row.Scope, id) : null;
 
     public static DifferingRow ToDifferingRow(HhsWrite row)
     {
@@ -73,7 +79,8 @@ internal static class Findings
         Outcome = outcome,
     };
 
-    private sealed record Details(LostWriteKind Kind, DateTimeOffset? WrittenAt, Dictionary<string, JsonElement> Values, JsonObject? Item);
+    private sealed record Details(
+        LostWriteKind Kind, DateTimeOffset? WrittenAt, Dictionary<string, JsonElement> Values, JsonObject? Item, string? TransactionId);
 
     private sealed record Versions(JsonObject? OnDevices, JsonObject? InTables);
 

@@ -52,12 +52,18 @@ internal sealed class RestoreControl(RowFamily family, FeedFollower follower)
     {
         List<HhsWrite> newest = [];
         long length = 0;
-        var rows = findings.OrderByDescending(write => write.Time).Take(FindingsMax).AsAsyncEnumerable();
+        var rows = findings.OrderByDescending(write => write.Time).Take(FindingsMax + 1).AsAsyncEnumerable();
         await foreach (var row in rows.WithCancellation(cancel).ConfigureAwait(false))
         {
             length += row.Values!.Length;
-            if (length > ValuesLengthMax) break;
-            newest.Add(row);
+            if (length <= ValuesLengthMax && newest.Count < FindingsMax)
+            {
+                newest.Add(row);
+                continue;
+            }
+            // An operator must not enter a part of a transaction again.
+            if (Findings.TransactionOf(row) is { } cut) newest.RemoveAll(other => Findings.TransactionOf(other) == cut);
+            break;
         }
         newest.Reverse();
         return newest;

@@ -44,6 +44,9 @@ public sealed record LostWrite(string Scope, string Key, string? UserId, LostWri
     /// <summary>The whole item after the write, or before a deletion. Null if the map did not have it.</summary>
     public JsonObject? Item { get; init; }
 
+    /// <summary>An id that all rows of one transaction share within their scope, or null for any other write. A report has all those rows.</summary>
+    public string? TransactionId { get; init; }
+
     /// <summary>The time of the write by the device's clock, or null if that is in the future.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 

@@ -14,6 +14,7 @@ internal sealed class DbWriteGate
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _scopeTurns = new();
     private readonly SemaphoreSlim _deviceWrites = new(DeviceWritesMax);
+    private readonly SemaphoreSlim _repeats = new(1, 1);
 
     /// <summary>Runs a device's write. Only some run at once, so that the backlogs after an outage leave connections for the app's own requests.</summary>
     public async Task<T> RunForDeviceAsync<T>(DbContext db, string scope, Func<Task<T>> write, CancellationToken cancel)
@@ -26,6 +27,21 @@ internal sealed class DbWriteGate
         finally
         {
             _deviceWrites.Release();
+        }
+    }
+
+    /// <summary>Repeats a device's write that has lost against another. Such writes take turns, or else all but one would lose again.</summary>
+    /// <remarks>The wait is short, so that a slow write does not hold up other scopes. The write may call the other methods.</remarks>
+    public async Task<T> RunRepeatedAsync<T>(Func<Task<T>> write, CancellationToken cancel)
+    {
+        bool hasTurn = await _repeats.WaitAsync(RepeatWaitMax, cancel).ConfigureAwait(false);
+        try
+        {
+            return await write().ConfigureAwait(false);
+        }
+        finally
+        {
+            if (hasTurn) _repeats.Release();
         }
     }
 
@@ -72,4 +88,6 @@ internal sealed class DbWriteGate
 
     // Microsoft.Data.Sqlite tries again every 150 ms, so each waiting writer has an attempt within this gap.
     private const int GapMillisecondsMax = 200;
+
+    private static readonly TimeSpan RepeatWaitMax = TimeSpan.FromSeconds(2);
 }

@@ -28,10 +28,13 @@ public class HhsWrite
     public virtual WriteOutcome Outcome { get; set; }
 
     /// <summary>Hashes of an applied write's user and values, which reveal a device that reuses a write's id.</summary>
-    /// <remarks>A column's latest merge also has the two values with which its conflict began, encrypted with the written and the merged value.</remarks>
+    /// <remarks>
+    /// A column's latest merge also has the two values with which its conflict began, encrypted with the written and the merged value.
+    /// The row at fault in a refused write has the refusal's code, table and column instead, with slashes between them.
+    /// </remarks>
     public virtual string? Hashes { get; set; }
 
-    /// <summary>A hash of the map's name and the item's key, if the device's next writes may need this receipt, as after a rounding or a merge.</summary>
+    /// <summary>A hash of the map's name and the item's key, if the receipt may be needed again, as after a rounding, a merge or a transaction.</summary>
     public virtual Guid? AdjustedItem { get; set; }
 
     /// <summary>The reason that the user got for a refused write; otherwise null.</summary>

@@ -29,10 +29,22 @@ internal static class StorageModel
         scopes.Property(scope => scope.FeedCursor).HasMaxLength(CursorLengthMax);
         scopes.Property(scope => scope.PauseReason).HasMaxLength(ReasonLengthMax);
         scopes.HasIndex(scope => scope.FamilyId);
+        RequireNoScaffoldedCopy(model.Model);
     }
 
     /// <summary>Returns a hostile text in a form that any database stores: without NULs and lone surrogates, and cut to a column's length.</summary>
     public static string Fit(string text, int lengthMax) => string.Concat(text[..Math.Min(text.Length, lengthMax)].Replace('\0', '\uFFFD').EnumerateRunes());
+
+    // EF Core's own message would name one table and one class twice each.
+    private static void RequireNoScaffoldedCopy(IMutableModel model)
+    {
+        var tables = Types.Select(type => TableOf(model.FindEntityType(type)!)).ToList();
+        if (model.GetEntityTypes().FirstOrDefault(entity => !Types.Contains(entity.ClrType) && tables.Contains(TableOf(entity))) is not { } copy) return;
+        throw new InvalidOperationException($"{copy.Name} is mapped to the package's table {copy.GetTableName()}, probably by scaffolding. Remove the classes "
+            + "for HhsWrite, HhsKey and HhsScope from your context, or scaffold only your own tables, with --table or --schema.");
+
+        static (string?, string?) TableOf(IMutableEntityType entity) => (entity.GetTableName(), entity.GetSchema());
+    }
 
     private static EntityTypeBuilder<T> Add<T>(ModelBuilder model) where T : class
     {
@@ -57,6 +69,8 @@ internal static class StorageModel
         property.SetProviderClrType(null);
         property.SetValueConverter(type == typeof(DateTime) ? UtcConverter : null);
     }
+
+    public static readonly Type[] Types = [typeof(HhsWrite), typeof(HhsKey), typeof(HhsScope)];
 
     public const int NameLengthMax = 128;
     public const int UserIdLengthMax = 256;

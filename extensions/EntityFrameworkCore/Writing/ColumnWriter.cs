@@ -27,6 +27,17 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     /// <summary>The entries for the receipt that the device's next writes need. See <see cref="Receipts.AdjustmentOf"/> and <see cref="MergeBase"/>.</summary>
     public List<string> Adjustments { get; } = [];
 
+    /// <summary>Returns the values of a new row by their paths, for the app's factory. Null values and read-only columns are left out.</summary>
+    public async Task<Dictionary<string, object?>> ReadNewValuesAsync()
+    {
+        foreach (var written in write.Change.Written.Where(written => written.Value.ValueKind != JsonValueKind.Null))
+        {
+            var column = written.Name == RowTable.IdName ? table.SettableId : table.FindColumn(written.Name);
+            if (column is { CanSetOnAdd: true }) _values[column] = await ReadAsync(column, written.Value).ConfigureAwait(false);
+        }
+        return _values.SelectMany(pair => pair.Key.Split(pair.Value)).DistinctBy(part => part.Path).ToDictionary();
+    }
+
     /// <summary>Sets the columns of an entity that comes from the app's factory.</summary>
     public async Task SetOnNewRowAsync(EntityEntry row)
     {
@@ -46,7 +57,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             _expected[column] = written.Value;
             bool isNull = written.Value.ValueKind == JsonValueKind.Null;
             if (isNull && (!column.Property.IsNullable || column.Path.ValueIn(row) is null)) continue;
-            _values[column] = await ReadAsync(column, written.Value).ConfigureAwait(false);
+            if (!_values.ContainsKey(column)) _values[column] = await ReadAsync(column, written.Value).ConfigureAwait(false);
         }
         await SetAsync(row, isNew: true).ConfigureAwait(false);
     }

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Finds the rows that one save takes out of the writer's scope, such as a client whose last visit she deletes.</summary>
+/// <summary>Finds the rows that one batch takes out of the writer's scope, such as a client whose last visit she deletes.</summary>
 /// <remarks>
 /// Her offline device still showed those rows, so her next writes may refer to them.
 /// It runs no query unless the save can move rows of a table that devices can refer to.
@@ -13,16 +13,13 @@ namespace Hhs.EntityFrameworkCore;
 internal sealed class Departures(DeviceWrite write, DbContext db)
 {
     private readonly List<(RowTable Table, HashSet<string> Ids)> _before = [];
+    private bool _isWatching;
 
-    /// <summary>Call this when the context has the changes, and has not saved them yet.</summary>
-    public async Task WatchAsync()
-    {
-        var targets = TargetsByFamily.GetValue(write.Family, family => TargetsOf(family, db));
-        if (targets.Count == 0) return;
-        List<EntityEntry> rows = [.. db.ChangeTracker.Entries()];
-        foreach (var target in targets.Where(target => rows.Exists(target.CanLoseRowsBy)))
-            _before.Add((target.Table, await target.Table.Queries.IdsAsync(db, write.Scope, write.Cancel).ConfigureAwait(false)));
-    }
+    /// <summary>Call this when the context has the changes, and has not saved them yet. Only the first save of a batch sees the scope as it was.</summary>
+    public Task WatchAsync() => WatchAsync(target => db.ChangeTracker.Entries().Any(target.CanLoseRowsBy));
+
+    /// <summary>Call this before a batch with several saves, whose changes are not known yet.</summary>
+    public Task WatchAllAsync(bool onlyAdds) => WatchAsync(target => !(onlyAdds && target.IsMonotonic));
 
     /// <summary>Returns a hash from <see cref="Receipts.DepartureOf"/> for each row that has left the scope, and still exists.</summary>
     public async Task<List<string>> FindAsync()
@@ -36,6 +33,14 @@ internal sealed class Departures(DeviceWrite write, DbContext db)
             hashes.AddRange(existing.Select(id => new Receipts(write).DepartureOf(table, id)));
         }
         return hashes;
+    }
+
+    private async Task WatchAsync(Func<Target, bool> canLoseRows)
+    {
+        if (_isWatching) return;
+        _isWatching = true;
+        foreach (var target in TargetsByFamily.GetValue(write.Family, family => TargetsOf(family, db)).Where(canLoseRows))
+            _before.Add((target.Table, await target.Table.Queries.IdsAsync(db, write.Scope, write.Cancel).ConfigureAwait(false)));
     }
 
     private static List<Target> TargetsOf(RowFamily family, DbContext db)

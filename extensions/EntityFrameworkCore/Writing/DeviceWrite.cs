@@ -5,4 +5,8 @@ using Hhs.Actors.Collections;
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>A device's change of one item. The scope and the user are verified, and the key and the values are hostile.</summary>
-internal sealed record DeviceWrite(RowFamily Family, string Scope, Change<JsonObject> Change, ClaimsPrincipal User, CancellationToken Cancel);
+internal sealed record DeviceWrite(RowFamily Family, string Scope, Change<JsonObject> Change, ClaimsPrincipal User, CancellationToken Cancel)
+{
+    /// <summary>The scope as it was before the batch, if the batch has several rows. Otherwise the tables still show that.</summary>
+    public Lookahead? Lookahead { get; init; }
+}

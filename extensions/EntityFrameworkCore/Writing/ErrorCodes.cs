@@ -83,8 +83,8 @@ internal static class ErrorCodes
 
     public static readonly WriteFailure Invalid = new(FailureKind.Refusal, "A value is out of range, or has the wrong format.");
     public static readonly WriteFailure Refused = new(FailureKind.Refusal, "The database does not allow this change.");
+    public static readonly WriteFailure Duplicate = new(FailureKind.Refusal, "Another row already has this value.");
     private static readonly WriteFailure InUse = new(FailureKind.Refusal, DatabaseErrors.InUse);
-    private static readonly WriteFailure Duplicate = new(FailureKind.Refusal, "Another row already has this value.");
     private static readonly WriteFailure Required = new(FailureKind.Refusal, "A required value is missing.");
     private static readonly WriteFailure TooLong = new(FailureKind.Refusal, "A value is too long.");
     private static readonly WriteFailure Race = new(FailureKind.Race), Outage = new(FailureKind.Outage);

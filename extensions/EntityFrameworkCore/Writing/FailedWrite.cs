@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
@@ -5,17 +6,17 @@ using Microsoft.Extensions.Logging;
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Handles an attempt that has neither saved nor refused a write. It logs the write once, and refuses it if it fails while others are saved.</summary>
-/// <remarks>The evidence comes from the receipts, so that the writes on all instances count.</remarks>
-internal sealed partial class FailedWrite(DeviceWrite write, Exception error, bool isOutage)
+/// <remarks>The evidence comes from the receipts, so that the writes on all instances count. It must be from the table of the failing row.</remarks>
+internal sealed partial class FailedWrite(WriteBatch batch, DeviceWrite write, Exception error, bool isOutage)
 {
     private readonly RowFamily _family = write.Family;
     private readonly RowTable? _table = write.Family.TableOf(write.Change.Key);
 
-    /// <summary>Returns the reason for the user if the write is refused now, or null if it goes on waiting.</summary>
-    public async Task<string?> TryRefuseAsync()
+    /// <summary>Returns the refusal if the batch is refused now, or null if it goes on waiting.</summary>
+    public async Task<ItemRefusal?> TryRefuseAsync()
     {
         var change = write.Change;
-        var waiting = new WaitingWrite(ReceiptId.Of(change), change.Name, _table?.Name ?? "unknown", Reject.Excerpt(change.Key), change.UserId);
+        var waiting = new WaitingWrite(batch.Id, change.Name, _table?.Name ?? "unknown", Reject.Excerpt(change.Key), change.UserId);
         var (isFirst, evidence) = _family.Waiting.OnFailure(waiting, isOutage, _family.UtcNow, WaitingWrites.Uptime);
         if (isFirst) LogWaiting(_family.Log, error, waiting.User, waiting.Key, waiting.Table, waiting.Map);
         if (evidence is not { } period || _table is null) return null;
@@ -23,9 +24,10 @@ internal sealed partial class FailedWrite(DeviceWrite write, Exception error, bo
         // The attempt may have failed by running out of time. The next one then finds the refusal's receipt.
         using var limit = new CancellationTokenSource(RefusalTimeout);
         if (!await HasSavedOthersAsync(_table.KeyPrefix, period, limit.Token).ConfigureAwait(false)) return null;
-        string? reason = await new WriteTransaction(write with { Cancel = limit.Token }).RefuseAsync(Reason).ConfigureAwait(false);
-        if (reason is not null) LogRefused(_family.Log, error, waiting.User, waiting.Key, waiting.Table, waiting.Map);
-        return reason;
+        var limited = new WriteBatch([.. batch.Rows.Select(row => row with { Cancel = limit.Token })]);
+        var refusal = await new WriteTransaction(limited).RefuseAsync(new WriteRefusedException(Reason, RefusalCodes.Failed).For(write)).ConfigureAwait(false);
+        if (refusal is not null) LogRefused(_family.Log, error, waiting.User, waiting.Key, waiting.Table, waiting.Map);
+        return refusal;
     }
 
     private async Task<bool> HasSavedOthersAsync(string keyPrefix, EvidencePeriod period, CancellationToken cancel)

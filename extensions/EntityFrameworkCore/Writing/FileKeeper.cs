@@ -88,6 +88,18 @@ internal sealed class FileKeeper(RowFamily family)
         return keys;
     }
 
+    /// <summary>Returns the ids of the files in the rows of a write's scope.</summary>
+    public async Task<HashSet<string>> KeysInScopeAsync(DeviceWrite write, DbContext db)
+    {
+        HashSet<string> keys = [];
+        foreach (var table in Tables)
+        {
+            var rows = await table.Queries.ReadAsync(db, [write.Scope], write.Cancel).ConfigureAwait(false);
+            keys.UnionWith(rows.SelectMany(row => row.Values).SelectMany(FilesIn).Select(KeyOf));
+        }
+        return keys;
+    }
+
     // The core reports a reference with the size 0 as empty without looking, and fails for any other false size.
     private async Task<bool> IsNewAsync(Attachment file, CancellationToken cancel)
     {
@@ -105,12 +117,8 @@ internal sealed class FileKeeper(RowFamily family)
     private async Task<bool> IsReadableAsync(DeviceWrite write, DbContext db, Attachment file)
     {
         if (file.Size == 0 && file.Id == (await Store.AddAsync(Stream.Null, "empty", cancel: write.Cancel).ConfigureAwait(false)).Id) return true;
-        foreach (var table in Tables)
-        {
-            var rows = await table.Queries.ReadAsync(db, [write.Scope], write.Cancel).ConfigureAwait(false);
-            if (rows.SelectMany(row => row.Values).SelectMany(FilesIn).Any(other => other.Id == file.Id)) return true;
-        }
-        return false;
+        var readable = write.Lookahead is { } lookahead ? lookahead.Files : await KeysInScopeAsync(write, db).ConfigureAwait(false);
+        return readable?.Contains(KeyOf(file)) == true;
     }
 
     // A row that a global filter hides, such as a soft-deleted one, can come back.

@@ -11,15 +11,14 @@ internal sealed class Receipts(DeviceWrite write)
 {
     private readonly Change<JsonObject> _change = write.Change;
 
+    /// <summary>The value for <see cref="HhsWrite.AdjustedItem"/>.</summary>
+    public Guid ItemHash => ItemHashOf(_change.Name, _change.Key);
+
+    public static Guid ItemHashOf(string map, string key) => Hashes.Of(map, key);
+
     /// <summary>Returns the hash which says that a device wrote one value to a column, and that the table then had another, such as a rounded one.</summary>
     public static string AdjustmentOf(RowColumn column, JsonElement written, object? stored) =>
         Hash("adjusted", column.JsonName, TextOf(written), column.Format.ToJson(stored)?.ToJsonString());
-
-    public Task<HhsWrite?> FindAsync(DbContext db)
-    {
-        var id = ReceiptId.Of(_change);
-        return db.Set<HhsWrite>().AsNoTracking().FirstOrDefaultAsync(receipt => receipt.Id == id, write.Cancel);
-    }
 
     /// <summary>Returns true if an earlier write of this item has left a hash from <see cref="AdjustmentOf"/>.</summary>
     public Task<bool> HasAdjustmentAsync(DbContext db, string adjustment)
@@ -55,14 +54,6 @@ internal sealed class Receipts(DeviceWrite write)
         return entries[true].FirstOrDefault();
     }
 
-    /// <summary>Returns the answer to a change that has a receipt: null to accept it, or else the reason.</summary>
-    public string? RepeatAnswer(HhsWrite earlier) => earlier.Outcome switch
-    {
-        WriteOutcome.Refused => earlier.Reason,
-        WriteOutcome.Applied when !IsRepetition(earlier.Hashes ?? "") => "Another write has already used this write's id.",
-        _ => null,
-    };
-
     public HhsWrite Applied(IReadOnlyCollection<string> adjustments)
     {
         var receipt = Create(WriteOutcome.Applied);
@@ -72,20 +63,23 @@ internal sealed class Receipts(DeviceWrite write)
         return receipt;
     }
 
-    /// <summary>Stores a refusal with the written values, and returns the answer. Call it after the write's transaction was rolled back.</summary>
-    public async Task<string?> RefuseAsync(DbContext db, string reason)
+    /// <summary>Returns the receipt of a refusal, with the written values.</summary>
+    public HhsWrite Refused(string reason)
     {
-        // A call that has timed out can still be running, and may have decided first.
-        if (await FindAsync(db).ConfigureAwait(false) is { } earlier) return RepeatAnswer(earlier);
         var receipt = Create(WriteOutcome.Refused);
         receipt.Reason = StorageModel.Fit(string.IsNullOrWhiteSpace(reason) ? "The server has refused this change." : reason, StorageModel.ReasonLengthMax);
         receipt.Values = _change.IsRemoved ? null : ValuesAsJson();
-        db.Add(receipt);
-        await db.SaveChangesAsync(write.Cancel).ConfigureAwait(false);
-        return receipt.Reason;
+        return receipt;
     }
 
-    private Guid ItemHash => Hashes.Of(_change.Name, _change.Key);
+    /// <summary>Returns true if this change has left the hashes of an applied receipt.</summary>
+    /// <remarks>A replay can have fewer properties than its original, or more if it writes the whole item. So each property is compared by itself.</remarks>
+    public bool IsRepetition(string stored)
+    {
+        HashSet<string> hashes = [.. stored.Split(' ')];
+        return hashes.Contains(AuthorHash)
+            && _change.Written.All(property => hashes.Contains(NameHashOf(property)) ? hashes.Overlaps(ValueHashesOf(property)) : IsCarriedAlong(property));
+    }
 
     private string AuthorHash => Hash("author", _change.UserId, _change.IsRemoved ? "removal" : "values");
 
@@ -100,14 +94,6 @@ internal sealed class Receipts(DeviceWrite write)
         Time = write.Family.UtcNow,
         Outcome = outcome,
     };
-
-    // A replay can have fewer properties than its original, or more if it writes the whole item. So each property is compared by itself.
-    private bool IsRepetition(string stored)
-    {
-        HashSet<string> hashes = [.. stored.Split(' ')];
-        return hashes.Contains(AuthorHash)
-            && _change.Written.All(property => hashes.Contains(NameHashOf(property)) ? hashes.Overlaps(ValueHashesOf(property)) : IsCarriedAlong(property));
-    }
 
     private bool IsCarriedAlong(WrittenProperty property)
     {

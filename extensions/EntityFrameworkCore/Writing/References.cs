@@ -20,16 +20,25 @@ internal sealed class References(DeviceWrite write, DbContext db)
     public async Task<object?> ReadAsync(RowColumn column, JsonElement json)
     {
         if (KeyIn(json) is not { } key || TableOf(column, key) is not { } table) throw Refuse.NoKey(column);
+        if (write.Lookahead?.ReferableIdOf(key) is { } known) return table.Ids.Parse(known);
         string? id = await _keys.IdOfAsync(db, table, write.Scope, key, _cancel).ConfigureAwait(false);
         if (id is null && ItemKeys.IsDeviceKey(table, key)) throw Refuse.ReferenceNotSaved(column, table);
-        if (id is null || !await MayReferToAsync(table, id).ConfigureAwait(false)) throw Refuse.ReferenceGone(column, table);
+        if (id is null || write.Lookahead is not null || !await MayReferToAsync(table, id).ConfigureAwait(false)) throw Refuse.ReferenceGone(column, table);
         return table.Ids.Parse(id);
     }
 
     /// <summary>Refuses a reference that a write has changed through a shared part, if its user may not refer to the new parent.</summary>
     public async Task RequireAsync(RowColumn cause, RowTable table, string id)
     {
-        if (!await MayReferToAsync(table, id).ConfigureAwait(false)) throw Refuse.ReferenceGone(cause, table);
+        bool mayRefer = write.Lookahead?.IsReferable(table, id) ?? await MayReferToAsync(table, id).ConfigureAwait(false);
+        if (!mayRefer) throw Refuse.ReferenceGone(cause, table);
+    }
+
+    /// <summary>Returns the id of a row that the user may refer to now, or null.</summary>
+    public async Task<string?> FindReferableAsync(RowTable table, string key)
+    {
+        string? id = await _keys.IdOfAsync(db, table, write.Scope, key, _cancel).ConfigureAwait(false);
+        return id is not null && await MayReferToAsync(table, id).ConfigureAwait(false) ? id : null;
     }
 
     /// <summary>Returns true if hostile JSON is a key of the row with this id.</summary>
@@ -50,8 +59,8 @@ internal sealed class References(DeviceWrite write, DbContext db)
 
     private RowTable? TableOf(RowColumn column, string key) => write.Family.TableOf(key) is { } table && Accepts(column, table) ? table : null;
 
-    // An item's key has no half surrogate pair, on which GetString throws.
-    private static string? KeyIn(JsonElement json)
+    /// <summary>Returns the text of a hostile reference, or null. An item's key has no half surrogate pair, on which GetString throws.</summary>
+    public static string? KeyIn(JsonElement json)
     {
         try
         {

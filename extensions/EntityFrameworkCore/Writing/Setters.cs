@@ -59,8 +59,8 @@ internal static class Setters
 
     private static MethodInfo? PublicSetterOf(ColumnPath path) => path.IsShadow ? null : path.Property.PropertyInfo?.GetSetMethod();
 
-    // With lazy loading, a setter can run a query.
-    private static bool IsAboutValue(Exception error) =>
+    /// <summary>Returns false for the errors of a query, which even a setter can run, with lazy loading.</summary>
+    public static bool IsAboutValue(Exception error) =>
         error is not (DbException or TimeoutException or OperationCanceledException or OutOfMemoryException)
         && (error.InnerException is null || IsAboutValue(error.InnerException));
 }

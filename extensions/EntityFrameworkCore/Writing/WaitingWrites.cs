@@ -39,6 +39,11 @@ internal sealed class WaitingWrites
         }
     }
 
+    public bool Contains(Guid id)
+    {
+        lock (_lock) return _entries.ContainsKey(id);
+    }
+
     /// <summary>Forgets a write that is saved or refused.</summary>
     public void Remove(Guid id)
     {

@@ -10,7 +10,7 @@ internal static class WriteIsolation
     // Nobody may change the row between its loading and its saving. On the first two databases, Serializable would also abort the writes of unrelated scopes.
     public static IsolationLevel LevelOf(string? provider, bool isDeletion) => provider switch
     {
-        "Npgsql.EntityFrameworkCore.PostgreSQL" => IsolationLevel.RepeatableRead,
+        Postgres => IsolationLevel.RepeatableRead,
         // There, RepeatableRead lets others add a child between the check of a cascade and the deletion.
         SqlServer when !isDeletion => IsolationLevel.RepeatableRead,
         _ => IsolationLevel.Serializable,
@@ -34,6 +34,10 @@ internal static class WriteIsolation
         }
     }
 
+    /// <summary>Lets PostgreSQL check each deferrable constraint at the commit of the running transaction.</summary>
+    public static Task DeferConstraintsAsync(DbContext db, CancellationToken cancel) =>
+        db.Database.ProviderName == Postgres ? db.Database.ExecuteSqlRawAsync("SET CONSTRAINTS ALL DEFERRED", cancel) : Task.CompletedTask;
+
     private static async Task ResetAsync(DbContext db)
     {
         try
@@ -46,5 +50,6 @@ internal static class WriteIsolation
         }
     }
 
-    private const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
+    private const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
+    public const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
 }

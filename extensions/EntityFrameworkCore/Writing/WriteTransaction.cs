@@ -1,124 +1,144 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Objects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Applies one change of a device to the tables exactly once, or refuses it.</summary>
+/// <summary>Applies a batch of a device's changes to the tables exactly once, or refuses it.</summary>
 /// <remarks>
-/// <para>Job: the transaction, its retries and the receipt. <see cref="RowWriter"/> changes the row.</para>
-/// <para>Output: null if the tables have the change, or else the reason for the user. After an exception, the write waits on its device.</para>
+/// <para>Job: the transaction, its retries and the receipts. <see cref="BatchWriter"/> changes the rows.</para>
+/// <para>Output: null if the tables have the batch, or else the refusal of the row at fault. After an exception, the write waits on its device.</para>
 /// <para>
-/// Invariant: a row's change and its receipt commit together, and each attempt first looks for the receipt.
+/// Invariant: the rows and their receipts commit together, and each attempt first looks for the receipts.
 /// So an attempt can be repeated after a crash, or after a commit whose outcome is unknown.
 /// </para>
 /// <para>Each attempt has a new context and new services, so that the app's code carries nothing over from a transaction that was rolled back.</para>
 /// </remarks>
-internal sealed class WriteTransaction(DeviceWrite write)
+internal sealed class WriteTransaction(WriteBatch batch)
 {
-    private readonly RowFamily _family = write.Family;
-    private readonly CancellationToken _cancel = write.Cancel;
-    private readonly Receipts _receipts = new(write);
+    private readonly RowFamily _family = batch.First.Family;
+    private readonly string _scope = batch.First.Scope;
+    private readonly CancellationToken _cancel = batch.First.Cancel;
+    private readonly DbWriteGate _gate = batch.First.Family.Services.GetRequiredService<DbWriteGate>();
+    private readonly BatchReceipts _receipts = new(batch);
+    private readonly ChosenValues _chosen = new();
     private readonly List<Attachment> _files = [];
     private WriteStage _stage;
 
     /// <summary>After an exception, true if the write cannot have caused it. The app's execution strategy can hide the last attempt's own error.</summary>
     public bool IsOutage { get; private set; } = true;
 
-    public async Task<string?> RunAsync()
+    /// <summary>The row that was handled last, which is at fault for an error.</summary>
+    public DeviceWrite Current { get; private set; } = batch.First;
+
+    public async Task<ItemRefusal?> RunAsync()
     {
-        long mapVersion = VersionMarker.VersionOf(await _family.Maps[write.Scope].GetAsync(VersionMarker.Key, _cancel).ConfigureAwait(false));
+        Begin(batch.First);
+        long mapVersion = VersionMarker.VersionOf(await _family.Maps[_scope].GetAsync(VersionMarker.Key, _cancel).ConfigureAwait(false));
         var session = _family.OpenDb();
         await using (session.ConfigureAwait(false))
         {
             var strategy = session.Db.Database.CreateExecutionStrategy();
-            string? reason = await strategy.ExecuteAsync(_ => DecideAsync(mapVersion), _cancel).ConfigureAwait(false);
-            if (reason is null) await _family.Files.ShareAsync(write.Scope, _files, _cancel).ConfigureAwait(false);
-            return reason;
+            var refusal = await strategy.ExecuteAsync(_ => DecideAsync(mapVersion), _cancel).ConfigureAwait(false);
+            if (refusal is null) await _family.Files.ShareAsync(_scope, _files, _cancel).ConfigureAwait(false);
+            return refusal;
         }
     }
 
     /// <summary>Stores a refusal, unless an earlier attempt has decided otherwise, and returns the answer.</summary>
-    public Task<string?> RefuseAsync(string reason) => WithNewDbAsync(session => _receipts.RefuseAsync(session.Db, reason));
+    public Task<ItemRefusal?> RefuseAsync(ItemRefusal refusal) => WithNewDbAsync(session => _receipts.RefuseAsync(session.Db, refusal));
 
-    private async Task<string?> DecideAsync(long mapVersion)
+    private async Task<ItemRefusal?> DecideAsync(long mapVersion)
     {
-        for (int attempt = 1; ; attempt++)
+        for (int races = 0, duplicates = 0; ;)
         {
-            _stage = WriteStage.Preparing;
             try
             {
-                return await WithNewDbAsync(session => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, mapVersion), _cancel))
-                    .ConfigureAwait(false);
+                if (races + duplicates == 0) return await AttemptAsync(mapVersion).ConfigureAwait(false);
+                return await _gate.RunRepeatedAsync(() => AttemptAsync(mapVersion), _cancel).ConfigureAwait(false);
             }
             catch (Exception error)
             {
-                var kind = DatabaseErrors.Classify(error, _stage).Kind;
-                IsOutage = kind == FailureKind.Outage;
+                var failure = DatabaseErrors.Classify(error, _stage);
+                IsOutage = failure.Kind == FailureKind.Outage;
                 // The next attempt merges with the other transaction's values.
-                if (kind == FailureKind.Race && attempt < AttemptsMax) continue;
+                if (failure.Kind == FailureKind.Race && ++races < RacesMax) continue;
+                if (failure == ErrorCodes.Duplicate && await WithNewDbAsync(session => _chosen.ShouldRepeatAsync(session.Db, _cancel)).ConfigureAwait(false))
+                {
+                    if (++duplicates < DuplicatesMax) continue;
+                    throw;
+                }
                 if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is not { } reason) throw;
-                return await RefuseAsync(reason).ConfigureAwait(false);
+                var refusal = (error as WriteRefusedException ?? new(reason, RefusalCodes.Constraint)).For(Current);
+                // Rows that may be saved singly are tried singly next.
+                return batch.IsAtomic ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
             }
         }
     }
 
-    private async Task<string?> ApplyAsync(DbSession session, long mapVersion)
+    private Task<ItemRefusal?> AttemptAsync(long mapVersion)
+    {
+        _stage = WriteStage.Preparing;
+        _chosen.BeginAttempt();
+        Begin(batch.First);
+        return WithNewDbAsync(session => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, mapVersion), _cancel));
+    }
+
+    private async Task<ItemRefusal?> ApplyAsync(DbSession session, long mapVersion)
     {
         var db = session.Db;
-        await _family.Scopes.EnsureAsync(db, write.Scope, _cancel).ConfigureAwait(false);
-        var isolation = WriteIsolation.LevelOf(db.Database.ProviderName, write.Change.IsRemoved);
+        await _family.Scopes.EnsureAsync(db, _scope, _cancel).ConfigureAwait(false);
+        var isolation = WriteIsolation.LevelOf(db.Database.ProviderName, batch.Rows.Any(row => row.Change.IsRemoved));
         var transaction = await db.Database.BeginTransactionAsync(isolation, _cancel).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
             if (await TryLockScopeAsync(db, mapVersion).ConfigureAwait(false))
             {
-                string? reason = await WriteOnceAsync(session).ConfigureAwait(false);
+                var refusal = await WriteOnceAsync(session).ConfigureAwait(false);
                 _stage = WriteStage.Committing;
                 await transaction.CommitAsync(_cancel).ConfigureAwait(false);
-                return reason;
+                return refusal;
             }
         }
-        await _family.Scopes.IsRunningAsync(db, write.Scope, mapVersion, _cancel).ConfigureAwait(false);
+        await _family.Scopes.IsRunningAsync(db, _scope, mapVersion, _cancel).ConfigureAwait(false);
         throw new InvalidOperationException($"the sync of '{_family.Name}' is paused, so the write waits: see RowSync.RestoreReportAsync");
     }
 
     // Raising the version locks the scope's row, and tells the comparison that the map is about to change. Returns false if the write must wait.
     private async Task<bool> TryLockScopeAsync(DbContext db, long mapVersion)
     {
-        int raised = await _family.Scopes.Query(db, write.Scope)
+        int raised = await _family.Scopes.Query(db, _scope)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, row => row.Version + 1), _cancel).ConfigureAwait(false);
         if (raised < 0) throw new InvalidOperationException("the database does not count changed rows: turn NOCOUNT off in SQL Server's 'user options'");
-        return raised > 0 && await _family.Scopes.StatusAsync(db, write.Scope, mapVersion + 1, _cancel).ConfigureAwait(false) == ScopeStatus.Running;
+        return raised > 0 && await _family.Scopes.StatusAsync(db, _scope, mapVersion + 1, _cancel).ConfigureAwait(false) == ScopeStatus.Running;
     }
 
-    private async Task<string?> WriteOnceAsync(DbSession session)
+    private async Task<ItemRefusal?> WriteOnceAsync(DbSession session)
     {
         var db = session.Db;
-        if (await _receipts.FindAsync(db).ConfigureAwait(false) is { } earlier) return _receipts.RepeatAnswer(earlier);
-        var table = _family.TableOf(write.Change.Key) ?? throw Refuse.UnknownTable(_family, write.Change.Key);
+        if (await _receipts.FindAsync(db).ConfigureAwait(false) is [_, ..] earlier) return _receipts.RepeatAnswer(earlier);
         _stage = WriteStage.Writing;
-        var writer = new RowWriter(write, table, session);
-        bool hasSaved = false;
-        // The handler ends with this attempt's context, because a pool of contexts resets the events.
-        db.SavedChanges += (_, _) => hasSaved = true;
-        await writer.WriteAsync().ConfigureAwait(false);
-        var receipt = _receipts.Applied(writer.Adjustments);
-        if (!hasSaved) receipt.Hashes += $" {FailedWrite.UnchangedMark}";
-        db.Add(receipt);
+        var rows = await new BatchWriter(batch, session, _chosen, Begin).WriteAsync().ConfigureAwait(false);
+        _receipts.AddApplied(db, rows);
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
-        _files.AddRange(writer.Files.Except(_files));
+        _files.AddRange(rows.SelectMany(row => row.Files).Except(_files));
         return null;
     }
 
-    private async Task<string?> WithNewDbAsync(Func<DbSession, Task<string?>> work)
+    private void Begin(DeviceWrite row)
+    {
+        Current = row;
+        batch.BeginRow(row.Change.Key);
+    }
+
+    private async Task<T> WithNewDbAsync<T>(Func<DbSession, Task<T>> work)
     {
         var session = _family.OpenDb();
-        var gate = _family.Services.GetRequiredService<DbWriteGate>();
         await using (session.ConfigureAwait(false))
-            return await gate.RunForDeviceAsync(session.Db, write.Scope, () => work(session), _cancel).ConfigureAwait(false);
+            return await _gate.RunForDeviceAsync(session.Db, _scope, () => work(session), _cancel).ConfigureAwait(false);
     }
 
     // After these, the core repeats the check with a growing delay.
-    private const int AttemptsMax = 8;
+    private const int RacesMax = 8, DuplicatesMax = 32;
 }

@@ -31,6 +31,9 @@ internal sealed class CheckRule
     /// <summary>The app's callback. Its arguments are the user and the change.</summary>
     public AppCallback<string?>? Callback { get; }
 
+    /// <summary>A check that takes the place of <see cref="Callback"/>, and gets all changes of an entry at once.</summary>
+    public EntryCheck? EntryCheck { get; init; }
+
     /// <summary>Throws if the callback takes a service that the app has not registered.</summary>
     public void RequireServices(IServiceProvider services)
     {

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using System.Security.Claims;
 using System.Text;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -73,25 +75,56 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     {
         var cancel = timeout.Token;
         var login = await _logins.FindAsync(author).ConfigureAwait(false);
+        var refusals = rule.EntryCheck is { } check
+            ? await AskAboutEntryAsync(check, changes, login.UserId!, new([], login.Claims, services, BeginItem, cancel)).ConfigureAwait(false)
+            : await AskAboutItemsAsync(changes, login.UserId!, login.Claims, BeginItem, cancel).ConfigureAwait(false);
+        if (refusals.Count == 0) _users.OldData?.OnApproved(name, login.UserId!, changes);
+        return refusals;
+
+        // Each item gets the whole time. Otherwise a write with many items could never pass.
+        void BeginItem(string key)
+        {
+            cancel.ThrowIfCancellationRequested();
+            currentKey.Value = key;
+            timeout.CancelAfter(_users.Options.CallbackTimeout);
+        }
+    }
+
+    private async Task<List<ItemRefusal>> AskAboutEntryAsync(EntryCheck check, IReadOnlyList<IProposedChange> changes, string userId, CheckedEntry entry)
+    {
+        List<ItemRefusal> refusals = [];
+        List<object> read = [];
+        foreach (var proposed in changes)
+        {
+            if (rule.Reader.Read(proposed, name, userId, out object? change) is { } reason) refusals.Add(new(proposed.Key, reason));
+            else read.Add(change!);
+        }
+        if (read.Count == 0 || (refusals.Count > 0 && IsTransaction(changes))) return refusals;
+        return [.. refusals, .. await check(entry with { Changes = read }).ConfigureAwait(false)];
+    }
+
+    private async Task<List<ItemRefusal>> AskAboutItemsAsync(
+        IReadOnlyList<IProposedChange> changes, string userId, ClaimsPrincipal user, Action<string> beginItem, CancellationToken cancel)
+    {
+        // Such a check applies each item by itself, so it could not take the earlier ones back.
+        if (IsOncePerWrite && IsTransaction(changes)) return [new(changes[0].Key, "This collection does not accept transactions.")];
         var refusals = new List<ItemRefusal>();
         var approved = new OrderedDictionary<string, object>(StringComparer.Ordinal);
         foreach (var proposed in changes)
         {
             if (refusals is [.., var last] && last.Key == proposed.Key) continue;
-            cancel.ThrowIfCancellationRequested();
-            currentKey.Value = proposed.Key;
-            // Each item gets the whole time. Otherwise a write with many items could never pass.
-            timeout.CancelAfter(_users.Options.CallbackTimeout);
+            beginItem(proposed.Key);
             approved.Remove(proposed.Key);   // An item can come twice: as written, and then as merged.
-            string? reason = rule.Reader.Read(proposed, name, login.UserId!, out object? change);
+            string? reason = rule.Reader.Read(proposed, name, userId, out object? change);
             if (reason is null && rule.Callback is { } callback)
-                reason = await callback.InvokeAsync(services, [login.Claims, rule.Reader.WithPending(change!, approved.Values)], cancel).ConfigureAwait(false);
+                reason = await callback.InvokeAsync(services, [user, rule.Reader.WithPending(change!, approved.Values)], cancel).ConfigureAwait(false);
             if (reason is null) approved.Add(proposed.Key, change!);
             else refusals.Add(new(proposed.Key, string.IsNullOrWhiteSpace(reason) ? "the server has refused this write" : reason));
         }
-        if (refusals.Count == 0) _users.OldData?.OnApproved(name, login.UserId!, changes);
         return refusals;
     }
+
+    private static bool IsTransaction(IReadOnlyList<IProposedChange> changes) => changes[0] is ItemChange { IsInTransaction: true };
 
     private void ReportFailure(KeyId author, string key, Exception failure, bool isTimeout)
     {

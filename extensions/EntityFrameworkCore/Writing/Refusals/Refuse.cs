@@ -26,6 +26,10 @@ internal static class Refuse
     public static WriteRefusedException UsedKey(RowTable table) =>
         new($"A new {table.Name} needs a new key. If you have deleted it, add it again as a new row.", RefusalCodes.Gone);
 
+    public static WriteRefusedException UsedWriteId() => new("Another write has already used this write's id.", RefusalCodes.NotAllowed);
+
+    public static WriteRefusedException InvalidRow(RowTable table) => new($"This {table.Name} has an invalid value.", RefusalCodes.Invalid);
+
     public static WriteRefusedException Gone(RowTable table) => new($"This {table.Name} was deleted, or is no longer yours.", RefusalCodes.Gone);
 
     public static WriteRefusedException OutOfScope(RowTable table) => new($"This {table.Name} would not be yours.", RefusalCodes.OutOfScope);

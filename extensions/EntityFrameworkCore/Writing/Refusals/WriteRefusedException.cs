@@ -10,4 +10,7 @@ internal sealed class WriteRefusedException(string reason, string code, string? 
 {
     /// <summary>The code and the column. The table is added from the key of the row at fault.</summary>
     public RefusalDetail Detail { get; } = new(code, Column: column);
+
+    /// <summary>Returns the answer to the device for the row at fault.</summary>
+    public ItemRefusal For(DeviceWrite row) => new(row.Change.Key, Message) { Detail = Detail with { Table = row.Family.TableOf(row.Change.Key)?.Name } };
 }

@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Microsoft.EntityFrameworkCore;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The rows and files that a batch of several rows may use, by the scope as it is before the first row is saved.</summary>
+/// <remarks>While a batch is saved, its scope can have rows that it has neither before nor after. So a step must ask this class, and not the tables.</remarks>
+internal sealed class Lookahead(WriteBatch batch, DbContext db)
+{
+    private readonly OrderedDictionary<string, PlannedRow> _rows = [];
+    private readonly Dictionary<string, Change<JsonObject>> _changes = batch.Rows.ToDictionary(row => row.Change.Key, row => row.Change);
+    // The id is null if the user may not refer to the row.
+    private readonly Dictionary<string, string?> _referable = [];
+    private readonly Dictionary<RowTable, HashSet<string>> _idsInScope = [];
+    private readonly HashSet<(string Type, string Id)> _saved = [];
+
+    public IReadOnlyList<PlannedRow> Rows => _rows.Values;
+
+    /// <summary>The ids of the files in the scope's rows. They are read only if the batch writes a file.</summary>
+    public HashSet<string>? Files { get; private set; }
+
+    public PlannedRow this[string key] => _rows[key];
+
+    /// <summary>Returns the id of a row that the scope had, or that the batch has added by now. Returns null for any other key.</summary>
+    public string? ReferableIdOf(string key) => _referable.GetValueOrDefault(key);
+
+    /// <summary>Returns true if a part that two references share may lead to a row, because the scope had it, or the batch has added it.</summary>
+    public bool IsReferable(RowTable table, string id) => _idsInScope.GetValueOrDefault(table)?.Contains(id) == true;
+
+    /// <summary>Notes an added or edited row. Returns false if it has the id of an earlier one, which a cascade must have deleted meanwhile.</summary>
+    /// <remarks>The new row would otherwise hide that loss, and with it a cascade that has reached other rows by way of the lost one.</remarks>
+    public bool TryNoteSaved(string key, RowTable table, string id)
+    {
+        bool isFirst = _saved.Add((table.EntityType.GetRootType().Name, id));
+        if (!_rows[key].IsAddition) return true;
+        _referable[key] = id;
+        _idsInScope.GetValueOrDefault(table)?.Add(id);
+        return isFirst;
+    }
+
+    /// <summary>Reads the facts about one row, or throws <see cref="WriteRefusedException"/> if the scope lacks a row that is edited or deleted.</summary>
+    public async Task ReadAsync(DeviceWrite write, RowTable table)
+    {
+        var row = new PlannedRow(write, table);
+        _rows.Add(write.Change.Key, row);
+        if (!row.IsAddition) await ReadStoredAsync(row).ConfigureAwait(false);
+        foreach (var written in write.Change.Written)
+        {
+            var column = written.Name == RowTable.IdName ? table.SettableId : table.FindColumn(written.Name);
+            if (column is null) continue;
+            if (column.Target is not null) await ReadReferenceAsync(row, column, written).ConfigureAwait(false);
+            else await ReadValueAsync(row, column, written).ConfigureAwait(false);
+            if (!column.FollowsReference) await ReadOtherParentsAsync(row, column).ConfigureAwait(false);
+        }
+    }
+
+    // A column can also change a reference that the write does not name. Its new parent is known only when the row is set.
+    private async Task ReadOtherParentsAsync(PlannedRow row, RowColumn column)
+    {
+        var named = row.Write.Change.Written.Select(written => row.Table.FindColumn(written.Name)?.Reference?.ForeignKey);
+        var others = row.Table.SettableReferences.Where(other => column.Parts.Any(part => other.ForeignKey.Properties.Contains(part.Property)));
+        foreach (var (_, target, _) in others.Where(other => !named.Contains(other.ForeignKey) && !_idsInScope.ContainsKey(other.Target)))
+            _idsInScope[target] = await target.Queries.IdsAsync(db, row.Write.Scope, row.Write.Cancel).ConfigureAwait(false);
+    }
+
+    private async Task ReadStoredAsync(PlannedRow row)
+    {
+        var entry = await RowWriter.LoadInScopeAsync(row.Write, row.Table, db).ConfigureAwait(false);
+        row.Identity = RowIdentity.Of(row.Table, entry);
+        foreach (var property in entry.Properties) row.Stored[property.Metadata.Name] = property.CurrentValue;
+        if (row.IsDeletion)
+        {
+            if (!row.Table.CanDelete) throw Refuse.Deleting(row.Table);
+            (row.Copy, row.Cascade) = (RowCopy.Of(entry), new(row.Write, db, entry));
+            await row.Cascade.FindRowsOutsideAsync().ConfigureAwait(false);
+        }
+        db.ChangeTracker.Clear();
+    }
+
+    private async Task ReadValueAsync(PlannedRow row, RowColumn column, WrittenProperty written)
+    {
+        if (!column.Format.TryConvert(written.Value, out object? value)) return;
+        row.Written[column.Path.Name] = value;
+        if (Files is null && FileKeeper.FilesIn(value).Any()) Files = await row.Write.Family.Files.KeysInScopeAsync(row.Write, db).ConfigureAwait(false);
+    }
+
+    private async Task ReadReferenceAsync(PlannedRow row, RowColumn column, WrittenProperty written)
+    {
+        row.Written[column.Path.Name] = null;
+        if (References.KeyIn(written.Value) is not { } key || row.Write.Family.TableOf(key) is not { } target) return;
+        var change = _changes.GetValueOrDefault(key);
+        if (change is { IsRemoved: true }) return;
+        if (change is { IsEdit: false })
+        {
+            (row.NewParents[column], row.Written[column.Path.Name]) = (key, change);
+            return;
+        }
+        if (!_referable.TryGetValue(key, out string? id))
+            _referable[key] = id = await new References(row.Write, db).FindReferableAsync(target, key).ConfigureAwait(false);
+        if (id is null || !References.Accepts(column, target)) return;
+        foreach (var (path, value) in column.Split(target.Ids.Parse(id))) row.Written[path] = value;
+    }
+}

@@ -1,0 +1,18 @@
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>The rows of one write that are saved in one database transaction. A single write is a batch of one row.</summary>
+/// <param name="Rows">At least one, and no more than an entry can hold. They have different keys, and the same scope, user and write id.</param>
+internal sealed record WriteBatch(IReadOnlyList<DeviceWrite> Rows)
+{
+    /// <summary>Takes the key of the row that is handled next, and restarts the timeout. So the time for a batch grows with its size.</summary>
+    public Action<string> BeginRow { get; init; } = _ => { };
+
+    /// <summary>The row that stands for the batch if no single row is at fault.</summary>
+    public DeviceWrite First => Rows[0];
+
+    /// <summary>Identifies the batch while it waits. It is the same in a replay.</summary>
+    public Guid Id => Rows.Min(row => ReceiptId.Of(row.Change));
+
+    /// <summary>False for several rows that their device has not marked as a transaction. They may also be saved singly.</summary>
+    public bool IsAtomic => Rows.Count == 1 || First.Change.IsInTransaction;
+}

@@ -1,0 +1,16 @@
+using System.Security.Claims;
+using Hhs.Actors.Objects;
+
+namespace Hhs.Hosting;
+
+/// <summary>A check that applies all changes of a map's entry in one call, and returns the refused items. It runs once for each write.</summary>
+internal delegate Task<IReadOnlyList<ItemRefusal>> EntryCheck(CheckedEntry entry);
+
+/// <summary>The input of an <see cref="EntryCheck"/>.</summary>
+/// <param name="Changes">One change for each item, at least one. They have the type that a public check would get.</param>
+/// <param name="User">The writer.</param>
+/// <param name="Services">The host's services.</param>
+/// <param name="BeginItem">Takes the key of the item that is handled next. It restarts the timeout, and a failure then names that key.</param>
+/// <param name="Cancel">Is cancelled by the timeout.</param>
+internal sealed record CheckedEntry(
+    IReadOnlyList<object> Changes, ClaimsPrincipal User, IServiceProvider Services, Action<string> BeginItem, CancellationToken Cancel);

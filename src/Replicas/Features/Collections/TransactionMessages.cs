@@ -1,0 +1,50 @@
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The command with which a server writes an <see cref="ItemTransaction"/>.</summary>
+internal static class TransactionMessages
+{
+    /// <summary>Replaces some items in one entry. It is refused with <see cref="MapMessages.ChangedMeanwhile"/> if one of them has changed.</summary>
+    /// <param name="Seen">The existing items. Those that <paramref name="Wanted"/> lacks are removed.</param>
+    /// <param name="Wanted">The whole new items.</param>
+    public sealed record Replace(IReadOnlyList<StoredItem> Seen, IReadOnlyList<StoredItem> Wanted) : IConcurrentCommand
+    {
+        /// <inheritdoc/>
+        public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)
+        {
+            if (target is not ReplicatedRecord { HasTransactions: true } record) return NotAMap;
+            var (items, view) = (MapItems.At(record, now), record.View(now));
+            if (!Seen.Concat(Wanted).All(item => IsAsSeen(item.Key, items.Get(item.Key)))) return MapMessages.ChangedMeanwhile;
+
+            var written = new List<(string, Literal)>();
+            foreach (var item in Wanted)
+            {
+                ItemFields.RequireNoAttachment(item);
+                var stored = ItemFields.Of(record, view, item.Key);
+                stored.Write(item.WithoutOthers(stored.Names), written);
+            }
+            string[] removed = [.. Seen.Select(item => item.Key).Except(Wanted.Select(item => item.Key), StringComparer.Ordinal)];
+            if (ItemTransaction.WhyTooLarge(written, removed) is { } tooLarge) return tooLarge;
+            operations.AddRange(ItemTransaction.Operations(written, removed).Select(operation => new PatchMessages.Planned(operation)));
+            return null;
+        }
+
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NotAMap, out why);
+
+        private bool IsAsSeen(string key, StoredItem? present)
+        {
+            var seen = Seen.FirstOrDefault(item => item.Key == key);
+            return Equals(seen?.Itself, present?.Itself) && Equals(seen?.Properties, present?.Properties);
+        }
+    }
+
+    private static readonly Reject NotAMap = new(RejectCode.InvalidOperation, "a transaction needs a map that is not nested, and has no schema");
+}
