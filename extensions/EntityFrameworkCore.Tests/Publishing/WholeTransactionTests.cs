@@ -13,7 +13,7 @@ public sealed class WholeTransactionTests
     public async Task A_transaction_that_only_the_tables_have_is_published_in_one_entry_also_among_many_other_changes()
     {
         using var database = new TestDatabase(Provider.Sqlite);
-        await using var server = await SalesDb.StartAsync(database);
+        await using var server = await TradeDb.StartAsync(database);
         await server.Sync.RefreshAsync(1);
 
         // Beside the marker and the transaction, the first round needs the echo of its removal, and the second two entries for the products.
@@ -22,7 +22,7 @@ public sealed class WholeTransactionTests
             int before = await CountEntriesAsync(server);
             var entry = line == 1 ? Sale().Delete("Line:1") : Sale().Edit("Line:2", new { position = 2 }, new { position = 3 });
             Assert.Null(await server.WriteAsync(entry.Changes));
-            await server.SaveAsync(db => db.AddRange(Enumerable.Range(line * 1000, products).Select(id => new SalesDb.Product { Id = id })));
+            await server.SaveAsync(db => db.AddRange(Enumerable.Range(line * 1000, products).Select(id => new TradeDb.Product { Id = id })));
             await server.Sync.RefreshAsync(1);
 
             Assert.Equal(entries, await CountEntriesAsync(server) - before);
@@ -37,7 +37,7 @@ public sealed class WholeTransactionTests
     {
         using var database = new TestDatabase(provider);
         var between = new BeforeReadingOrders();
-        await using var server = await SalesDb.StartAsync(database, db => db.AddInterceptors(between));
+        await using var server = await TradeDb.StartAsync(database, db => db.AddInterceptors(between));
         await server.Sync.RefreshAsync(1);
 
         between.Write = async () => Assert.Null(await server.WriteAsync(Sale().Changes));
@@ -54,7 +54,7 @@ public sealed class WholeTransactionTests
     public async Task The_transaction_of_a_device_is_saved_or_rejected_whole_and_a_restore_reports_it_whole()
     {
         using var database = new TestDatabase(Provider.Sqlite);
-        await using var server = await SalesDb.StartAsync(database);
+        await using var server = await TradeDb.StartAsync(database);
         await using RowsDevice ann = await server.DeviceAsync("1"), tablet = await server.DeviceAsync("1");
         var rows = ann.Peer.Rows(ann.Name);
         var orders = rows.Table(ItemJsonContext.Default.JsonObject, "Order");
@@ -89,7 +89,7 @@ public sealed class WholeTransactionTests
         return new TestEntry().Add(order, new { buyerId = "Buyer:1" }).AddLine(order, 3, 1);
     }
 
-    private static async Task<int> CountEntriesAsync(RowsServer<SalesDb> server) => FeedCursor.Parse(await server.Family.Maps.CursorAsync("1"))!.Entries;
+    private static async Task<int> CountEntriesAsync(RowsServer<TradeDb> server) => FeedCursor.Parse(await server.Family.Maps.CursorAsync("1"))!.Entries;
 
     /// <summary>Lets a device write after a comparison has read the lines, and before it reads the orders, unless the scope is locked.</summary>
     private sealed class BeforeReadingOrders : DbCommandInterceptor

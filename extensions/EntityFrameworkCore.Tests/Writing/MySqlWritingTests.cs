@@ -41,6 +41,10 @@ public sealed class MySqlWritingTests
         new Mapping.RowTablesTests().A_database_without_migrations_gets_only_the_packages_tables_by_a_call_or_a_script(Provider.MySql);
 
     [Fact(Timeout = Hang.Test)]
+    public Task A_comparison_publishes_no_order_without_its_line() => new Publishing.WholeTransactionTests()
+        .A_comparison_that_meets_a_commit_in_each_reading_publishes_no_order_without_its_line(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
     public Task A_read_only_database_makes_writes_wait() =>
         new OutageTests().A_database_that_is_down_makes_writes_wait_even_if_Explain_has_a_reason_for_everything(Provider.MySql);
 

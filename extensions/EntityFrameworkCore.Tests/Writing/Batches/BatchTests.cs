@@ -1,5 +1,5 @@
 using System.Text.Json;
-using static Hhs.EntityFrameworkCore.Tests.Writing.SalesDb;
+using static Hhs.EntityFrameworkCore.Tests.Writing.TradeDb;
 using static Hhs.EntityFrameworkCore.Tests.Writing.TestEntry;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
@@ -159,15 +159,15 @@ public sealed class BatchTests
         }
     }
 
-    private static async Task SavesAsync(RowsServer<SalesDb> server, TestEntry entry) => Assert.Null(await server.WriteAsync(entry.Changes));
+    private static async Task SavesAsync(RowsServer<TradeDb> server, TestEntry entry) => Assert.Null(await server.WriteAsync(entry.Changes));
 
-    private static Task<int> StockAsync(RowsServer<SalesDb> server, int product) =>
+    private static Task<int> StockAsync(RowsServer<TradeDb> server, int product) =>
         server.WithDbAsync(db => db.Products.Where(p => p.Id == product).Select(p => p.Stock).SingleAsync());
 
-    private static Task<List<string>> LinesAsync(RowsServer<SalesDb> server, int order) =>
+    private static Task<List<string>> LinesAsync(RowsServer<TradeDb> server, int order) =>
         server.WithDbAsync(db => db.Lines.Where(l => l.OrderId == order).OrderBy(l => l.Position).Select(l => $"{l.ProductId}@{l.Position}").ToListAsync());
 
-    private static Task<string> DumpAsync(RowsServer<SalesDb> server) => server.WithDbAsync(async db => JsonSerializer.Serialize<object[]>(
+    private static Task<string> DumpAsync(RowsServer<TradeDb> server) => server.WithDbAsync(async db => JsonSerializer.Serialize<object[]>(
     [
         await db.Orders.Include(o => o.Lines.OrderBy(l => l.Id)).OrderBy(o => o.Id).ToListAsync(), await db.Products.OrderBy(p => p.Id).ToListAsync(),
         await db.Folders.OrderBy(f => f.Id).ToListAsync(), await db.Set<Job>().ToListAsync(),
@@ -175,6 +175,7 @@ public sealed class BatchTests
     ]));
 
     private const string FolderIsGone = "Its Folder was deleted, or is no longer yours.";
+    private const string NeedsLine = "An order needs a line.";
     private const string NeedsNewKey = "A new Order needs a new key. If you have deleted it, add it again as a new row.";
     private const string UsedId = "Another write has already used this write's id.";
 }

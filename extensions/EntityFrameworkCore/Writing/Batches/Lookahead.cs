@@ -51,16 +51,17 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
             if (column is null) continue;
             if (column.Target is not null) await ReadReferenceAsync(row, column, written).ConfigureAwait(false);
             else await ReadValueAsync(row, column, written).ConfigureAwait(false);
-            if (!column.FollowsReference) await ReadOtherParentsAsync(row, column).ConfigureAwait(false);
+            if (!column.FollowsReference) await ReadImpliedParentsAsync(row, column).ConfigureAwait(false);
         }
     }
 
     // A column can also change a reference that the write does not name. Its new parent is known only when the row is set.
-    private async Task ReadOtherParentsAsync(PlannedRow row, RowColumn column)
+    private async Task ReadImpliedParentsAsync(PlannedRow row, RowColumn column)
     {
         var named = row.Write.Change.Written.Select(written => row.Table.FindColumn(written.Name)?.Reference?.ForeignKey);
         var others = row.Table.SettableReferences.Where(other => column.Parts.Any(part => other.ForeignKey.Properties.Contains(part.Property)));
-        foreach (var (_, target, _) in others.Where(other => !named.Contains(other.ForeignKey) && !_idsInScope.ContainsKey(other.Target)))
+        row.ImpliedParents.UnionWith(others.Where(other => !named.Contains(other.ForeignKey)).Select(other => other.Target));
+        foreach (var target in row.ImpliedParents.Where(target => !_idsInScope.ContainsKey(target)))
             _idsInScope[target] = await target.Queries.IdsAsync(db, row.Write.Scope, row.Write.Cancel).ConfigureAwait(false);
     }
 

@@ -23,6 +23,9 @@ internal sealed class PlannedRow(DeviceWrite write, RowTable table)
     /// <summary>The keys of the batch's new rows that this row refers to.</summary>
     public Dictionary<RowColumn, string> NewParents { get; } = [];
 
+    /// <summary>The tables to which the row refers without naming a key, because that reference shares its parts with the written columns.</summary>
+    public HashSet<RowTable> ImpliedParents { get; } = [];
+
     /// <summary>The references of a new row that are set after all rows are saved, because they close a cycle.</summary>
     public List<RowColumn> Links { get; } = [];
 

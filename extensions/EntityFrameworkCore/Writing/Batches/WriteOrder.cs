@@ -39,6 +39,7 @@ internal sealed class WriteOrder
         foreach (var row in _rows)
         {
             _needs[row].AddRange(row.NewParents.Values.Select(key => byKey[key]));
+            _needs[row].AddRange(_rows.Where(parent => parent.IsAddition && parent.Table != row.Table && row.ImpliedParents.Contains(parent.Table)));
             if (row.IsDeletion) _needs[row].AddRange(_rows.Where(child => child != row && IsChildOf(child, row)));
         }
         foreach (var row in _rows.Where(row => row.IsAddition))

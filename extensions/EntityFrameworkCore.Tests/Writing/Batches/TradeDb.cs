@@ -4,7 +4,7 @@ using Hhs.Hosting;
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 /// <summary>The tables of a sales app. A representative gets her orders with their lines and buyers, her folders, and the jobs of her teams.</summary>
-internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(options)
+internal sealed class TradeDb(DbContextOptions<TradeDb> options) : DbContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
 
@@ -15,9 +15,9 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
     public DbSet<Folder> Folders => Set<Folder>();
 
     /// <summary>Starts a server. For N of 1 and 2, representative N has order N for buyer N, with the lines 2N-1 and 2N for the products 1 and 2.</summary>
-    public static async Task<RowsServer<SalesDb>> StartAsync(TestDatabase database, Action<DbContextOptionsBuilder>? configureDb = null)
+    public static async Task<RowsServer<TradeDb>> StartAsync(TestDatabase database, Action<DbContextOptionsBuilder>? configureDb = null)
     {
-        await using (var db = database.Open<SalesDb>())
+        await using (var db = database.Open<TradeDb>())
         {
             await db.Database.EnsureCreatedAsync();
             db.AddRange(Enumerable.Range(1, 60).Select(id => new Rep { Id = id }));
@@ -34,7 +34,7 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
                 await db.SaveChangesAsync();
             }
         }
-        return await new RowsServer<SalesDb>(database, AddRows) { ConfigureDb = configureDb }.StartAsync();
+        return await new RowsServer<TradeDb>(database, AddRows) { ConfigureDb = configureDb }.StartAsync();
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
@@ -55,7 +55,7 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
         modelBuilder.AddRowTables();
     }
 
-    private static void AddRows(HhsBuilder hhs) => hhs.AddRows<SalesDb, int>("reps", rows =>
+    private static void AddRows(HhsBuilder hhs) => hhs.AddRows<TradeDb, int>("reps", rows =>
     {
         rows.CompareEvery = TimeSpan.FromHours(1);
         rows.Table(db => from o in db.Orders join b in db.Set<Buyer>() on o.BuyerId equals b.Id select Row.For(o.RepId, b), b => b.Name)
@@ -75,16 +75,20 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
         rows.Table(db => from m in db.Set<Member>() join j in db.Set<Job>() on m.TeamId equals j.TeamId select Row.For(m.RepId, j), j => j.Hours)
             .CanEdit(j => j.Hours);
 
-        rows.Check(batch => batch.Added<Order>().Any(order => order.Lines.Count == 0) ? NeedsLine : null);
+        rows.Check(batch => batch.Added<Order>().Any(order => order.Lines.Count == 0) ? "An order needs a line." : null);
         rows.Check(async batch =>
         {
-            foreach (var order in batch.Added<Order>()) order.Units = order.Lines.Sum(line => line.Quantity);
             var ids = batch.Deleted<Line>().Concat(batch.Edited<Line>().Select(batch.Before)).Select(line => line.OrderId).ToList();
-            return await batch.Db.Orders.AnyAsync(order => ids.Contains(order.Id) && !order.Lines.Any()) ? NeedsLine : null;
+            return await batch.Db.Orders.AnyAsync(order => ids.Contains(order.Id) && !order.Lines.Any()) ? "An order needs a line." : null;
+        });
+        rows.Check(batch =>
+        {
+            foreach (var order in batch.Added<Order>()) order.Units = order.Lines.Sum(line => line.Quantity);
+            return null;
         });
     });
 
-    private static async Task<string?> TakeFromStockAsync(RowChange<SalesDb, int, Line> change)
+    private static async Task<string?> TakeFromStockAsync(RowChange<TradeDb, int, Line> change)
     {
         var line = change.After ?? change.Before!;
         if (await change.Db.Orders.FindAsync(line.OrderId) is null) return "The rule cannot see the order.";
@@ -93,8 +97,6 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
         product.Stock -= taken;
         return product.Stock < 0 ? "Out of stock." : null;
     }
-
-    public const string NeedsLine = "An order needs a line.";
 
     internal sealed class Rep
     {
