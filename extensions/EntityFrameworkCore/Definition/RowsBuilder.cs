@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -65,6 +66,7 @@ public sealed class RowsBuilder<TDb, TScope> where TDb : DbContext where TScope 
     /// <summary>Adds a rule for all rows of a transaction together, such as "an order needs a line". It also gets each single write.</summary>
     /// <remarks>It runs after the tables' rules, when the rows are saved but not committed. Like them, it must change nothing outside the context.</remarks>
     /// <param name="rule">Returns null to accept the rows, or else the reason for the user.</param>
+    [OverloadResolutionPriority(1)]
     public RowsBuilder<TDb, TScope> Check(Func<RowBatch<TDb, TScope>, string?> rule)
     {
         ArgumentNullException.ThrowIfNull(rule);

@@ -87,6 +87,7 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
     /// <summary>Adds a rule for each addition, edit and deletion by a device. Several rules run in their order, until one refuses.</summary>
     /// <remarks>If a rule throws, the write waits and is tried again. So a rule can run several times, and must change nothing outside the context.</remarks>
     /// <param name="rule">Returns null to accept the change, or else the reason for the user.</param>
+    [OverloadResolutionPriority(1)]
     public TableBuilder<TDb, TScope, TEntity> Check(Func<RowChange<TDb, TScope, TEntity>, string?> rule)
     {
         ArgumentNullException.ThrowIfNull(rule);
