@@ -4,8 +4,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 public sealed class CompositeKeyTests
 {
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
-    [Trait("Category", "Long")]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task A_device_adds_edits_and_deletes_lines_and_an_old_write_never_reaches_a_line_that_was_added_again(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -4,8 +4,12 @@ namespace Hhs.EntityFrameworkCore.Tests.Keys;
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class KeyProviderTests
 {
-    [Fact(Timeout = Hang.Test)]
-    public Task Keys_of_each_type_are_found_on_MySQL() => new KeyTypeTests().A_row_is_found_by_the_one_spelling_of_its_key_whatever_its_type(Provider.MySql);
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Postgres), InlineData(Provider.MySql)]
+    public Task Keys_of_each_type_are_found(Provider provider) => new KeyTypeTests().A_row_is_found_by_the_one_spelling_of_its_key_whatever_its_type(provider);
+
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Postgres), InlineData(Provider.MySql)]
+    public Task A_device_adds_edits_and_deletes_lines(Provider provider) =>
+        new CompositeKeyTests().A_device_adds_edits_and_deletes_lines_and_an_old_write_never_reaches_a_line_that_was_added_again(provider);
 
     [Theory(Timeout = Hang.Test), InlineData(Provider.Postgres), InlineData(Provider.MySql)]
     public Task A_modified_client_gains_nothing_by_a_part_of_a_key(Provider provider) =>

@@ -1,13 +1,11 @@
 using Hhs.EntityFrameworkCore.Tests.Mapping;
-using Hhs.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 public sealed class KeyTypeTests
 {
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
-    [Trait("Category", "Long")]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task A_row_is_found_by_the_one_spelling_of_its_key_whatever_its_type(Provider provider)
     {
         using var database = new TestDatabase(provider);

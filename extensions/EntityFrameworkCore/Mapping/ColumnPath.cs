@@ -25,6 +25,15 @@ internal sealed class ColumnPath(IReadOnlyList<IPropertyBase> objects, IProperty
     /// <summary>Returns the paths to all scalar properties, except those in a collection of owned or complex objects.</summary>
     public static IEnumerable<ColumnPath> AllOf(ITypeBase type) => AllOf(type, []);
 
+    /// <summary>Returns the members of a type that hold owned or complex objects.</summary>
+    public static IEnumerable<IPropertyBase> ObjectsIn(ITypeBase type)
+    {
+        var navigations = (type as IEntityType)?.GetNavigations() ?? [];
+        return [.. type.GetComplexProperties(), .. navigations.Where(navigation => navigation is { ForeignKey.IsOwnership: true, IsOnDependent: false })];
+    }
+
+    public static ITypeBase TypeOf(IPropertyBase member) => member is IComplexProperty complex ? complex.ComplexType : ((INavigation)member).TargetEntityType;
+
     public static bool IsOptional(IPropertyBase member) =>
         member is IComplexProperty complex ? complex.IsNullable : !((INavigation)member).ForeignKey.IsRequiredDependent;
 
@@ -56,12 +65,6 @@ internal sealed class ColumnPath(IReadOnlyList<IPropertyBase> objects, IProperty
     private static Expression WithoutNullable(Expression value) =>
         Nullable.GetUnderlyingType(value.Type) is null ? value : Expression.Property(value, nameof(Nullable<>.Value));
 
-    private static IEnumerable<ColumnPath> AllOf(ITypeBase type, IPropertyBase[] outer)
-    {
-        var navigations = (type as IEntityType)?.GetNavigations() ?? [];
-        var owned = navigations.Where(navigation => navigation is { ForeignKey.IsOwnership: true, IsOnDependent: false, IsCollection: false });
-        return type.GetProperties().Select(scalar => new ColumnPath(outer, scalar))
-            .Concat(type.GetComplexProperties().Where(complex => !complex.IsCollection).SelectMany(complex => AllOf(complex.ComplexType, [.. outer, complex])))
-            .Concat(owned.SelectMany(navigation => AllOf(navigation.TargetEntityType, [.. outer, navigation])));
-    }
+    private static IEnumerable<ColumnPath> AllOf(ITypeBase type, IPropertyBase[] outer) => type.GetProperties().Select(scalar => new ColumnPath(outer, scalar))
+        .Concat(ObjectsIn(type).Where(member => !member.IsCollection).SelectMany(member => AllOf(TypeOf(member), [.. outer, member])));
 }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
@@ -23,7 +24,8 @@ internal sealed class NestedObjects(RowTable table, EntityEntry row)
         foreach (var objects in assignments.Where(assignment => assignment.Value is null).SelectMany(assignment => WaysToObjects(assignment.Path)))
         {
             var inner = remaining.FindAll(assignment => assignment.Path.Objects.Contains(objects[^1]));
-            if (inner.Count == 0 || !ColumnPath.IsOptional(objects[^1]) || !MembersOf(objects[^1]).All(member => EndsAsNull(member, inner))) continue;
+            if (inner.Count == 0 || !ColumnPath.IsOptional(objects[^1])) continue;
+            if (!MembersOf(objects[^1]).All(member => EndsAsNull(member, inner)) || HasElements(objects)) continue;
             if (ColumnPath.ValueIn(row.Entity, objects) is not null) Change(objects[..^1], owner => RowCopy.Set(owner, objects[^1], null));
             remaining.RemoveAll(inner.Contains);
         }
@@ -67,6 +69,10 @@ internal sealed class NestedObjects(RowTable table, EntityEntry row)
     private bool EndsAsNull(ColumnPath member, List<Assignment> assignments) => assignments.Find(each => each.Path.Property == member.Property) is { } assigned
         ? assigned.Value is null && !table.Definition.Setters.ContainsKey(member.Name)
         : member.ValueIn(row) is null;
+
+    private bool HasElements(IPropertyBase[] objects) => objects[^1].IsCollection
+        ? ColumnPath.ValueIn(row.Entity, objects) is IEnumerable elements && elements.Cast<object>().Any()
+        : ColumnPath.ObjectsIn(ColumnPath.TypeOf(objects[^1])).Any(member => HasElements([.. objects, member]));
 
     private bool IsMissing(ColumnPath member)
     {
