@@ -13,6 +13,10 @@ public sealed class MySqlWritingTests
         new WriteTests().Each_bad_value_is_refused_with_a_reason_and_does_not_block_the_next_write(Provider.MySql);
 
     [Fact(Timeout = Hang.Test)]
+    public Task A_refusal_has_a_code_and_a_column() =>
+        new RefusalCodeTests().A_refusal_has_a_code_and_names_the_column_at_fault_by_its_name_on_devices(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
     public Task A_modified_client_cannot_reach_a_row_outside_its_scope() =>
         new CheatingTests().A_modified_client_cannot_reach_a_row_outside_its_scope_or_set_a_read_only_column(Provider.MySql);
 

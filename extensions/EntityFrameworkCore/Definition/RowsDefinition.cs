@@ -42,6 +42,9 @@ internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext
 
     public bool CanDelete { get; set; }
 
+    /// <summary>The columns that earlier apps still write, by their names in an item.</summary>
+    public HashSet<string> Dropped { get; } = [];
+
     public Dictionary<string, MergeFunction> Merges { get; } = [];
 
     public List<Func<RuleCall, object, Task<string?>>> Rules { get; } = [];

@@ -73,6 +73,17 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
         return this;
     }
 
+    /// <summary>Declares columns that the table no longer syncs, so that the writes of earlier apps are saved without them.</summary>
+    /// <remarks>The skipped values stay in <see cref="HhsWrite.Values"/>. Source: docs/server/rows.md#change-the-schema.</remarks>
+    /// <param name="columns">The names that the columns had on devices, such as <c>"status"</c> or <c>"Status"</c>.</param>
+    public TableBuilder<TDb, TScope, TEntity> Dropped(params string[] columns)
+    {
+        ArgumentNullException.ThrowIfNull(columns);
+        foreach (string column in columns) ArgumentException.ThrowIfNullOrWhiteSpace(column, nameof(columns));
+        _table.Dropped.UnionWith(columns.Select(RowColumn.JsonNameOf));
+        return this;
+    }
+
     /// <summary>Merges two edits of one column. Without this, the database's value stays, and the device's write is refused with a reason.</summary>
     /// <remarks>A user's successive edits count as one: the function gets the same first two values again, with her latest one.</remarks>
     /// <param name="column">An editable column, such as <c>v => v.Notes</c>.</param>

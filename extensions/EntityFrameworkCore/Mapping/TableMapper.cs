@@ -23,6 +23,8 @@ internal static class TableMapper
             var mapper = new ColumnMapper(rows, table, tables);
             (table.Columns, table.SettableId) = (mapper.Map(), mapper.MapSettableId());
             table.SettableReferences = mapper.MapSettableReferences();
+            if (table.Definition.Dropped.FirstOrDefault(name => name == RowTable.IdName || table.FindColumn(name) is not null) is { } synced)
+                throw Error(rows, table.Definition, $"'{synced}' is synced, so it cannot be dropped. Remove it from the columns, or from Dropped.");
         }
         foreach (var table in tables) RequireTranslation(rows, table, db);
         foreach (var table in tables) RequireDeclaredReferences(rows, table, tables, db);

@@ -40,7 +40,7 @@ public class HhsWrite
     /// <summary>The reason that the user got for a refused write; otherwise null.</summary>
     public virtual string? Reason { get; set; }
 
-    /// <summary>The values of a refused or lost write, as JSON. They can be personal data. Null for an applied write.</summary>
+    /// <summary>The values of a refused or lost write, as JSON. They can be personal data. An applied write has only those of dropped columns.</summary>
     public virtual string? Values { get; set; }
 }
 

@@ -49,7 +49,8 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             if (column is not { CanSetOnAdd: true })
             {
                 // A device's class sends all its properties, including those that only the server fills.
-                if (await IsUnsetAsync(row, column, written.Value).ConfigureAwait(false)) continue;
+                if (column is null && UnwrittenValues.CanSkip(table, written)) continue;
+                if (column is not null && await IsUnsetAsync(row, column, written.Value).ConfigureAwait(false)) continue;
                 if (column is not { FollowsReference: true }) throw Refuse.Setting(column, written.Name);
                 _otherParts[column] = written.Value;
                 continue;
@@ -70,7 +71,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             // Resolving a conflict in the map writes the value that the user saw.
             if (!written.IsSeenErased && written.Value.GetRawText() == written.Seen.GetRawText()) continue;
             if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written).ConfigureAwait(false);
-            else if (!KeepsId(row, written)) throw Refuse.Changing(null, written.Name);
+            else if (!KeepsId(row, written) && !UnwrittenValues.CanSkip(table, written)) throw Refuse.Changing(null, written.Name);
         }
         await SetAsync(row, isNew: false).ConfigureAwait(false);
         row.DetectChanges();
@@ -111,6 +112,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             _otherParts[column] = written.Value;
             return;
         }
+        if (UnwrittenValues.FillsInDefault(column, written) && !(column.CanEdit && await HasSeenAsync(column, stored, written).ConfigureAwait(false))) return;
         if (!column.CanEdit) throw Refuse.Changing(column, written.Name);
         object? value = await ReadAsync(column, written.Value).ConfigureAwait(false);
         if (await HasSeenAsync(column, stored, written).ConfigureAwait(false)) _expected[column] = written.Value;
@@ -179,17 +181,16 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     private async Task<bool> MatchesAsync(RowColumn column, object? value, JsonElement json) =>
         column.Target is null ? column.Format.Matches(value, json) : await _references.MatchesAsync(column, value, json).ConfigureAwait(false);
 
-    private async Task<bool> IsUnsetAsync(EntityEntry row, RowColumn? column, JsonElement json)
+    private async Task<bool> IsUnsetAsync(EntityEntry row, RowColumn column, JsonElement json)
     {
-        if (EmptyValues.Contains(json.GetRawText())) return true;
-        if (column is null) return false;
+        if (UnwrittenValues.IsEmpty(json)) return true;
         if (column.Reference is not { IsComposite: true } && column.Format.Matches(Assignments.DefaultOf(column.Path), json)) return true;
         return await MatchesAsync(column, column.ValueIn(row), json).ConfigureAwait(false);
     }
 
     // An app can save a copy of a new row that it made before the row got its id.
     private bool KeepsId(EntityEntry row, WrittenProperty written) =>
-        written.Name == RowTable.IdName && written.Value.GetRawText() is var id && (EmptyValues.Contains(id) || id.Trim('"') == table.IdOf(row));
+        written.Name == RowTable.IdName && (UnwrittenValues.IsEmpty(written.Value) || written.Value.GetRawText().Trim('"') == table.IdOf(row));
 
     // A required reference that nobody has set would refer to the row with the id 0.
     private bool IsMissing(EntityEntry row, RowColumn column)
@@ -202,6 +203,4 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
 
     private static bool HasParentObject(EntityEntry row, RowColumn column) => column.Path.Objects.Count == 0
         && column.Reference!.ForeignKey.DependentToPrincipal is { } parent && row.Reference(parent).CurrentValue is not null;
-
-    private static readonly HashSet<string> EmptyValues = ["null", "0", "false", "\"\"", "[]", $"\"{Guid.Empty}\""];
 }

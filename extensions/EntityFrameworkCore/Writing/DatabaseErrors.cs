@@ -40,7 +40,7 @@ internal static class DatabaseErrors
     private static WriteFailure OfCode(Exception error)
     {
         // The statement has changed no row. If that happens at each attempt, a trigger or a policy skips the row.
-        if (ChainOf(error).Any(cause => cause is DbUpdateConcurrencyException)) return new(FailureKind.Race, ErrorCodes.Refused.Reason);
+        if (ChainOf(error).Any(cause => cause is DbUpdateConcurrencyException)) return ErrorCodes.Refused with { Kind = FailureKind.Race };
         if (error is not DbUpdateException) return new(FailureKind.Unknown);
         // EF Core wraps the exceptions of value converters and of the provider's own conversions. Those of the app's SaveChanges may be bugs.
         return error.InnerException switch

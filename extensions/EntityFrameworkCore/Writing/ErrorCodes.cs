@@ -81,12 +81,12 @@ internal static class ErrorCodes
 
     private static bool Has(string message, string text) => message.Contains(text, StringComparison.Ordinal);
 
-    public static readonly WriteFailure Invalid = new(FailureKind.Refusal, "A value is out of range, or has the wrong format.");
-    public static readonly WriteFailure Refused = new(FailureKind.Refusal, "The database does not allow this change.");
-    public static readonly WriteFailure Duplicate = new(FailureKind.Refusal, "Another row already has this value.");
-    private static readonly WriteFailure InUse = new(FailureKind.Refusal, DatabaseErrors.InUse);
-    private static readonly WriteFailure Required = new(FailureKind.Refusal, "A required value is missing.");
-    private static readonly WriteFailure TooLong = new(FailureKind.Refusal, "A value is too long.");
+    public static readonly WriteFailure Invalid = new(FailureKind.Refusal, "A value is out of range, or has the wrong format.") { Code = RefusalCodes.Invalid };
+    public static readonly WriteFailure Refused = new(FailureKind.Refusal, "The database does not allow this change.") { Code = RefusalCodes.Constraint };
+    public static readonly WriteFailure Duplicate = new(FailureKind.Refusal, "Another row already has this value.") { Code = RefusalCodes.Duplicate };
+    private static readonly WriteFailure InUse = new(FailureKind.Refusal, DatabaseErrors.InUse) { Code = RefusalCodes.ForeignKey };
+    private static readonly WriteFailure Required = new(FailureKind.Refusal, "A required value is missing.") { Code = RefusalCodes.Required };
+    private static readonly WriteFailure TooLong = new(FailureKind.Refusal, "A value is too long.") { Code = RefusalCodes.TooLong };
     private static readonly WriteFailure Race = new(FailureKind.Race), Outage = new(FailureKind.Outage);
     private static readonly WriteFailure Temporary = new(FailureKind.Temporary), Unknown = new(FailureKind.Unknown);
 

@@ -60,6 +60,7 @@ internal sealed class Receipts(DeviceWrite write)
         var values = _change.Written.SelectMany(property => ValueHashesOf(property).Prepend(NameHashOf(property)));
         receipt.Hashes = string.Join(' ', [AuthorHash, .. values, .. adjustments]);
         receipt.AdjustedItem = adjustments.Count > 0 ? ItemHash : null;
+        if (UnwrittenValues.DroppedIn(write) is [_, ..] dropped) receipt.Values = AsJson(dropped);
         return receipt;
     }
 
@@ -68,7 +69,7 @@ internal sealed class Receipts(DeviceWrite write)
     {
         var receipt = Create(WriteOutcome.Refused);
         receipt.Reason = StorageModel.Fit(string.IsNullOrWhiteSpace(reason) ? "The server has refused this change." : reason, StorageModel.ReasonLengthMax);
-        receipt.Values = _change.IsRemoved ? null : ValuesAsJson();
+        receipt.Values = _change.IsRemoved ? null : AsJson(_change.Written);
         return receipt;
     }
 
@@ -103,9 +104,9 @@ internal sealed class Receipts(DeviceWrite write)
     }
 
     // The raw texts are copied, because a hostile string cannot always be decoded.
-    private string ValuesAsJson()
+    private static string AsJson(IEnumerable<WrittenProperty> written)
     {
-        var properties = _change.Written.Select(property => $"{JsonSerializer.Serialize(property.Name)}:{TextOf(property.Value)}");
+        var properties = written.Select(property => $"{JsonSerializer.Serialize(property.Name)}:{TextOf(property.Value)}");
         return StorageModel.Fit($"{{{string.Join(',', properties)}}}".Replace("\0", @"\u0000", StringComparison.Ordinal), int.MaxValue);
     }
 

@@ -3,7 +3,11 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>The meaning of an error for a device's write.</summary>
 /// <param name="Kind">Decides whether the write is repeated, waits or is refused.</param>
 /// <param name="Reason">The default reason for the user. A race has one if it becomes a refusal when it happens at each attempt.</param>
-internal readonly record struct WriteFailure(FailureKind Kind, string? Reason = null);
+internal readonly record struct WriteFailure(FailureKind Kind, string? Reason = null)
+{
+    /// <summary>The code of the reason. It is null if the reason is the app's own.</summary>
+    public string? Code { get; init; }
+}
 
 /// <summary>The kinds of errors. Each kind except an outage can become a refusal by <see cref="WaitingWrites"/>.</summary>
 internal enum FailureKind

@@ -70,7 +70,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
                     throw;
                 }
                 if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is not { } reason) throw;
-                var refusal = (error as WriteRefusedException ?? new(reason, RefusalCodes.Constraint)).For(Current);
+                var refusal = (error as WriteRefusedException ?? new(reason, failure.Code ?? RefusalCodes.Rule, ColumnOf(error))).For(Current);
                 // Rows that may be saved singly are tried singly next.
                 return batch.IsAtomic ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
             }
@@ -124,6 +124,13 @@ internal sealed class WriteTransaction(WriteBatch batch)
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
         _files.AddRange(rows.SelectMany(row => row.Files).Except(_files));
         return null;
+    }
+
+    // The constraints of a deletion belong to other rows, and a deferred constraint can be that of any row of the batch.
+    private string? ColumnOf(Exception error)
+    {
+        bool isAboutCurrent = !Current.Change.IsRemoved && (_stage == WriteStage.Writing || batch.Rows.Count == 1);
+        return isAboutCurrent && _family.TableOf(Current.Change.Key) is { } table ? FaultyColumn.Find(table, error)?.JsonName : null;
     }
 
     private void Begin(DeviceWrite row)

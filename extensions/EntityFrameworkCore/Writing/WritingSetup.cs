@@ -18,11 +18,11 @@ internal static class WritingSetup
         {
             var family = entry.Services.GetRequiredKeyedService<RowFamily>(rows.Family);
             List<Change<JsonObject>> changes = [.. entry.Changes.Cast<Change<JsonObject>>()];
-            if (family.ScopeOf(changes[0].Name) is not { } scope) return [.. changes.Select(change => new ItemRefusal(change.Key, NoRows))];
+            if (family.ScopeOf(changes[0].Name) is not { } scope) return [.. changes.Select(change => NoRows(change.Key))];
             var batch = new WriteBatch([.. changes.Select(change => new DeviceWrite(family, scope, change, entry.User, entry.Cancel))]);
             return await EntryWriter.WriteAsync(batch with { BeginRow = entry.BeginItem }).ConfigureAwait(false);
         }
     }
 
-    private const string NoRows = "This collection has no rows.";
+    private static ItemRefusal NoRows(string key) => new(key, "This collection has no rows.") { Detail = new(RefusalCodes.UnknownTable) };
 }

@@ -107,7 +107,8 @@ public sealed class UnsavedKeysTests
         {
             var cancel = TestContext.Current.CancellationToken;
             var arguments = Literal.Map.Of(("id", $"{(await peer.Login.OpenAsync(Map, cancel)).Id}"), ("isOfServer", true), ("as", "unsaved"));
-            var listener = new Listener(PageChanges.WatchAsync(peer, table is null ? arguments : arguments.With("table", table), cancel).GetAsyncEnumerator(cancel));
+            if (table is not null) arguments = arguments.With("table", table);
+            var listener = new Listener(PageChanges.WatchAsync(peer, arguments, cancel).GetAsyncEnumerator(cancel));
             await listener.ReadAsync();
             return listener;
         }
@@ -127,6 +128,7 @@ public sealed class UnsavedKeysTests
             AddedCount += KeysIn("added").Length;
         }
 
-        private string[] KeysIn(string name) => [.. ((Literal.Array)((Literal.Map)messages.Current)[name]!).Items.ToArray().Select(key => ((Literal.String)key).Value)];
+        private string[] KeysIn(string name) =>
+            [.. ((Literal.Array)((Literal.Map)messages.Current)[name]!).Items.ToArray().Select(key => ((Literal.String)key).Value)];
     }
 }

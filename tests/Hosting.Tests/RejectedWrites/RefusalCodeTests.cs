@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Peer.Calls;
@@ -53,6 +54,45 @@ public sealed class RefusalCodeTests
         };
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_refusal_that_the_server_sends_again_from_its_store_keeps_its_code()
+    {
+        ItemRefusal[] refusals = [new("Part:1", "No.") { Detail = new("rule", "Part", "name") }];
+        await using var server = new TeamServer
+        {
+            Collections = hhs => hhs.AddMaps<Part>("parts").CheckEntries(_ => Task.FromResult<IReadOnlyList<ItemRefusal>>(refusals)),
+        };
+        server.Rights[("ann", Map)] = Access.Write;
+        await server.StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        ann.Incoming = message => message is LoginMessage.Refused ? null : message;
+        await (await ann.MapAsync<Part>(Map)).PutAsync("Part:1", new("pen"));
+        await Eventually.Holds(() => ann.Heard.OfType<LoginMessage.Refused>().Any(), "the refusal was sent");
+        await ann.LeaveAsync();
+
+        (refusals, ann.Incoming) = ([], message => message);
+        var write = Assert.Single((await ann.ReturnAsync(server)).Refused);
+        Assert.Equal(("No.", "rule", "Part", "name"), (write.Reason, write.Code, write.CauseTable, write.Column));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_refusal_that_is_found_by_the_id_of_its_write_keeps_its_code()
+    {
+        await using var server = await StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await ann.MapAsync<Part>(Map);
+        ItemRefusal[] refusals = [new("a", "No.") { Detail = new("rule", "Part", "name") }, new("b", "Never.")];
+        Assert.Equal(refusals, await ann.Peer.Loop.GetAsync(() =>
+        {
+            var (map, device) = (ann.Peer.Replicas.GetOrOpen(ann.IdOf(Map)).Local!, ann.Peer.Identity.KeyId);
+            var entry = Entry.Make(Literal.Map.Of(("action", "set")), map.Replica.Log.Frontier);
+            var round = new RoundBuilder(isKeyRetired: false);
+            round.Add(entry, refusals);
+            new EarlierVerdicts(map).Add(device, round.Build(), round.Entries);
+            return new EarlierVerdicts(map).ApplyTo(new([new KeyChange("a"), new KeyChange("b")], []), entry, device).Refusals;
+        }));
+    }
+
     [Fact]
     public void A_round_keeps_its_details_and_an_earlier_release_reads_them_as_refusals_of_no_entry()
     {
@@ -84,6 +124,8 @@ public sealed class RefusalCodeTests
         Assert.All(malformed, text => Assert.Null(RefusalDetail.In(text)));
         Assert.Equal("rule//", $"{new RefusalDetail("rule", "a/b", new('a', 65))}");
     }
+
+    private sealed record KeyChange(string Key) : IProposedChange;
 
     private static readonly ContentHash Zeros = ContentHash.FromDigest(new byte[ContentHash.SizeBytes]);
 }

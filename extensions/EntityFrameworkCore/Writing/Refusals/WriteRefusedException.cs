@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 
 namespace Hhs.EntityFrameworkCore;
@@ -12,5 +13,6 @@ internal sealed class WriteRefusedException(string reason, string code, string? 
     public RefusalDetail Detail { get; } = new(code, Column: column);
 
     /// <summary>Returns the answer to the device for the row at fault.</summary>
-    public ItemRefusal For(DeviceWrite row) => new(row.Change.Key, Message) { Detail = Detail with { Table = row.Family.TableOf(row.Change.Key)?.Name } };
+    public ItemRefusal For(DeviceWrite row) =>
+        new(row.Change.Key, Message) { Detail = Detail with { Table = MapTable.NameOf(row.Change.Key) is { Length: > 0 } table ? table : null } };
 }
