@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Tutorial;
 
-/// <summary>The server of docs/start/efcore-tutorial.md, with the routes of docs/server/rows.md.</summary>
+/// <summary>The server of docs/start/efcore-tutorial.md, with the routes of docs/rows/restore.md.</summary>
 internal static class TutorialServer
 {
     public static async Task<WebApplication> StartAsync(params string[] args)

@@ -74,7 +74,7 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
     }
 
     /// <summary>Declares columns that the table no longer syncs, so that the writes of earlier apps are saved without them.</summary>
-    /// <remarks>The skipped values stay in <see cref="HhsWrite.Values"/>. Source: docs/server/rows.md#change-the-schema.</remarks>
+    /// <remarks>The skipped values stay in <see cref="HhsWrite.Values"/>. Source: docs/rows/schema.md#change-the-schema.</remarks>
     /// <param name="columns">The names that the columns had on devices, such as <c>"status"</c> or <c>"Status"</c>.</param>
     public TableBuilder<TDb, TScope, TEntity> Dropped(params string[] columns)
     {

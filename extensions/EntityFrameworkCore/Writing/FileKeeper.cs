@@ -122,7 +122,8 @@ internal sealed class FileKeeper(RowFamily family)
     }
 
     // A row that a global filter hides, such as a soft-deleted one, can come back.
-    private static IAsyncEnumerable<TValue> ValuesOf<TEntity, TValue>(DbContext db, RowTable table, ColumnPath column) where TEntity : class where TValue : class
+    private static IAsyncEnumerable<TValue> ValuesOf<TEntity, TValue>(DbContext db, RowTable table, ColumnPath column)
+        where TEntity : class where TValue : class
     {
         var row = Expression.Parameter(typeof(TEntity), "row");
         var read = Expression.Lambda<Func<TEntity, TValue>>(column.ReadFrom(row), row);

@@ -7,7 +7,7 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>Recognizes the values that an app of another release sends along, although its user has not written them.</summary>
 /// <remarks>
 /// A device's class sends all its properties in an addition, and those that the item lacks when it puts a whole item.
-/// Such a value is never saved, so a modified client gains nothing by it. Source: docs/server/rows.md#change-the-schema.
+/// Such a value is never saved, so a modified client gains nothing by it. Source: docs/rows/schema.md#change-the-schema.
 /// </remarks>
 internal static partial class UnwrittenValues
 {

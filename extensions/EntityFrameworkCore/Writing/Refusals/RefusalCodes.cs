@@ -1,6 +1,6 @@
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>The codes of the package's refusals. Apps translate them, so they must not change. Source: docs/server/rows.md#refused-writes.</summary>
+/// <summary>The codes of the package's refusals. Apps translate them, so they must not change. Source: docs/rows/refusals.md#refused-writes.</summary>
 internal static class RefusalCodes
 {
     public const string Conflict = "conflict";

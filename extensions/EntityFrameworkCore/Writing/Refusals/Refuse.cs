@@ -2,7 +2,7 @@ using Hhs.Model;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>The package's refusals, each with its text and its code. Source: docs/server/rows.md#refused-writes.</summary>
+/// <summary>The package's refusals, each with its text and its code. Source: docs/rows/refusals.md#refused-writes.</summary>
 internal static class Refuse
 {
     public static WriteRefusedException UnknownTable(RowFamily family, string key)

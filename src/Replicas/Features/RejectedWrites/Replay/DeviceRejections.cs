@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Replay;
 
-/// <summary>The codes of the writes that a device rejects by itself. Source: docs/server/rows.md#refused-writes.</summary>
+/// <summary>The codes of the writes that a device rejects by itself. Source: docs/rows/refusals.md#refused-writes.</summary>
 /// <remarks>They follow from the reason, so the rejected writes that an earlier release has stored get them too.</remarks>
 internal static class DeviceRejections
 {

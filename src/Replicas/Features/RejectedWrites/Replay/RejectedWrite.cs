@@ -10,7 +10,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="Reason">The reason, as a text for the user.</param>
 public sealed record RejectedWrite(string Key, Literal? Item, string Reason)
 {
-    /// <summary>The kind of refusal, such as <c>too-long</c>, or null if it has no code. Source: docs/server/rows.md#refused-writes.</summary>
+    /// <summary>The kind of refusal, such as <c>too-long</c>, or null if it has no code. Source: docs/rows/refusals.md#refused-writes.</summary>
     public string? Code { get; init; } = DeviceRejections.DetailOf(Key, Reason)?.Code;
 
     /// <summary>The table of the row at fault, or null if none is known. In a transaction, that can be another row than this one.</summary>
