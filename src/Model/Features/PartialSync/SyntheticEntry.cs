@@ -140,12 +140,23 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
             // A partial copy does not contain the nested object itself.
             Literal.Map payload;
             if (written is [{ Child: { } child }] && !isRegister) payload = RecordPayloads.Keep(fields[0], child);
-            else if (written.Exists(one => one.Child is not null || (one.Value is null) != isRemoval)) throw InvalidItemError();
+            else if (written.Exists(one => one.Child is not null)) throw InvalidItemError();
+            else if (written.Exists(one => (one.Value is null) != isRemoval)) payload = Transaction([.. written.Select(one => (one.Field, one.Value))]);
             else if (isRegister) payload = isRemoval ? RegisterPayloads.Clear : RegisterPayloads.Set(written[0].Value!);
             else if (isRemoval) payload = RecordPayloads.Remove(fields);
             else payload = RecordPayloads.Set([.. written.Select(one => (one.Field, one.Value!))]);
             yield return new(hash, WithAuthor(author, payload), fields);
         }
+    }
+
+    // Only the transaction of a map both writes and removes fields.
+    private static Literal.Map Transaction((string Field, Literal? Value)[] changes)
+    {
+        (string Field, Literal Value)[] written = [.. changes.Where(change => change.Value is not null).Select(change => (change.Field, change.Value!))];
+        if (written.Any(change => change.Field == ItemTransaction.RemovalMark)) throw InvalidItemError();
+        string[] removed = [.. changes.Where(change => change.Value is null).Select(change => change.Field)];
+        var operation = ItemTransaction.Operation(written, [.. removed.Select(field => ItemLayout.ParseField(field).Key ?? "")]);
+        return removed.All(field => ItemTransaction.Removes(operation, field)) ? operation : throw InvalidItemError();
     }
 
     // Turns the pieces of a list or text into insert operations, each placed after the previous one.

@@ -26,6 +26,9 @@ internal static class ItemTransaction
     /// <summary>Returns true if an operation claims to repeat the removals of a transaction.</summary>
     public static bool IsEcho(Literal.Map operation) => operation["fields"] is Literal.Array && RecordPayloads.FieldsOf(operation).Contains(RemovalMark);
 
+    /// <summary>Returns true if an operation is a transaction that removes an item's main field.</summary>
+    public static bool Removes(Literal.Map operation, string field) => operation["fields"] is Literal.Map fields && RemovedFieldsIn(fields).Contains(field);
+
     /// <summary>Returns the fields that a <c>set</c> or <c>remove</c> changes: without the marks, and with the main fields of the removed items.</summary>
     public static string[] FieldsOf(Literal.Map operation)
     {

@@ -18,9 +18,9 @@ internal static class RecordConditions
     {
         ("equals", Literal.Map { Count: > 0 and <= RecordPayloads.FieldsMax } fields) => AllEqual(fields),
         ("present", Literal.String { Value: var field }) when RecordPayloads.IsName(field) => Candidates(field,
-            all => all.Count > 0 && all.All(HasValueOrChild), operation => operation.Text("action") == "remove" && Writes(operation, field)),
+            all => all.Count > 0 && all.All(HasValueOrChild), operation => Removes(operation, field)),
         ("absent", Literal.String { Value: var field }) when RecordPayloads.IsName(field) => Candidates(field,
-            all => !all.Any(HasValueOrChild), operation => operation.Text("action") != "remove" && Writes(operation, field)),
+            all => !all.Any(HasValueOrChild), operation => !Removes(operation, field) && Writes(operation, field)),
         _ => null,
     };
 
@@ -56,11 +56,14 @@ internal static class RecordConditions
 
     private static bool HasValueOrChild(ConflictCandidate candidate) => candidate is { Value: not null } or { Child: not null };
 
+    private static bool Removes(Literal.Map operation, string field) =>
+        operation.Text("action") == "remove" ? Writes(operation, field) : ItemTransaction.Removes(operation, field);
+
     // Returns true if the operation writes or removes the field. The operations `add` and `keep` name one field in "field".
     // The operations `set` and `remove` list their fields in "fields".
     private static bool Writes(Literal.Map operation, string field) => operation.Text("field") == field || operation["fields"] switch
     {
-        Literal.Map written => written.Has(field),
+        Literal.Map written => written.Has(field) || ItemTransaction.Removes(operation, field),
         Literal.Array removed => removed.Items.Contains(field),
         _ => false,
     };

@@ -44,6 +44,22 @@ public sealed class PartLogTests
     }
 
     [Fact]
+    public void A_partial_copy_of_a_map_opens_if_a_transaction_without_an_echo_has_a_conflict()
+    {
+        var whole = MemoryReplica.Of(RecordPayloads.Create("r"));
+        whole.Append(RecordPayloads.Set(("a/", 1), ("b/", 2)));
+        var start = whole.Log.Frontier;
+        whole.Append(ItemTransaction.Operation([("c/", 3)], ["a"]), start);
+        whole.Append(RecordPayloads.Set(("a/", 4)), start);
+        var part = Part(whole, StateNames.Fields, out _);
+
+        RecordView expected = ((ReplicatedRecord)whole.Replica.Object!).View(whole.Log.FrontierVersion);
+        RecordView found = ((ReplicatedRecord)part.Object!).View(part.Log.FrontierVersion);
+        Assert.Equal(expected.Fields(), found.Fields());
+        Assert.Equal(expected.Candidates("a/"), found.Candidates("a/"));
+    }
+
+    [Fact]
     public void A_partial_copy_of_a_TypeScript_set_checks_writes_against_the_permissions_in_its_snapshot()
     {
         var caps = new CapabilityScript(CapabilityType.Original, RuleSet.Newest, "s", Alice, Bob);

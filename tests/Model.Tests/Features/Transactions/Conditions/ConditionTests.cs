@@ -130,6 +130,16 @@ public sealed class ConditionTests
         Assert.False(read.CanFalsify(RecordPayloads.Remove("visits")));
     }
 
+    [Theory]
+    [InlineData("""{"present":"a/"}"""), InlineData("""{"equals":{"a/":1}}""")]
+    public void A_transaction_that_removes_an_item_can_falsify_a_condition_on_it(string condition)
+    {
+        var replica = MemoryReplica.Of(RecordPayloads.Create("r", Literal.Map.Of(("a/", 1))));
+        var read = ConditionLaws.Read(replica.Replica.Object!, Parse(condition), replica.Log.FrontierVersion);
+        Assert.True(read.CanFalsify(ItemTransaction.Operation([], ["a"])));
+        Assert.False(read.CanFalsify(ItemTransaction.Operation([], ["b"])));
+    }
+
     [Fact]
     public void A_set_of_objects_evaluates_has_lacks_and_inside_transaction_conditions_by_object_id()
     {
