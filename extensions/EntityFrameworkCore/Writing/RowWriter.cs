@@ -142,8 +142,10 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
     private async Task<EntityEntry?> LoadAsync()
     {
         if (_plan is not { Identity: { } identity }) return await LoadInScopeAsync(write, table, _db).ConfigureAwait(false);
-        object? entity = await table.Queries.FindAsync(_db, write.Scope, identity.Id, _cancel).ConfigureAwait(false);
-        return entity is null ? await FindAsync(identity).ConfigureAwait(false) : _db.Entry(entity);
+        if (write.Lookahead!.HasAdded(table, identity.Id)) return null;
+        if (await table.Queries.FindAsync(_db, write.Scope, identity.Id, _cancel).ConfigureAwait(false) is { } entity) return _db.Entry(entity);
+        // The database can take a new row's id for this one, if they differ only in case.
+        return await FindAsync(identity).ConfigureAwait(false) is { } row && table.IdOf(row) == identity.Id ? row : null;
     }
 
     private async Task<EntityEntry?> FindAsync(RowIdentity identity) =>
@@ -167,6 +169,8 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, DbSession ses
     {
         try
         {
+            // Only a new row's id can have got another spelling. For an edit, that would be a new row in the place of a deleted one.
+            if (write.Change.IsEdit) return await table.Queries.ReadOneAsync(_db, write.Scope, id, _cancel).ConfigureAwait(false);
             return await table.Queries.ReadSavedAsync(_db, write.Scope, id, _cancel).ConfigureAwait(false);
         }
         // The database can round a value to one that its C# type cannot hold. Nobody could load such a row again.

@@ -13,7 +13,7 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
     // The id is null if the user may not refer to the row.
     private readonly Dictionary<string, string?> _referable = [];
     private readonly Dictionary<RowTable, HashSet<string>> _idsInScope = [];
-    private readonly HashSet<(string Type, string Id)> _saved = [];
+    private readonly HashSet<(string Type, string Id)> _saved = [], _added = [];
 
     public IReadOnlyList<PlannedRow> Rows => _rows.Values;
 
@@ -28,12 +28,16 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
     /// <summary>Returns true if a part that two references share may lead to a row, because the scope had it, or the batch has added it.</summary>
     public bool IsReferable(RowTable table, string id) => _idsInScope.GetValueOrDefault(table)?.Contains(id) == true;
 
+    /// <summary>Returns true if a new row of the batch has an id. A former row with that id is gone then.</summary>
+    public bool HasAdded(RowTable table, string id) => _added.Contains(NameOf(table, id));
+
     /// <summary>Notes an added or edited row. Returns false if it has the id of an earlier one, which a cascade must have deleted meanwhile.</summary>
     /// <remarks>The new row would otherwise hide that loss, and with it a cascade that has reached other rows by way of the lost one.</remarks>
     public bool TryNoteSaved(string key, RowTable table, string id)
     {
-        bool isFirst = _saved.Add((table.EntityType.GetRootType().Name, id));
+        bool isFirst = _saved.Add(NameOf(table, id));
         if (!_rows[key].IsAddition) return true;
+        _added.Add(NameOf(table, id));
         _referable[key] = id;
         _idsInScope.GetValueOrDefault(table)?.Add(id);
         return isFirst;
@@ -54,6 +58,8 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
             if (!column.FollowsReference) await ReadImpliedParentsAsync(row, column).ConfigureAwait(false);
         }
     }
+
+    private static (string Type, string Id) NameOf(RowTable table, string id) => (table.EntityType.GetRootType().Name, id);
 
     // A column can also change a reference that the write does not name. Its new parent is known only when the row is set.
     private async Task ReadImpliedParentsAsync(PlannedRow row, RowColumn column)
