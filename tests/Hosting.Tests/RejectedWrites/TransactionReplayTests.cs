@@ -23,6 +23,7 @@ public sealed class TransactionReplayTests
         await parts.UpdateAsync("Part:new", part => part with { Note = "corrected" });
         await writer.DoAsync(() => parts.RemoveAsync("Part:new"));
         await writer.UndoAsync();
+        await parts.UpdateAsync("Part:new", part => part with { Note = "restored" });
         await parts.AddStockAsync("Part:pen", 10);
         await writer.DoAsync(() => ExchangeAsync(ann, note: "bad", added: "Part:undone", removed: "Part:missing"));
         await writer.UndoAsync();
@@ -31,7 +32,7 @@ public sealed class TransactionReplayTests
         var state = await ann.ReturnAsync(server);
         string[] expected =
         [
-            "Part:new Bad word.", "Part:old Bad word.", "Part:pen Bad word.", $"Part:new {AdditionRejected}", $"Part:new {AdditionRejected}",
+            "Part:new Bad word.", "Part:old Bad word.", "Part:pen Bad word.", .. Enumerable.Repeat($"Part:new {AdditionRejected}", 3),
             "Part:undone Bad word.", "Part:pen Bad word.",
         ];
         Assert.Equal(expected.Order(), state.Refused.Select(write => $"{write.Key} {write.Reason}").Order());
@@ -103,6 +104,8 @@ public sealed class TransactionReplayTests
         await using var eve = await lost.BringBackAsync();
         await Eventually.Holds(async () => await DescribeAsync(TableOf(eve)) == "new 0, pen 1", "Eve sees the transaction once");
         Assert.Equal("new 0, pen 0, pen 1", await DescribeAsync(lost.Server.Parts()));
+        // The second one is the device's replay, or the entry with which the server applies the ignored original.
+        Assert.Equal(2, (await CountEntriesAsync(lost.Server)).Transactions);
     }
 
     private static async Task<UserDevice> LeaveWithAsync(TeamServer server, MemoryFile file)

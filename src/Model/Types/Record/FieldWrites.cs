@@ -28,14 +28,13 @@ internal sealed class FieldWrites
         .. _removed.Chunk(RecordPayloads.FieldsMax).Select(fields => RecordPayloads.Remove(fields)),
     ];
 
-    /// <summary>Returns the writes as one <see cref="ItemTransaction"/>. They must all belong to items.</summary>
-    /// <exception cref="ArgumentException">They do not fit into one transaction.</exception>
-    public IEnumerable<Literal.Map> AsTransaction()
+    /// <summary>Returns the writes as one <see cref="ItemTransaction"/>, or null if they do not fit. They must all belong to items.</summary>
+    public Literal.Map[]? TryAsTransaction(out Reject? tooLarge)
     {
         (string, Literal)[] written = [.. _sets.SelectMany(fields => fields)];
         string[] removed = [.. _removed.Select(field => ItemLayout.ParseField(field).Key!)];
-        if (ItemTransaction.WhyTooLarge(written, removed) is { } why) throw new ArgumentException($"the undo of a transaction is one, too: {why.Detail}");
-        return ItemTransaction.Operations(written, removed);
+        tooLarge = ItemTransaction.WhyTooLarge(written, removed);
+        return tooLarge is null ? ItemTransaction.Operations(written, removed) : null;
     }
 
     private void EnsureCapacity(int fields, long bytes)

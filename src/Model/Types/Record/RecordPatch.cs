@@ -49,11 +49,12 @@ internal sealed class RecordPatch
         : [.. Changed(ReplicatedRecord.FieldKey).Where(entry => ItemTransaction.IsTransaction(_record.Scope.PayloadOf(entry)))];
 
     // An undo keeps an added item that was changed since. Removing only the others could leave an order without its lines.
-    private IEnumerable<Literal.Map> AsTransaction(int[] undone, ItemPatch items)
+    private Literal.Map[] AsTransaction(int[] undone, ItemPatch items)
     {
         var keys = _record.FieldsOf(undone).Select(ItemLayout.ParseField).Where(field => field.Property.Length == 0).Select(field => field.Key!);
-        if (keys.FirstOrDefault(key => IsNew(key) && items.ExistsAfterPatch(key)) is not { } changed) return _writes.AsTransaction();
-        throw new ArgumentException($"the transaction cannot be undone, because its new item '{Reject.Excerpt(changed)}' has been changed since");
+        if (keys.FirstOrDefault(key => IsNew(key) && items.ExistsAfterPatch(key)) is { } changed)
+            throw new ArgumentException($"the transaction cannot be undone, because its new item '{Reject.Excerpt(changed)}' has been changed since");
+        return _writes.TryAsTransaction(out var tooLarge) ?? throw new ArgumentException($"the undo of a transaction is one, too: {tooLarge?.Detail}");
 
         bool IsNew(string key) => Exists(_from, key) && !Exists(_to, key);
 

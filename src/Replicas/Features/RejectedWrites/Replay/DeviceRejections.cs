@@ -10,7 +10,7 @@ internal static class DeviceRejections
     /// <summary>Returns the detail for the rejection of an item, or null if the reason has no code.</summary>
     public static RefusalDetail? DetailOf(string key, string reason) => reason switch
     {
-        ItemIntentWriter.ItemIsGone or TransactionReplay.AdditionRejected => new("gone", TableOf(key)),
+        ItemIntentWriter.ItemIsGone or RejectedAdditions.Reason => new("gone", TableOf(key)),
         ItemRebaser.PartChanged => new("conflict", TableOf(key)),
         LogReplay.RightLost => new("not-allowed"),
         _ => null,

@@ -26,6 +26,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
 {
     private readonly UndoFilter _undoFilter = new(undos);
     private readonly UnseenValues _unseen = new(plan.Source, writer);
+    private readonly RejectedAdditions _rejectedAdditions = new(plan.Source, writer);
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
     // The entries of the copy that may be replays, by the id of their write. A copy of this store, or a restored server, may have written them.
@@ -132,7 +133,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
                 reason = null;
             }
             reason ??= reasonForAll;
-            if (reason is null && TransactionReplay.FollowsRejected(intent, plan.Source, entry, writer)) reason = TransactionReplay.AdditionRejected;
+            if (reason is null && _rejectedAdditions.AreNeededBy(intent, entry)) reason = RejectedAdditions.Reason;
             if (reason is null) remaining.Add(intent);
             else writer.Reject(intent, reason, DetailOf(intent, reason, refusals));
         }

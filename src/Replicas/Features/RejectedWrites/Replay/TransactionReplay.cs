@@ -1,7 +1,4 @@
-using Hhs.Actors.Collections;
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
@@ -40,37 +37,12 @@ internal static class TransactionReplay
         string[] keys = [.. intents.Select(intent => intent.Key).Where(key => !ItemHistory.Exists(view, key) && NeedsEcho(key))];
         if (keys.Length > 0) writer.Write(ItemTransaction.Echo(keys), intents);
 
-        bool NeedsEcho(string key) => view.LatestWrites(ItemLayout.Field(key, "")).Any(entry => IsTransaction(writer.Target, entry));
-    }
-
-    /// <summary>Returns true if a write would add an item alone, although the user has added it in a transaction that was rejected.</summary>
-    /// <remarks>The replay of an edit adds a missing item. That would bring back an order without its lines.</remarks>
-    public static bool FollowsRejected(WriteIntent intent, ReplicatedObject source, int original, ReplayWriter writer)
-    {
-        if (intent is not ItemPut put || (put.Edit is null && !writer.IsUndo)) return false;
-        var (record, log, main) = ((ReplicatedRecord)source, source.Scope.Log, ItemLayout.Field(put.Key, ""));
-        var below = ((ReplicatedRecord)writer.Target).View(writer.At);
-        // An undo may bring back a saved item that the user has removed.
-        bool isMissing = put.Edit is null ? below.LatestWrites(main).Count == 0 : !ItemHistory.Exists(below, put.Key);
-        if (!isMissing) return false;
-        var additions = log.Cover(Before(original), TagFilter.Of(record.FieldTag(main)), entry => !ItemHistory.Exists(record.View(Before(entry)), put.Key));
-        return additions.Any(entry => IsTransaction(source, entry) && !WasKept(entry));
-
-        DagVersion Before(int entry) => log.VersionOf(log.PrevOf(entry));
-
-        bool WasKept(int entry) => writer.Replayed.TryGetValue(log.HashOf(entry), out var replays)
-            ? replays.Count > 0
-            : writer.Target.Scope.Log.Contains(log.HashOf(entry));
+        bool NeedsEcho(string key) => view.LatestWrites(ItemLayout.Field(key, "")).Select(writer.Target.Scope.PayloadOf).Any(ItemTransaction.IsTransaction);
     }
 
     /// <summary>Returns the reason to show for a refused transaction. A server of an earlier release takes the mark for a stray field.</summary>
     public static string Explain(string reason) => reason is $"The field '{ItemTransaction.Mark}' belongs to no item."
         or $"The field '{ItemTransaction.RemovalMark}' belongs to no item." ? "The server must be updated before it can save transactions." : reason;
-
-    /// <summary>The reason for a write for which <see cref="FollowsRejected"/> is true.</summary>
-    public const string AdditionRejected = "the item was added in a transaction that was rejected";
-
-    private static bool IsTransaction(ReplicatedObject target, int entry) => ItemTransaction.IsTransaction(target.Scope.PayloadOf(entry));
 
     private static string? AddPut(ItemPut put, ReplicatedRecord record, RecordView view, List<(string, Literal)> written)
     {

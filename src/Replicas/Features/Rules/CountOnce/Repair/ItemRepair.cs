@@ -12,10 +12,15 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Rep
     private readonly HashSet<string> _corrected = new(StringComparer.Ordinal);
 
     /// <summary>Applies an ignored write again. It always writes an entry with that write's id, which records that the write counts.</summary>
-    public bool TryApply(int ignored) => TryWrite(FieldsOf(ignored), Corrections.NonceFor(record, ignored), isForced: true);
+    public bool TryApply(int ignored)
+    {
+        var writes = Plan(FieldsOf(ignored), isForced: true);
+        var transaction = ItemTransaction.IsTransaction(record.Scope.PayloadOf(ignored)) ? writes.TryAsTransaction(out _) : null;
+        return TryWrite(transaction ?? writes.Operations(), Corrections.NonceFor(record, ignored));
+    }
 
     /// <summary>Corrects those fields of an entry that have concurrent writes.</summary>
-    public bool TryCorrect(int entry) => TryWrite(FieldsOf(entry).Where(HasConcurrentWrites), Corrections.Nonce, isForced: false);
+    public bool TryCorrect(int entry) => TryWrite(Plan(FieldsOf(entry).Where(HasConcurrentWrites), isForced: false).Operations(), Corrections.Nonce);
 
     private IEnumerable<string> FieldsOf(int entry) =>
         record.FieldsOf([entry]).Where(field => !record.IsAmountField(field) && ItemLayout.ParseField(field).Key is not null);
@@ -23,11 +28,13 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Rep
     private bool HasConcurrentWrites(string field) =>
         !_corrected.Contains(field) && _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field))).Count > 1;
 
-    private bool TryWrite(IEnumerable<string> fields, string nonce, bool isForced)
+    private bool TryWrite(IEnumerable<Literal.Map> operations, string nonce) => operations.All(operation => writer.TryWrite(operation, nonce));
+
+    private FieldWrites Plan(IEnumerable<string> fields, bool isForced)
     {
         var writes = new FieldWrites();
         foreach (var item in fields.ToList().GroupBy(field => ItemLayout.ParseField(field).Key!)) Plan(item.Key, item, writes, isForced);
-        return writes.Operations().All(operation => writer.TryWrite(operation, nonce));
+        return writes;
     }
 
     private void Plan(string key, IEnumerable<string> fields, FieldWrites writes, bool isForced)
