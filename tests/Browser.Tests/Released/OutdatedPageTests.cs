@@ -42,6 +42,26 @@ public sealed class OutdatedPageTests(ChromiumFixture chromium) : IClassFixture<
         Assert.Equal(["by the server", "saved", "unsaved"], await TitlesAsync(jobs));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_new_page_has_transactions_and_unsaved_keys_while_a_tab_of_an_earlier_release_is_open()
+    {
+        Assert.SkipWhen(ReleasedFolder is null, "HHS_RELEASED_TAB names no page of a released version: see .ci/released");
+        await using var site = new CheckedSite(chromium);
+        var older = await site.LogInAsync("ann");
+        site.App.Intercept = (http, next) => ServeAsync(http, next, ReleasedFolder!, workerPrefix: "");
+        await older.ReloadAsync();
+        await RunAsync(older, "await use('map', 'jobs'); await saved(jobs); await h.goOnline(false);");
+
+        site.App.Intercept = null;
+        await RunAsync(await site.OpenTabAsync(older.BrowserContext), """
+            await use('map', 'jobs');
+            const key = await jobs.transact(tx => tx.add(jobs.table('Job'), { title: 'new' })), unsaved = jobs.unsavedKeys();
+            unsaved.subscribe(() => {});
+            await until(() => unsaved.value?.has(key));
+            """);
+        await RunAsync(older, "await until(async () => titles(await jobs.all()) === 'new');");
+    }
+
     // A page from before checks does not announce its protocol version. So a later page that drops this message stands in for it.
     [Fact(Timeout = Hang.Test)]
     public async Task An_outdated_page_syncs_unchecked_collections_and_its_checked_writes_wait_for_the_update()
