@@ -163,6 +163,8 @@ class RowTransaction {
   #map;
   /** @type {object[] | null} It is null when the callback has returned. */
   #writes = [];
+  #keyStart = newKey().slice(0, 8);
+  #addCount = 0;
 
   /** @param {ReplicatedMap} map */
   constructor(map) { this.#map = map; }
@@ -185,8 +187,10 @@ class RowTransaction {
     throw new HhsError('InvalidOperation', 'the callback of a transaction cannot be async, so nothing was written: await before it');
   }
 
+  // The keys ascend, as in RowTransaction.cs.
   add(table, item) {
-    const key = `${this.#nameOf(table)}:n${newKey()}${newKey()}`;
+    const digits = this.#keyStart + (this.#addCount++ % 256).toString(16).padStart(2, '0');
+    const key = `${this.#nameOf(table)}:n${digits}${newKey().slice(digits.length)}${newKey()}`;
     this.put(table, key, item);
     return key;
   }

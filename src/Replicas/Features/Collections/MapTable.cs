@@ -38,6 +38,9 @@ internal sealed class MapTable
     /// <summary>Returns a new random key. Its form tells the server that the row has no id in the database yet.</summary>
     public string NewKey() => $"{_prefix}n{StoredItem.NewKey()}{StoredItem.NewKey()}";
 
+    /// <summary>Returns a new key whose random part begins with a few given hexadecimal digits.</summary>
+    public string NewKey(string digits) => $"{_prefix}n{digits}{StoredItem.NewKey()[digits.Length..]}{StoredItem.NewKey()}";
+
     /// <summary>Returns new random keys in ordinal order.</summary>
     public string[] NewSortedKeys(int count) => [.. Enumerable.Range(0, count).Select(_ => NewKey()).Order(StringComparer.Ordinal)];
 

@@ -13,6 +13,8 @@ public sealed class RowTransaction
     private readonly CollectionObject _map;
     private readonly string _name;
     private readonly MapTransaction _changes = new();
+    private readonly string _keyStart = StoredItem.NewKey()[..8];
+    private byte _addCount;
     private volatile bool _hasEnded;
 
     internal RowTransaction(CollectionObject map, string name) => (_map, _name) = (map, name);
@@ -20,7 +22,8 @@ public sealed class RowTransaction
     /// <summary>Adds a row, and returns its new key, to which other rows of the transaction can refer.</summary>
     public string Add<T>(IReplicatedMap<T> table, T row) where T : notnull
     {
-        string key = RequireOwn(table).Table!.NewKey();
+        // The keys ascend, because devices list rows by key, and the server gives them their ids in that order.
+        string key = RequireOwn(table).Table!.NewKey($"{_keyStart}{_addCount++:x2}");
         Put(table, key, row);
         return key;
     }
