@@ -262,6 +262,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             "Hhs" => HasCall(nameof(FamilyPageTests), "h", method),
             "MapFamily" => HasCall(nameof(FamilyPageTests), "family", method),
             "ReplicatedMap" => HasCall(nameof(MapTablePageTests), "carers", method),
+            "RowTransaction" => HasCall(nameof(MapTablePageTests), "tx", method),
             "Space" => HasCall(nameof(CheckedPageTests), "shops", method),
             _ => false,
         };

@@ -12,7 +12,7 @@ public sealed class MapTablePageTests(ChromiumFixture chromium) : IClassFixture<
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_table_has_its_own_hooks_queries_undo_rejected_writes_and_stored_results_also_in_a_second_tab()
+    public async Task Each_table_has_its_own_hooks_queries_undo_rejected_writes_unsaved_keys_and_stored_results_also_in_a_second_tab()
     {
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         var first = await _site.LogInAsync("ann");
@@ -25,7 +25,8 @@ public sealed class MapTablePageTests(ChromiumFixture chromium) : IClassFixture<
         var second = await _site.OpenTabAsync(first.BrowserContext);
         await RunAsync(second, $$"""
             {{Open}}
-            const [React, { createRoot }, { useAll, useSync }] = await Promise.all(['react', 'react-dom/client', '/sync/react.js'].map(name => import(name)));
+            const modules = await Promise.all(['react', 'react-dom/client', '/sync/react.js'].map(name => import(name)));
+            const [React, { createRoot }, { useAll, useSync, useUnsavedKeys }] = modules;
             const View = ({ name }) => {
               const table = carers.table(name), cheapest = useAll(visits, { orderBy: 'price', take: 1 });
               return [titles(useAll(table)), titles(cheapest), useSync(table).rejected.length, useSync(carers).rejected.map(({ table }) => table)].join('|');
@@ -52,6 +53,31 @@ public sealed class MapTablePageTests(ChromiumFixture chromium) : IClassFixture<
             same((await failureOf(tasks.dismissRejected())).includes("make it on the map 'carers/a'"), true);
             await carers.dismissRejected();
             await shows('t,u|b|0|');
+
+            const Unsaved = () => [useUnsavedKeys(carers), useUnsavedKeys(tasks)].map(keys => keys ? [...keys].sort() : '?').join('|');
+            const allTitles = async () => [titles(await visits.all()), titles(await tasks.find({ orderBy: 'title' }))];
+            root.render(React.createElement(React.StrictMode, null, React.createElement(Unsaved)));
+            await shows('|');
+            await h.goOnline(false);
+            same((await failureOf(carers.transact(async tx => tx.remove(tasks, keys[0])))).includes('cannot be async'), true);
+            const added = await undo.group(() => carers.transact(tx => {
+              tx.update(visits, 'Visit:1', { title: 'd' });
+              tx.remove(tasks, tx.add(tasks, { title: 'removed' }));
+              const key = tx.add(tasks, { title: 'replaced' });
+              tx.put(tasks, key, { title: 'v' });
+              return key;
+            }));
+            await shows(`${added},Visit:1|${added}`);
+            const unsaved = carers.unsavedKeys(), unsubscribe = unsaved.subscribe(() => {});
+            await until(() => unsaved.value?.size === 2);
+            same([...unsaved.value].sort(), [added, 'Visit:1']);
+            unsubscribe();
+            same(await allTitles(), ['d,b', 't,u,v']);
+            await undo.undo();   // the undo of one table takes back the whole transaction
+            same(await allTitles(), ['a,b', 't,u']);
+            await h.goOnline();
+            await shows('|');
+            same(await allTitles(), ['a,b', 't,u']);
             root.unmount();
             await h.close();
             """);
