@@ -5,10 +5,12 @@ public sealed class CareDb(DbContextOptions<CareDb> options) : DbContext(options
 {
     public DbSet<Client> Clients => Set<Client>();
     public DbSet<Visit> Visits => Set<Visit>();
+    public DbSet<VisitTask> Tasks => Set<VisitTask>();
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.Entity<Visit>().HasOne<Client>().WithMany().HasForeignKey(v => v.ClientId);
+        modelBuilder.Entity<VisitTask>().HasOne<Visit>().WithMany().HasForeignKey(t => t.VisitId);
         modelBuilder.AddRowTables();   // new: keep it at the end
     }
 }
@@ -28,6 +30,13 @@ public sealed class Visit
     public DateTime Start { get; set; }
     public Status Status { get; set; }
     public string? Notes { get; set; }
+}
+
+public sealed class VisitTask
+{
+    public int Id { get; set; }
+    public int VisitId { get; set; }
+    public string Text { get; set; } = "";
 }
 
 public enum Status { Planned, Completed }

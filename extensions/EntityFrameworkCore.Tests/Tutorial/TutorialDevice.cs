@@ -18,13 +18,18 @@ internal static partial class TutorialDevice
         var rows = peer.Rows($"carers/{user}");
         var clients = rows.Table(DeviceJson.Default.Client);
         var visits = rows.Table(DeviceJson.Default.Visit);
+        var tasks = rows.Table(DeviceJson.Default.VisitTask);
 
         // A new device has no rows to work on yet.
         if (await visits.CountAsync() == 0) await peer.SyncAsync(TimeSpan.FromSeconds(30));
 
         // These writes go to the device's own copy, so they need no network.
         if (args[4..] is ["note", var visitKey, var text]) await visits.UpdateAsync(visitKey, visit => visit with { Notes = text });
-        if (args[4..] is ["add", var clientKey]) await visits.AddAsync(new(clientKey, DateTime.UtcNow));
+        if (args[4..] is ["add", var clientKey, .. var taskTexts]) await rows.TransactAsync(tx =>
+        {
+            string newKey = tx.Add(visits, new(clientKey, DateTime.UtcNow));
+            foreach (string taskText in taskTexts) tx.Add(tasks, new(newKey, taskText));
+        });
 
         Console.WriteLine(await peer.SyncAsync(TimeSpan.FromSeconds(5)) ? "Synced." : "Not synced. Your work stays on this device.");
         foreach (var (key, visit) in await visits.ToDictionaryAsync())
@@ -47,10 +52,12 @@ internal static partial class TutorialDevice
 
     internal sealed record Visit(string ClientId, DateTime Start, Status Status = Status.Planned, string? Notes = null, int? Id = null);
 
+    internal sealed record VisitTask(string VisitId, string Text);
+
     internal enum Status { Planned, Completed }
 
     [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
-    [JsonSerializable(typeof(Client)), JsonSerializable(typeof(Visit))]
+    [JsonSerializable(typeof(Client)), JsonSerializable(typeof(Visit)), JsonSerializable(typeof(VisitTask))]
     internal sealed partial class DeviceJson : JsonSerializerContext;
 
     // Other tests write to the real console at the same time.

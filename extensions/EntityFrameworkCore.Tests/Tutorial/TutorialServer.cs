@@ -28,6 +28,10 @@ internal static class TutorialServer
                 .CanAdd(carer => new Visit { CarerId = carer }, v => new { v.ClientId, v.Start })
                 .CanEdit(v => new { v.Notes, v.Status })
                 .Check(change => change.Before is { Status: Status.Completed } ? "This visit is completed." : null);
+
+            // She reads and adds the tasks of those visits.
+            rows.Table(db => from v in db.Visits join t in db.Tasks on v.Id equals t.VisitId select Row.For(v.CarerId, t), t => new { t.VisitId, t.Text })
+                .CanAdd(_ => new VisitTask(), t => new { t.VisitId, t.Text });
         });
         builder.Services.AddHealthChecks().AddHhsRows();
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();

@@ -12,7 +12,7 @@ public sealed class TutorialTests : IDisposable
     private readonly PortForwarder _front = new();
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_tutorial_client_saves_an_offline_note_and_a_new_visit_and_reports_the_note_on_a_reassigned_visit()
+    public async Task The_tutorial_client_saves_an_offline_note_and_a_new_visit_with_its_tasks_and_reports_the_note_on_a_reassigned_visit()
     {
         await using var db = _database.Open<CareDb>();
         await db.Database.EnsureCreatedAsync();
@@ -32,9 +32,10 @@ public sealed class TutorialTests : IDisposable
 
         await using var restarted = await StartServerAsync();
         await PrintsAsync("Visit:1: Client 1, Planned, slept well", "NOT SAVED Visit:2: This Visit was deleted, or is no longer yours.");
-        await RunDeviceAsync("add", "Client:1");
+        await RunDeviceAsync("add", "Client:1", "Shop", "Tea", "Cook", "Iron", "Dust");
         await PrintsAsync("Visit:1", "Visit:n", "NOT SAVED");
         Assert.Equal(["1 slept well", "2 ", "1 "], await db.Visits.OrderBy(v => v.Id).Select(v => $"{v.CarerId} {v.Notes}").ToListAsync());
+        Assert.Equal(["Shop", "Tea", "Cook", "Iron", "Dust"], await db.Tasks.Where(t => t.VisitId == 3).OrderBy(t => t.Id).Select(t => t.Text).ToListAsync());
         await restarted.StopAsync();
     }
 
