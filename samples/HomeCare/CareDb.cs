@@ -21,6 +21,7 @@ public sealed class CareDb(DbContextOptions<CareDb> options) : DbContext(options
         model.Entity<Visit>().HasOne<Carer>().WithMany().HasForeignKey(v => v.CarerId);
         model.Entity<Visit>().HasIndex(v => new { v.ClientId, v.Start }).IsUnique();
         model.Entity<VisitTask>().HasOne<Visit>().WithMany().HasForeignKey(t => t.VisitId);
+        model.Entity<VisitTask>().Property(t => t.Text).HasMaxLength(20);
         // A visit starts at a local time, but Npgsql's default column type takes only UTC.
         if (Database.IsNpgsql()) model.Entity<Visit>().Property(v => v.Start).HasColumnType("timestamp without time zone");
         model.AddRowTables();

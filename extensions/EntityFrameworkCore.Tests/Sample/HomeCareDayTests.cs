@@ -181,7 +181,7 @@ public sealed class HomeCareDayTests : IAsyncDisposable
         string[] reasons =
         [
             "Another row already has this value.",
-            "Its Visit was not saved.",
+            "Another row already has this value.",   // the task in the same transaction
             "Its Client was deleted, or is no longer yours.",
             "Its Client was deleted, or is no longer yours.",
             "Tick all tasks first.",

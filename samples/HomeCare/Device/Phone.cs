@@ -31,12 +31,13 @@ public sealed class Phone : IAsyncDisposable
 
     public Task<Visit?> CompleteAsync(string visit) => Visits.UpdateAsync(visit, v => v with { Status = Status.Completed });
 
-    public async Task<string> AddVisitAsync(string client, DateTime start, params string[] tasks)
+    /// <summary>Adds a visit with its tasks, which the server saves or rejects together. Returns the visit's key.</summary>
+    public Task<string> AddVisitAsync(string client, DateTime start, params string[] tasks) => Rows.TransactAsync(tx =>
     {
-        string visit = await Visits.AddAsync(new(client, start));
-        foreach (string text in tasks) await Tasks.AddAsync(new(visit, text));
+        string visit = tx.Add(Visits, new(client, start));
+        foreach (string text in tasks) tx.Add(Tasks, new(visit, text));
         return visit;
-    }
+    });
 
     public ValueTask DisposeAsync() => Peer.DisposeAsync();
 

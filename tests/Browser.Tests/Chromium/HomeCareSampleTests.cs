@@ -1,6 +1,7 @@
 extern alias HomeCare;
 
 using System.Diagnostics;
+using Hhs.Actors.Tests;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
@@ -23,32 +24,80 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact(Timeout = Hang.Test)]
-    public async Task The_page_shows_a_carers_rows_saves_her_offline_edits_in_the_tables_follows_the_office_and_shows_a_refusal()
+    public async Task The_page_shows_a_carers_rows_saves_her_offline_edits_in_the_tables_follows_the_office_and_shows_refusals()
     {
         var browser = await chromium.StartAsync();
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
         await BundleAsync();
-        await using var app = new App(_folder, Database);
-        app.UseKestrel(0);
-        app.StartServer();
+        await using var app = StartApp();
         _page = await ChromiumFixture.NewPageAsync(browser);
         await _page.GoToAsync(app.ClientOptions.BaseAddress.ToString());
         await LogInAsync("Carer A");
         await ShowsAsync("main", "Visit 1: Client 1, 1 Sample St", "Meds", "Visit 2: Client 2", "Lunch", "online, 0 unsaved");
         await LacksAsync("main", "Client 3");
 
-        await WriteNoteAsync("aside article", "Visit 4", "bring the key");
-        await ShowsAsync("main", "bring the key");
+        await FollowTheOfficeWhileTypingAsync();
+        await WorkOfflineAsync();
+        await ShowRefusalsBesideTheirFieldsAsync();
+
+        await ClickAsync("main", "", "Log out");
+        await LogInAsync("Carer B");
+        await ShowsAsync("main", "Visit 2: Client 2", "Visit 3: Client 3");
+        await LacksAsync("main", "Client 1");
+    }
+
+    // The sample's server has the tutorial's table, scopes and login.
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task The_tutorials_page_keeps_the_focus_and_half_typed_text_when_other_rows_change_and_saves_only_the_finished_note()
+    {
+        const string Tutorial = "docs/start/efcore-tutorial.md", First = "[placeholder='Visit:1']";
+        var browser = await chromium.StartAsync();
+        string html = Checkout.Samples(Tutorial, "html").Single()
+            .Replace("const hhs = await open({ server: '/sync' });", Checkout.Samples(Tutorial, "js").Single(), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "wwwroot")).FullName, "visits.html"), html);
+        await using var app = StartApp();
+        _page = await ChromiumFixture.NewPageAsync(browser);
+        await _page.GoToAsync($"{app.ClientOptions.BaseAddress}visits.html");
+        await NotesAreAsync("Visit:1=,Visit:2=,Visit:4=,Visit:5=");
+
+        await _page.TypeAsync(First, "slept");
+        Sql("update Visits set Notes = 'ate little' where Id = 2; update Visits set CarerId = 2 where Id = 4; update Visits set CarerId = 1 where Id = 3");
+        await NotesAreAsync("Visit:1=slept,Visit:2=ate little,Visit:3=,Visit:5=");
+        await IsTypingAsync(First, "slept");
+        await _page.Keyboard.TypeAsync(" well\n");
+        await Eventually.Holds(() => Sql("select ifnull(Notes, '') from Visits where Id = 1") == "slept well", "the note is saved");
+        Assert.Equal("1", Sql("select count(*) || '' from HhsWrite"));
+
+        Sql("update Visits set Notes = 'from the office' where Id = 1");
+        await NotesAreAsync("Visit:1=from the office,Visit:2=ate little,Visit:3=,Visit:5=");
+
+        Task NotesAreAsync(string notes) => UntilAsync(
+            "notes => [...document.querySelectorAll('input')].map(input => `${input.placeholder}=${input.value}`).sort().join() === notes", notes);
+    }
+
+    private async Task FollowTheOfficeWhileTypingAsync()
+    {
+        const string Note = "main article:first-of-type [name=notes]";
+        await _page.TypeAsync(Note, "half");
+        await WriteNoteAsync("aside article", "Visit 4", "bring the <b>key</b>");
+        await ShowsAsync("main", "bring the <b>key</b>");
         await ClickAsync("aside", "", "Run the raw SQL import");
         await ShowsAsync("main", "1 SAMPLE ST", "Medication");
+        await IsTypingAsync(Note, "half");
+    }
 
+    private async Task WorkOfflineAsync()
+    {
         await ClickAsync("main", "", "Work offline");
         await ShowsAsync("main", "offline, 0 unsaved");
         await WriteNoteAsync("main article", "Visit 1", "slept well");
         await ClickAsync("main article", "Visit 1", "Wash");
         await WriteNoteAsync("main article", "Visit 2", "ate little");
-        await AddVisitAsync("Client:1", "2030-01-07T12:00", "Shop");
-        await ShowsAsync("main", "New visit: Client 1", "Shop", "offline, 5 unsaved");
+        await AddVisitAsync("Client:1", "2030-01-07T12:00", "Shop, Tea, Cook, Iron, Dust");
+        await ShowsAsync("main", "offline, 4 unsaved");
+        await ShowsAsync("main h3", "Visit 1: Client 1, 1 SAMPLE ST (unsaved)", "New visit: Client 1, 1 SAMPLE ST (unsaved)");
+        await ShowsAsync("main label", "Wash (unsaved)", "Shop (unsaved)", "Tea (unsaved)");
+        await LacksAsync("main", "Medication (unsaved)");
         await _page.SelectAsync("aside article:nth-of-type(2) select", "2");
         await UntilAsync("() => document.querySelector('aside article:nth-of-type(2) select').value === '2'");
         Assert.Equal("", Sql("select ifnull(Notes, '') from Visits where Id = 1"));
@@ -56,17 +105,56 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
         await ClickAsync("main", "", "Work offline");
         await ShowsAsync("main", "online, 0 unsaved", "Visit 6: Client 1", "Not saved: Visit ate little. This Visit was deleted, or is no longer yours.");
         await LacksAsync("main", "Client 2");
+        await LacksAsync("main", "(unsaved)");
         await ShowsAsync("aside", "slept well", "Visit 6");
-        Assert.Equal("1 slept well,4 bring the key", Sql("select group_concat(Id || ' ' || Notes) from Visits"));
+        Assert.Equal("1 slept well,4 bring the <b>key</b>", Sql("select group_concat(Id || ' ' || Notes) from Visits"));
         Assert.Equal("Wash", Sql("select group_concat(Text) from Tasks where Done"));
         Assert.Equal("1 2030-01-07 12:00:00", Sql("select CarerId || ' ' || Start from Visits v join Tasks t on t.VisitId = v.Id where Text = 'Shop'"));
-
+        Assert.Equal("Shop,Tea,Cook,Iron,Dust", Sql("select group_concat(Text) from (select Text from Tasks where VisitId = 6 order by Id)"));
         await ClickAsync("main", "", "Dismiss");
         await LacksAsync("main", "Not saved");
-        await ClickAsync("main", "", "Log out");
-        await LogInAsync("Carer B");
-        await ShowsAsync("main", "Visit 2: Client 2", "Visit 3: Client 3");
-        await LacksAsync("main", "Client 1");
+    }
+
+    private async Task ShowRefusalsBesideTheirFieldsAsync()
+    {
+        await ClickAsync("main", "", "Work offline");
+        await ShowsAsync("main", "offline, 0 unsaved");
+        await AddVisitAsync("Client:1", "2030-01-08T12:00", "Read, Take the dog for a long walk");
+        await ShowsAsync("main label", "Read (unsaved)");
+        await WriteNoteAsync("main article", "Visit 4", "no key");
+        await WriteNoteAsync("aside article", "Visit 4", "ring twice");
+
+        await ClickAsync("main", "", "Work offline");
+        await ShowsAsync("main", "online, 0 unsaved", "ring twice");
+        await RefusalsAreAsync("notes of Visit 4: Notes was changed meanwhile.|tasks: Text can have at most 20 characters.");
+        await ClickAsync("main", "", "Refusals in Spanish");
+        await RefusalsAreAsync("notes of Visit 4: Otra persona ha cambiado este dato.|tasks: El texto es demasiado largo.");
+        await ShowsAsync("main", "Not saved: Visit . El texto es demasiado largo.", "Not saved: VisitTask Read. El texto es demasiado largo.");
+        await LacksAsync("main", "New visit");
+        await LacksAsync("main", "(unsaved)");
+        Assert.Equal("6 10", Sql("select (select count(*) from Visits) || ' ' || (select count(*) from Tasks)"));
+
+        await ClickAsync("main", "", "Dismiss");
+        await RefusalsAreAsync("");
+    }
+
+    // Each refusal follows its field.
+    private Task RefusalsAreAsync(string refusals) => UntilAsync("""
+        refusals => [...document.querySelectorAll('main form [role=alert]:not(:empty)')].map(refusal => {
+          const visit = refusal.closest('article')?.textContent.split(':')[0];
+          return `${refusal.previousElementSibling.name}${visit ? ` of ${visit}` : ''}: ${refusal.textContent}`;
+        }).join('|') === refusals
+        """, refusals);
+
+    private async Task IsTypingAsync(string selector, string text) => Assert.Equal(text, await _page.EvaluateFunctionAsync<string>(
+        "selector => document.activeElement.matches(selector) ? document.activeElement.value : 'the field has lost the focus'", selector));
+
+    private App StartApp()
+    {
+        var app = new App(_folder, Database);
+        app.UseKestrel(0);
+        app.StartServer();
+        return app;
     }
 
     // As "dotnet run" does, but with the libraries that are installed for all tests.
@@ -108,11 +196,11 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
         await ShowsAsync(selector.Split(' ')[0], note);
     }
 
-    private async Task AddVisitAsync(string client, string start, string task)
+    private async Task AddVisitAsync(string client, string start, string tasks)
     {
         await _page.SelectAsync("[name=client]", client);
         await _page.EvaluateFunctionAsync("start => { document.querySelector('[name=start]').value = start; }", start);
-        await _page.TypeAsync("[name=task]", $"{task}\n");
+        await _page.TypeAsync("[name=tasks]", $"{tasks}\n");
     }
 
     private Task ClickAsync(string selector, string text, string control) => UntilAsync($$"""
@@ -147,7 +235,7 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
     private sealed class App(string folder, string database) : WebApplicationFactory<HomeCare::Program>
     {
         protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
-            .UseContentRoot(folder).UseSetting("DemoPassword", "Test-pass1").UseSetting("ConnectionStrings:Sqlite", database)
+            .UseContentRoot(folder).UseSetting("DemoPassword", "change-me").UseSetting("ConnectionStrings:Sqlite", database)
             .UseSetting("Hhs:data-directory", "").UseSetting("CompareEvery", "00:00:00.5").UseSetting("Logging:LogLevel:Default", "Error")
             .ConfigureServices(services => services
                 .Configure<HhsLoginOptions>(login => (login.WebFolder, login.CallbackTimeout) = (Site.Folder, Hang.Wait))
