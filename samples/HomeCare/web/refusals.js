@@ -1,4 +1,4 @@
-// The refusals that a carer can cause here, by their codes. The manual lists all codes in docs/server/rows.md.
+// The refusals that a carer can cause here, by their codes. The manual lists all codes in docs/rows/refusals.md.
 const spanish = new Map([
   ['conflict', 'Otra persona ha cambiado este dato.'],
   ['duplicate', 'Este cliente ya tiene una visita a esa hora.'],
