@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests;
 using Hhs.Hosting.Tests.Stress;
 using Hhs.Peer;
@@ -46,6 +47,11 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public ReplicatedRows Rows { get; private set; } = null!;
 
+    /// <summary>All tables as one map, which can be read at one moment.</summary>
+    public IReplicatedMap<JsonObject> Map { get; private set; } = null!;
+
+    public OrderWatcher Watcher => field ??= new(this, script);
+
     public void ConnectTo(Instance? instance)
     {
         Instance = instance;
@@ -54,10 +60,14 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public async Task RestartAsync()
     {
+        await Watcher.StopAsync();
         if (_peer is not null) await _peer.DisposeAsync();
         Uri server = new($"http://127.0.0.1:{_network.Port}/sync");
         _peer = new() { Folder = _folder.Path, Server = server, Token = _ => Task.FromResult<string?>($"{worker}"), Warn = _ => { } };
         Rows = _peer.Rows($"workers/{worker}");
+        Map = _peer.Map<JsonObject>(Rows.Name);
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => Map.CountAsync()) is null, $"{name} opens its scope");
+        Watcher.Start();
     }
 
     public Task<bool> SyncAsync(TimeSpan within) => _peer!.SyncAsync(within);
@@ -70,7 +80,7 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public async Task ActAsync()
     {
-        int kind = script.Steps.Next(12);
+        int kind = script.Steps.Next(17);
         await (kind switch
         {
             0 or 1 => AddJobAsync(),
@@ -79,9 +89,12 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
             4 or 5 => WithRowAsync("Step", step => EditAsync(step, "notes", script.NextValue())),
             6 or 7 => WithRowAsync("Job", job => EditAsync(job, "remarks", script.NextValue())),
             8 or 9 => WithRowAsync("Job", job => EditAsync(job, "notes", SometimesBad(script.NextValue()))),
-            _ => EditOwnJobAsync(kind == 10 ? "notes" : "remarks"),
+            10 or 11 => EditOwnJobAsync(kind == 10 ? "notes" : "remarks"),
+            _ => TransactAsync(),
         });
     }
+
+    public Task TransactAsync() => new OrderWriter(this, script).WriteAsync();
 
     /// <summary>Returns a job that the tables have had, and that others write to as well, or null.</summary>
     public async Task<SeenRow?> PickSavedJobAsync() => script.Pick(await FindAsync("Job", job => IsShared(job) && job["id"] is not null));
@@ -120,12 +133,15 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public async ValueTask DisposeAsync()
     {
+        await Record.ExceptionAsync(Watcher.StopAsync);
         if (_peer is not null) await _peer.DisposeAsync();
         _network.Dispose();
         _folder.Dispose();
     }
 
     public override string ToString() => name;
+
+    public static string NameOf(JsonObject row) => (string?)row["name"] ?? throw new InvalidDataException($"a row has no name: {row.ToJsonString()}");
 
     private async Task<SeenRow[]> FindAsync(string table, Func<JsonObject, bool> isWanted)
     {
@@ -166,8 +182,6 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
     private string SometimesBad(string value) => script.Rows.Next(4) == 0 ? value + script.Pick(BadValue.All)!.Mark : value;
 
     private static bool IsShared(JsonObject row) => NameOf(row)[0] != OwnPrefix;
-
-    private static string NameOf(JsonObject row) => (string?)row["name"] ?? throw new InvalidDataException($"a row has no name: {row.ToJsonString()}");
 
     /// <summary>The first letter in the name of each device's own job.</summary>
     public const char OwnPrefix = 'o';

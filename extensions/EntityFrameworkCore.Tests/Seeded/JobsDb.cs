@@ -3,7 +3,7 @@ using Hhs.Hosting;
 
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
-/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers.</summary>
+/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers, and her orders with their lines.</summary>
 internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(options)
 {
     public DbSet<Customer> Customers => Set<Customer>();
@@ -12,11 +12,15 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
 
     public DbSet<Step> Steps => Set<Step>();
 
+    public DbSet<Order> Orders => Set<Order>();
+
+    public DbSet<Line> Lines => Set<Line>();
+
     public DbSet<Audit> Audits => Set<Audit>();
 
     public static void AddRows(HhsBuilder hhs, TimeSpan forgetHistoryEvery) => hhs.AddRows<JobsDb, int>("workers", rows =>
     {
-        (rows.CompareEvery, rows.ForgetHistoryEvery) = (TimeSpan.FromMilliseconds(300), forgetHistoryEvery);
+        (rows.CompareEvery, rows.ForgetHistoryEvery) = (TimeSpan.FromSeconds(1), forgetHistoryEvery);
         rows.Table(db => from j in db.Jobs join c in db.Customers on j.CustomerId equals c.Id select Row.For(j.WorkerId, c), c => new { c.Name });
         rows.Table(db => db.Jobs.Select(j => Row.For(j.WorkerId, j)), j => new { j.CustomerId, j.Name, j.Notes, j.Remarks })
             .CanAdd(worker => new Job { WorkerId = worker }, j => new { j.CustomerId, j.Name })
@@ -29,6 +33,7 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
             .CanAdd(_ => new Step(), s => new { s.JobId, s.Name })
             .CanEdit(s => s.Notes)
             .CanDelete();
+        OrderTables.Declare(rows);
     });
 
     public async Task CreateAsync()
@@ -42,6 +47,7 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
     {
         modelBuilder.Entity<Job>().ToTable(table => table.HasCheckConstraint("NotesAreValid", $"\"Notes\" not like '%{BadValue.ForConstraint.Mark}'"));
         modelBuilder.Entity<Job>().HasOne<Customer>().WithMany().HasForeignKey(job => job.CustomerId);
+        OrderTables.AddTo(modelBuilder);
         modelBuilder.AddRowTables();
     }
 }
@@ -81,5 +87,5 @@ internal sealed class Step
 }
 
 /// <summary>A committed change of one column. An insertion has no <see cref="Before"/>, and all its texts in After. A deletion has no After.</summary>
-/// <remarks><see cref="Parent"/> is the name of a step's job. It is null if a cascade has deleted the step.</remarks>
+/// <remarks><see cref="Parent"/> is the name of a step's job or a line's order. It is null if a cascade has deleted the step.</remarks>
 internal sealed record Audit(int Id, string Table, string Name, int? WorkerId, string? Parent, string? Before, string? After);

@@ -12,8 +12,8 @@ internal sealed class Office(Deployment deployment, Script script)
     /// <summary>The names of the internal steps that the office has tried to add.</summary>
     public HashSet<string> InternalSteps { get; } = [];
 
-    /// <summary>Creates the tables. They begin with each device's own job, which nobody else changes.</summary>
-    public async Task FillAsync(IEnumerable<Device> devices)
+    /// <summary>Creates the tables. They begin with each device's own job, which nobody else changes, and with some orders.</summary>
+    public async Task FillAsync(Device[] devices)
     {
         await using var db = deployment.OpenDb();
         await db.CreateAsync();
@@ -25,6 +25,7 @@ internal sealed class Office(Deployment deployment, Script script)
             device.OwnJob = job.Name = $"{Device.OwnPrefix}{job.Name[1..]}";
             db.AddRange(job, NewJob(device.Worker));
         }
+        db.AddRange(devices.Select((device, index) => NewOrder(index + 1, device.Worker)));
         await db.SaveChangesAsync();
     }
 
@@ -77,6 +78,13 @@ internal sealed class Office(Deployment deployment, Script script)
     {
         string job = script.NextValue(), step = script.NextValue();
         return new() { WorkerId = worker, CustomerId = AnyCustomer(), Name = job, Notes = job, Remarks = job, Steps = [new() { Name = step, Notes = step }] };
+    }
+
+    private Order NewOrder(int id, int worker)
+    {
+        string order = script.NextValue(), first = script.NextValue(), second = script.NextValue();
+        List<Line> lines = [new() { Product = 1, Name = first, Notes = first }, new() { Product = 2, Name = second, Notes = second }];
+        return new() { Id = id, WorkerId = worker, Name = order, Notes = order, Lines = lines };
     }
 
     private Task<int> AddAsync(JobsDb db)

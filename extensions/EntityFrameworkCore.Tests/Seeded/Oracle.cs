@@ -3,28 +3,42 @@ using System.Text.Json.Nodes;
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
 /// <summary>Judges devices by the tables and the record of their triggers. It uses no code of the package.</summary>
-internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audit> audits)
+internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Order> orders, List<Audit> audits)
 {
+    private readonly List<Audit> _ofJobs = audits.FindAll(audit => audit.Table is "Jobs" or "Steps");
+    private readonly List<Audit> _ofOrders = audits.FindAll(audit => audit.Table is "Orders" or "Lines");
+
     public IReadOnlyList<Audit> Audits => audits;
 
     public static async Task<Oracle> ReadAsync(Deployment deployment)
     {
         await using var db = deployment.OpenDb();
-        return new(await db.Customers.ToListAsync(), await db.Jobs.Include(job => job.Steps).ToListAsync(), await db.Audits.OrderBy(a => a.Id).ToListAsync());
+        var (jobs, orders) = (await db.Jobs.Include(job => job.Steps).ToListAsync(), await db.Orders.Include(order => order.Lines).ToListAsync());
+        return new(await db.Customers.ToListAsync(), jobs, orders, await db.Audits.OrderBy(audit => audit.Id).ToListAsync());
+    }
+
+    /// <summary>Fails if the tables have an order without lines. That holds at any moment.</summary>
+    public static async Task AssertOrdersHaveLinesAsync(Deployment deployment)
+    {
+        await using var db = deployment.OpenDb();
+        string? name = await db.Orders.Where(order => !order.Lines.Any()).Select(order => order.Name).FirstOrDefaultAsync();
+        Assert.True(name is null, $"the order {name} has no lines");
     }
 
     /// <summary>Returns the differences between a device's rows and its queries.</summary>
     public async Task<string[]> DifferencesAsync(Device device)
     {
-        var own = jobs.FindAll(job => job.WorkerId == device.Worker);
+        var (own, ownOrders) = (jobs.FindAll(job => job.WorkerId == device.Worker), orders.FindAll(order => order.WorkerId == device.Worker));
         List<string> wanted =
         [
             .. customers.Where(c => own.Exists(job => job.CustomerId == c.Id)).Select(c => $"Customer {c.Id}: name={c.Name}"),
             .. own.Select(j => $"Job {j.Id}: customerId={j.CustomerId}, name={j.Name}, notes={j.Notes}, remarks={j.Remarks}"),
             .. own.SelectMany(job => job.Steps).Where(s => !s.IsInternal).Select(s => $"Step {s.Id}: jobId={s.JobId}, name={s.Name}, notes={s.Notes}"),
+            .. ownOrders.Select(o => $"Order {o.Id}: name={o.Name}, notes={o.Notes}"),
+            .. ownOrders.SelectMany(order => order.Lines)
+                .Select(l => $"Line {l.OrderId},{l.Product}: name={l.Name}, notes={l.Notes}, orderId={l.OrderId}, product={l.Product}"),
         ];
-        var tables = await Task.WhenAll(device.ReadAsync("Customer"), device.ReadAsync("Job"), device.ReadAsync("Step"));
-        var items = tables.SelectMany(table => table).ToDictionary();
+        var items = (await device.Map.ToDictionaryAsync()).Where(item => item.Key != VersionMarker.Key).ToDictionary();
         string[] extra = [.. items.Select(Describe).Where(row => !wanted.Remove(row))];
         return [.. extra.Select(row => $"{device} has {row}"), .. wanted.Select(row => $"{device} lacks {row}")];
 
@@ -40,7 +54,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
     }
 
     /// <summary>Returns the broken rules, once all writes are saved or rejected.</summary>
-    public async Task<List<string>> JudgeAsync(IEnumerable<Device> devices, Office office)
+    public async Task<List<string>> JudgeAsync(IEnumerable<Device> devices, Office office, Script script)
     {
         List<string> faults = [];
         HashSet<string> removed = [];
@@ -49,7 +63,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
         {
             var rejected = await device.Rows.RejectedAsync();
             foreach (var write in device.Writes)
-                faults.AddRange(new WriteRules(device, write, audits, rejected).Judge().Select(fault => $"{write} of {device} {fault}"));
+                faults.AddRange(new WriteRules(device, write, _ofJobs, rejected).Judge().Select(fault => $"{write} of {device} {fault}"));
             foreach (var (row, count) in device.Removals.CountBy(removal => removal))
             {
                 string[] reasons = [.. rejected.Where(write => write.Key == row.Key && write.Item is null).Select(write => write.Reason)];
@@ -57,6 +71,15 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Audi
                 if (isSaved || reasons.Any(device.IsOwnRejection)) removed.Add(row.Name);
                 if (isSaved && names.Contains(row.Name)) faults.Add($"the removal of {row.Name} by {device} is neither applied nor rejected");
             }
+            var own = script.Transactions.Where(transaction => transaction.Device == device && !transaction.HasFailed).ToList();
+            foreach (var transaction in own)
+            {
+                var rules = new TransactionRules(transaction, own, _ofOrders, rejected);
+                faults.AddRange(rules.Judge().Select(fault => $"{transaction} {fault}"));
+                if (rules.MayBeSaved) removed.UnionWith(transaction.Changes.Where(change => change.IsRemoval).Select(change => change.Row));
+            }
+            await device.Watcher.StopAsync();
+            faults.AddRange(device.Watcher.Faults);
         }
         return [.. faults, .. JudgeDeletions(removed, office), .. JudgeInsertions(), .. JudgeValues()];
     }

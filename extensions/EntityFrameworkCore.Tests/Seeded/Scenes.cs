@@ -6,7 +6,7 @@ internal sealed class Scenes(Deployment deployment, Office office, Device[] devi
     /// <summary>Plays one scene. Successive numbers go through all scenes.</summary>
     public async Task PlayAsync(int number)
     {
-        Func<Device, Task>[] scenes = [ReuseIdAsync, ImportAsync, WriteBadValuesAsync, DeleteJobWithInternalStepAsync, TypeRemarksAsync];
+        Func<Device, Task>[] scenes = [ReuseIdAsync, ImportAsync, WriteBadValuesAsync, DeleteJobWithInternalStepAsync, TypeRemarksAsync, ChangeOrdersAsync];
         var device = devices[script.Steps.Next(devices.Length)];
         GoOffline(device);
         await scenes[number % scenes.Length](device);
@@ -82,6 +82,15 @@ internal sealed class Scenes(Deployment deployment, Office office, Device[] devi
         script.Note($"the office sets Remarks of {seen.Name} to {value}, with SQL");
         await using var db = deployment.OpenDb();
         await db.Jobs.Where(job => job.Name == seen.Name).ExecuteUpdateAsync(set => set.SetProperty(job => job.Remarks, value));
+    }
+
+    // The other device of the worker, if there is one, is online meanwhile.
+    private async Task ChangeOrdersAsync(Device device)
+    {
+        var other = Array.FindLast(devices, other => other.Worker == device.Worker && other != device);
+        other?.ConnectTo(deployment.Instances[^1]);
+        for (int i = 0; i < 4; i++) await device.TransactAsync();
+        if (other is not null) await other.TransactAsync();
     }
 
     // Random steps often leave a worker without a job, so the office first adds one.

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
 /// <summary>The random choices of one run, its unique values, and the record of its steps.</summary>
@@ -13,6 +15,9 @@ internal sealed class Script(int seed)
 
     /// <summary>Chooses among the rows that exist at a moment, which depends on the threads.</summary>
     public Random Rows { get; } = new(~seed);
+
+    /// <summary>The transactions of all devices. Each is here before any device can show it.</summary>
+    public ConcurrentQueue<Transaction> Transactions { get; } = [];
 
     /// <summary>Returns a new value, such as <c>v17</c>. Later values have higher numbers.</summary>
     public string NextValue() => $"v{++_values}";

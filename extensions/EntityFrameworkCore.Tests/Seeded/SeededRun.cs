@@ -42,10 +42,12 @@ internal sealed class SeededRun : IAsyncDisposable
                 await WorkAsync(steps: 15);
                 if (round >= 2) await _scenes.PlayAsync(_script.Seed + round);
                 await (round == 0 ? StrikeAsync(new(Moment.AfterReceiptCommits, 0, isCrash: true)) : AnyFaultAsync());
+                await Oracle.AssertOrdersHaveLinesAsync(_deployment);
             }
             await WorkAsync(steps: 10);
             await SettleAsync();
-            var faults = await (await Oracle.ReadAsync(_deployment)).JudgeAsync(_devices, _office);
+            await Oracle.AssertOrdersHaveLinesAsync(_deployment);
+            var faults = await (await Oracle.ReadAsync(_deployment)).JudgeAsync(_devices, _office, _script);
             Assert.True(faults.Count == 0, string.Join('\n', faults));
         }
         catch (Exception failure)
@@ -68,7 +70,6 @@ internal sealed class SeededRun : IAsyncDisposable
         {
             device.ConnectTo(AnyInstance());
             await device.RestartAsync();
-            await Eventually.Holds(async () => await Record.ExceptionAsync(() => device.ReadAsync("Job")) is null, $"{device} opens its scope");
         }
         await SyncAllAsync();
     }
@@ -119,13 +120,14 @@ internal sealed class SeededRun : IAsyncDisposable
     private async Task StrikeAsync(Trap trap)
     {
         var (device, instance, goesOffline, forgets) = (AnyDevice(), AnyInstance(), Random.Next(2) == 0, Random.Next(3) == 0);
+        bool transacts = Random.Next(2) == 0;
         _script.Note($"next fault: {trap}");
         _deployment.Trap = trap;
         device.ConnectTo(instance);
         while (!trap.Struck.Task.IsCompleted)
         {
-            await device.AddOwnStepAsync();
-            await device.EditOwnJobAsync(_script.Pick(["notes", "remarks"])!);
+            await (transacts ? device.TransactAsync() : device.AddOwnStepAsync());
+            await (transacts ? device.TransactAsync() : device.EditOwnJobAsync(_script.Pick(["notes", "remarks"])!));
             await _waits.ForAsync(Task.WhenAny(trap.Struck.Task, device.SyncAsync(Hang.Wait * 2)), $"{device} syncs");
         }
         _script.Note("the fault has struck");

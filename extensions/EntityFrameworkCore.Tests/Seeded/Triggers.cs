@@ -8,9 +8,13 @@ internal sealed class Triggers(JobsDb db)
         await RunAsync("create table \"Unaudited\" (\"Id\" integer)");
         await AuditAsync("Jobs", row => $"{row}.\"WorkerId\", null", "Notes", "Remarks");
         await AuditAsync("Steps", row => $"{OfJob("WorkerId", row)}, {OfJob("Name", row)}", "Notes");
+        await AuditAsync("Orders", row => $"{row}.\"WorkerId\", null", "Notes");
+        await AuditAsync("Lines", row => $"{OfOrder("WorkerId", row)}, {OfOrder("Name", row)}", "Notes");
         await StopBadNotesAsync();
 
         static string OfJob(string column, string step) => $"(select \"{column}\" from \"Jobs\" where \"Id\" = {step}.\"JobId\")";
+
+        static string OfOrder(string column, string line) => $"(select \"{column}\" from \"Orders\" where \"Id\" = {line}.\"OrderId\")";
     }
 
     /// <summary>Makes changes in one transaction, and records none of them.</summary>
