@@ -131,7 +131,7 @@ public sealed class EditTests : IAsyncLifetime
         Assert.Equal(2, await late.CountAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task SQL_edits_change_move_and_delete_the_items_of_an_untyped_list()
     {
         var (steps, tasks) = (await _node.Objects.CreateAsync<SequenceHandle>(), await _node.Objects.CreateAsync<SequenceHandle>());

@@ -28,7 +28,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
         Assert.Empty(await tables.WatchAsync(sql => sql.QueryStrings("select key from todos")).ToListAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_host_fails_to_start_if_a_table_names_an_unknown_object()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);

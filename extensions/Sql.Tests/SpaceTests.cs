@@ -113,7 +113,7 @@ public sealed class SpaceTests : IAsyncLifetime
         Assert.Empty(Read("select * from theatre_guests"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task When_two_offline_nodes_sell_one_seat_by_SQL_the_losing_node_is_told_the_winner()
     {
         string bobs = Path.Combine(_folder, "bob.db");

@@ -167,7 +167,7 @@ public sealed class TablesTests : IAsyncLifetime
         Assert.Equal([new("Ann", "Gent"), new("Bob", "Gent")], (await people.ToDictionaryAsync()).Values.OrderBy(person => person.Name));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_SQL_table_whose_object_was_deleted_reports_an_error_and_blocks_no_other_table()
     {
         var (people, places) = (await _node.MapAsync<Person>("people"), await _node.MapAsync<Person>("places"));

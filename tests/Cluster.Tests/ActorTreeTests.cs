@@ -5,7 +5,7 @@ namespace Hhs.Cluster.Tests;
 
 public sealed class ActorTreeTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_actor_trees_of_all_nodes_together_list_each_object_once_and_describe_every_actor()
     {
         await using var cluster = await TestCluster.OfAsync(2);

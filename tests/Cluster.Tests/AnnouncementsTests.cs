@@ -17,7 +17,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class AnnouncementsTests(ITestOutputHelper output)
 {
     /// <summary>Prints what it took; with HHS_CHANGES=200, 310 messages crossed in place of 120,000.</summary>
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_change_announcement_for_many_connected_peers_is_sent_between_cluster_nodes_once_and_not_once_per_peer()
     {
         int changes = int.TryParse(Environment.GetEnvironmentVariable("HHS_CHANGES"), CultureInfo.InvariantCulture, out int asked) ? asked : 20;

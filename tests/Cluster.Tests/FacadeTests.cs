@@ -191,7 +191,7 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal(await counter.ValueAsync(), all.Current.Total);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task An_object_follows_the_grants_of_a_permissions_object_on_another_node()
     {
         var caps = await ElsewhereAsync(seed => Here.CapabilitiesAsync(seed, new Dictionary<string, string[]> { ["vote"] = ["creator"] }), c => c.Object);

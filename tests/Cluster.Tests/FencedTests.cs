@@ -12,7 +12,7 @@ namespace Hhs.Cluster.Tests;
 /// <summary>Two nodes that do not know of one another believe that an object is theirs.</summary>
 public sealed class FencedTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_node_whose_object_was_taken_over_by_another_refuses_the_write_and_takes_the_object_back_only_after_a_delay()
     {
         await using var one = await TestCluster.OfAsync(1);

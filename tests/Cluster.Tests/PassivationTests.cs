@@ -32,7 +32,7 @@ public sealed class PassivationTests
         Assert.Equal(0, cluster.Store.Fenced);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task An_idle_object_that_a_peer_syncs_is_unloaded_but_keeps_its_shard_entity_until_the_peer_leaves()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);

@@ -48,7 +48,7 @@ public sealed class PeersTests
         }
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Allow_lists_and_blocked_keys_set_on_one_node_apply_on_every_node()
     {
         await using var cluster = await TestCluster.OfAsync(2);

@@ -107,7 +107,7 @@ public sealed class SessionsTests : IAsyncDisposable
         await Eventually.Holds(() => Volatile.Read(ref _released) == 2, "what the channel took with it is released");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Peers_restart_syncing_an_object_if_their_forwarding_actor_on_its_cluster_node_is_removed_stops_or_never_answers()
     {
         _remote = Remote(lostAfter: TimeSpan.FromSeconds(1));
@@ -129,7 +129,7 @@ public sealed class SessionsTests : IAsyncDisposable
         Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.RejoinTopics>()).Ids);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_timeout_for_an_unresponsive_sync_actor_in_a_cluster_doubles_after_each_restart_of_the_sync()
     {
         var first = TimeSpan.FromMilliseconds(500);

@@ -57,7 +57,7 @@ public sealed class StorePollingTests
         await Eventually.Holds(() => store.Asked.Count > after + 1, "it goes on looking");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_node_polls_the_store_for_new_objects_when_another_node_joins()
     {
         const string Seldom = "hhs.cluster.look-again = 1h";

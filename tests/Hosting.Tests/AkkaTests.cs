@@ -78,7 +78,7 @@ public sealed class AkkaTests
         Assert.NotSame(host.Services.GetRequiredService<ActorSystem>(), host.Services.GetRequiredService<HhsNode>().System);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_cluster_node_is_healthy_only_after_it_has_joined_its_cluster()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());

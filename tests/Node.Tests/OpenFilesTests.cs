@@ -8,7 +8,7 @@ namespace Hhs.Node.Tests;
 /// <summary>What happens where few files can be open at a time.</summary>
 public sealed class OpenFilesTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(100, "list")]
     [InlineData(200, "demo")]
     [InlineData(200, "serve --listen ws://127.0.0.1:0")]

@@ -185,7 +185,7 @@ public sealed class LoopPeerTests
         Assert.Equal(1, dialled);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_tab_downloads_two_hundred_objects_at_once_and_syncs_its_changes_back()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
@@ -299,7 +299,7 @@ public sealed class LoopPeerTests
         await Eventually.Holds(async () => await counter.ValueAsync() == 11, "who has invited the tab has what it adds");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task DialNow_pings_a_silently_dead_connection_and_replaces_it()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });

@@ -63,7 +63,7 @@ public class SwarmTests
         Assert.Empty(empty.Charges);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Two_copies_converge_even_if_they_have_more_heads_than_one_announcement_can_list()
     {
         var world = new World(1);

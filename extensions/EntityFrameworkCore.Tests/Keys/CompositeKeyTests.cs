@@ -65,7 +65,7 @@ public sealed class CompositeKeyTests
         Assert.Equal(["1,1:1", "1,2:2", "2,1:5"], await LinesAsync(server));
     }
 
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task A_modified_client_reaches_no_row_outside_its_scope_through_a_part_of_a_key(Provider provider)
     {
         using var database = new TestDatabase(provider);
@@ -107,7 +107,7 @@ public sealed class CompositeKeyTests
         Assert.Equal(["1,2", "2,1"], (await server.WithDbAsync(db => lines.ExistingAsync(db, ["1,2", "2,1"], default))).Order());
     }
 
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task A_composite_reference_travels_in_one_column_and_changes_only_the_parts_that_devices_may_set(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -2,7 +2,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 public sealed class LinkTests
 {
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task A_device_adds_and_removes_tags_within_its_scope_and_gets_the_links_that_the_app_saves(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -2,7 +2,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 public sealed class NestedColumnTests
 {
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), Trait("Category", "Long")]
     public async Task Devices_read_and_write_nested_shadow_and_renamed_columns(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -2,7 +2,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Mapping;
 
 public sealed class RowTablesTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_database_without_migrations_gets_only_the_packages_tables_by_a_call_or_a_script(Provider provider)

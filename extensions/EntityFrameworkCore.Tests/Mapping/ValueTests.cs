@@ -8,7 +8,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Mapping;
 
 public sealed class ValueTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task Values_from_a_device_survive_the_database_and_a_map_and_then_compare_as_equal(Provider provider)

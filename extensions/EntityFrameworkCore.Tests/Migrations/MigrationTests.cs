@@ -7,7 +7,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Migrations;
 /// <summary>Follows the manual's section on changing the schema, while a device is offline.</summary>
 public sealed class MigrationTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task The_waiting_writes_of_an_old_app_are_saved_after_columns_were_added_dropped_and_renamed(bool forgetsHistory)
     {

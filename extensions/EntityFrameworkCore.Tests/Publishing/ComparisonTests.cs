@@ -11,7 +11,7 @@ public sealed class ComparisonTests
 {
     private readonly SqlRecorder _sql = new();
 
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres), Trait("Category", "Long")]
     public async Task A_first_sync_has_the_rows_and_a_refresh_publishes_raw_changes_once(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -8,7 +8,7 @@ public sealed class InterceptorTests
 {
     private readonly SqlRecorder _sql = new();
 
-    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres), Trait("Category", "Long")]
     public async Task A_reassigned_visit_moves_with_its_client_and_task_without_a_pass(Provider provider)
     {
         using var database = new TestDatabase(provider);

@@ -9,7 +9,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Publishing;
 /// <summary>Neither a map nor the report after a restore shows a part of a transaction.</summary>
 public sealed class WholeTransactionTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_transaction_that_only_the_tables_have_is_published_in_one_entry_also_among_many_other_changes()
     {
         using var database = new TestDatabase(Provider.Sqlite);

@@ -73,7 +73,7 @@ public abstract class AppCodeTests(PlantHost host, Provider provider) : IClassFi
         Assert.Contains(await ReceiptsAsync(), receipt => receipt.Values?.Contains("gas smell", StringComparison.Ordinal) == true);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_rule_sees_the_owned_and_complex_types_and_the_former_list_in_Before()
     {
         var bare = new Report { Owner = _user, Title = "show" };
@@ -133,7 +133,7 @@ public abstract class AppCodeTests(PlantHost host, Provider provider) : IClassFi
         await ann.SeesAsync(inspection, "assetId", $"Asset:{own.Id}");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_write_can_refer_for_an_hour_to_a_row_that_left_the_scope_through_the_users_own_write()
     {
         Inspection deleted = At("deleted"), moved = At("moved"), taken = At("taken"), late = At("late");

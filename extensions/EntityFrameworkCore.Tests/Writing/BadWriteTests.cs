@@ -41,7 +41,7 @@ public sealed class BadWriteTests
             Assert.Single(server.Log.Lines, line => line.Text.Contains(text, StringComparison.Ordinal));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres, Traits = ["Category", "Long", "Category", "Release"])]
     [InlineData(Provider.MySql, Traits = ["Category", "Long", "Category", "Release"])]

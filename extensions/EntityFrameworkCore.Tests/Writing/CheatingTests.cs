@@ -6,7 +6,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class CheatingTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_modified_client_cannot_reach_a_row_outside_its_scope_or_set_a_read_only_column(Provider provider)

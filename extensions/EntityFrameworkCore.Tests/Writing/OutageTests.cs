@@ -6,7 +6,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class OutageTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_database_that_is_down_makes_writes_wait_even_if_Explain_has_a_reason_for_everything(Provider provider)

@@ -12,7 +12,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 /// <summary>The code, table and column of a refusal, as an app gets them.</summary>
 public sealed class RefusalCodeTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
     public async Task A_refusal_has_a_code_and_names_the_column_at_fault_by_its_name_on_devices(Provider provider)
     {

@@ -5,7 +5,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class WriteTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres, Traits = ["Category", "Long", "Category", "Release"])]
     public async Task Offline_writes_merge_by_property_and_pass_through_the_apps_rule_and_SaveChanges(Provider provider)

@@ -100,7 +100,7 @@ public sealed class ArchiveTests : Scratch
         Assert.Equal(702, report.Objects[0].New);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(11_000, 1)]
     [InlineData(40, 1_000_000)]
     public async Task Archive_import_stops_when_too_many_entries_wait_for_a_missing_predecessor(int count, int size)

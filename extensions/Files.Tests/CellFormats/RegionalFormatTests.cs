@@ -184,7 +184,7 @@ public sealed class RegionalFormatTests : Scratch
         else if (row.Values is not null) Assert.Empty(source.Notes);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Regional_values_survive_an_export_and_import_and_do_not_duplicate_rows_imported_as_text()
     {
         foreach (var row in Table.Where(row => row.Option is null))

@@ -17,7 +17,7 @@ public sealed class RoundTripTests : Scratch
         "a,b", "a;b;c", "a\tb", "a|b", "say \"hi\"", "\"", "two\nlines", "\r\n", " x ", "[1]", "{\"a\":1}", "```", "# x", "Jörg \U0001f600", "element", "record", "\u00a0x", "sep=;", "a\0",
     ];
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [MemberData(nameof(Files))]
     public async Task Set_elements_of_any_kind_survive_an_export_and_import(string file)
     {
@@ -69,7 +69,7 @@ public sealed class RoundTripTests : Scratch
         Assert.Equal((await log.RecordsAsync()).Select(r => r.Value), (await again.RecordsAsync()).Select(r => r.Value));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [MemberData(nameof(Files))]
     public async Task Typed_map_items_survive_an_export_and_import(string file)
     {

@@ -19,7 +19,7 @@ public sealed class BoundsTests
         { "a.json", $$"""{"rows":["{{Line}}"]}""", "a value in it has more than 16 MiB" },
     };
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(TooLarge), DisableDiscoveryEnumeration = true)]
     public void An_oversized_cell_line_or_JSON_value_is_refused_with_the_exceeded_limit(string name, string text, string cause) =>
         Assert.StartsWith(cause, Refused(File(text, name)).Cause, StringComparison.Ordinal);

@@ -191,7 +191,7 @@ public sealed class ImportTests : Scratch
         Assert.Equal(8, await log.CountAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("log")]
     [InlineData("map")]
     [InlineData("set")]

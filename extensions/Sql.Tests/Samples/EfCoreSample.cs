@@ -13,7 +13,7 @@ namespace Hhs.Sql.Tests.Samples;
 /// <summary>The sample of docs/internals/sql-details.md: a web app whose DbContext reads and writes a synced map.</summary>
 public sealed class EfCoreSample
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_synced_map_is_read_and_written_by_EF_Core_without_converters()
     {
         string folder = Directory.CreateTempSubdirectory("hhs-ef-").FullName;

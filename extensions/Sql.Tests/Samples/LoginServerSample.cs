@@ -20,7 +20,7 @@ public sealed partial class LoginServerSample(Databases databases) : IClassFixtu
 {
     private readonly Database _database = databases.New("sqlite");
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Rows_copied_imported_or_edited_by_SQL_on_the_server_bypass_its_write_check_and_reach_a_device()
     {
         await using var app = await StartAsync();

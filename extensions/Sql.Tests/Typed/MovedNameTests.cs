@@ -29,7 +29,7 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task When_a_name_moves_to_another_map_the_SQL_table_follows_keeps_pending_inserts_and_refuses_pending_updates(string kind)
     {

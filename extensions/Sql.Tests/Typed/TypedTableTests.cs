@@ -98,7 +98,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         Assert.All(await tables.CheckAsync(repair: false, default), table => Assert.Equal(0, table.Rows));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task Times_in_a_SQL_table_are_shown_in_UTC_and_keep_their_zones_when_they_are_edited(string kind)
     {
@@ -195,7 +195,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         Assert.Equal(new(4, 11), await boxes.GetAsync("a"));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task A_changed_item_type_adds_its_SQL_columns_and_keeps_pending_edits_and_indexes(string kind)
     {

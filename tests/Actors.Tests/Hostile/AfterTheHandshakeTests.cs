@@ -120,7 +120,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
         await IsServed(peer);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task A_connection_still_works_after_a_flood_of_empty_frames()
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);

@@ -21,7 +21,7 @@ public sealed class ExcessiveRequestTests(HostileFixture fixture) : HostileTest(
         await peer.IsClosedAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Peers_that_request_everything_and_never_read_do_not_block_other_peers()
     {
         var greedy = await Task.WhenAll(Enumerable.Range(0, 24).Select(_ => RawPeer.JoinedAsync(Under.Address, Under.Set.Id)));
@@ -36,7 +36,7 @@ public sealed class ExcessiveRequestTests(HostileFixture fixture) : HostileTest(
         foreach (var peer in greedy) await peer.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task Requests_for_unknown_entries_get_empty_answers()
     {
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);

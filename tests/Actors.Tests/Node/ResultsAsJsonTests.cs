@@ -132,7 +132,7 @@ public sealed class ResultsAsJsonTests
         Assert.Empty(unknown);   // give each a sample here, and attributes that make it plain JSON
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Options))]
     public void Every_result_type_round_trips_through_JSON(string named)
     {

@@ -198,7 +198,7 @@ public sealed class InboundLimitTests(TestCertificates certificates) : IClassFix
 
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData("ws", false)]
     [InlineData("ws", true)]
     [InlineData("wss", false)]

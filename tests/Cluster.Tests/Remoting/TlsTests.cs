@@ -104,7 +104,7 @@ public sealed class TlsTests : IDisposable
         static bool IsClosed(TcpClient client) => client.Client.Poll(0, SelectMode.SelectRead);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_new_node_can_join_over_TLS_after_another_has_left()
     {
         await using var cluster = new TestCluster();

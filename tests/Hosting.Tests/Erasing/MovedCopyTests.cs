@@ -102,7 +102,7 @@ public sealed class MovedCopyTests
         Assert.Equal(added + 1, (await parts.GetAsync("pen"))!.Stock);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_device_that_crashes_while_applying_forgotten_history_still_erases_the_old_data_and_saves_its_write_once()
     {
         await using var server = await StartAsync();

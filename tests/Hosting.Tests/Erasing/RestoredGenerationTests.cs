@@ -40,7 +40,7 @@ public sealed class RestoredGenerationTests
         Assert.Empty(await server.ListedAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task Writes_in_the_old_generation_count_once_whether_their_device_returns_before_or_after_the_new_one(bool isEveFirst)
     {

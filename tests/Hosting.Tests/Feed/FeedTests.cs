@@ -117,7 +117,7 @@ public sealed class FeedTests
         Assert.Equal((await log.ReadAsync()).Select(item => $"ann {item.Id} {item.Item}"), copy.Changes.Select(c => $"{c.UserId} {c.Key} {c.After}"));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3)]
     public async Task The_change_feed_of_concurrent_writes_adds_up_to_the_servers_items_and_is_the_same_after_a_restart(int seed)
     {

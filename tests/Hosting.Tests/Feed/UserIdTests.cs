@@ -8,7 +8,7 @@ namespace Hhs.Hosting.Tests.Feed;
 /// <summary>On the server, history, authors and changes name the logged-in user.</summary>
 public sealed class UserIdTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Authors_and_history_name_the_user_after_a_new_key_a_revocation_and_a_restart()
     {
         using var folder = new DataFolder();

@@ -81,7 +81,7 @@ public sealed class AdmissionTests
         await saved;
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_device_that_is_turned_away_reports_no_error_and_comes_back_while_connected_devices_go_on()
     {
         var admission = new ConnectionAdmission(places: 1, _clock);

@@ -26,7 +26,7 @@ public sealed class CopiedFileTests
         await AssertReaderGetsOnlyAsync(server, "boards/b", copied, stolen);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Access_to_copied_and_stolen_file_references_is_unchanged_by_a_restart_and_by_later_changes_of_rights()
     {
         using var folder = new DataFolder();
@@ -41,7 +41,7 @@ public sealed class CopiedFileTests
         await AssertReaderGetsOnlyAsync(server, "boards/b", copied, stolen);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_file_reference_copied_twice_gives_the_file_unless_the_first_copy_was_stolen()
     {
         await using var server = await NewServer().StartAsync();
@@ -54,7 +54,7 @@ public sealed class CopiedFileTests
         await AssertReaderGetsOnlyAsync(server, "boards/c", copied, stolen);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("b", "b"), InlineData("a", "b")]
     public async Task After_history_is_forgotten_a_copied_file_stays_available_and_a_stolen_reference_gives_no_file(string first, string second)
     {
@@ -71,7 +71,7 @@ public sealed class CopiedFileTests
         await Eventually.Holds(async () => await vic.FetchAsync(stolen) == TransferOutcome.Whole, "a reader of the file's own board has it");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_stolen_reference_gives_no_file_even_after_the_server_edits_another_property_of_its_item()
     {
         await using var server = await NewServer().StartAsync();

@@ -39,7 +39,7 @@ public sealed class ForgottenGrantTests : IDisposable
         await tina.Peer.Login.SignOutAsync(lose: false);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_read_only_device_uploads_its_copy_to_a_restored_server_before_deleting_it()
     {
         await SaveAfterBackupAsync(withFile: true);
@@ -59,7 +59,7 @@ public sealed class ForgottenGrantTests : IDisposable
         await ClosedAsync(tina);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Access.None), InlineData(Access.Read)]
     public async Task Without_a_restore_a_device_deletes_a_collection_that_is_no_longer_assigned_to_its_user(Access left)
     {

@@ -46,7 +46,7 @@ public sealed class HandlerTests
         Assert.All([old, eve.Token, vic.Token], credential => Assert.DoesNotContain(credential[^40..], kept));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("AddJwtBearer")]
     [InlineData("AddOpenIdConnect")]
     public async Task A_revoked_user_stays_revoked_after_a_silent_login_at_the_identity_provider(string handler)

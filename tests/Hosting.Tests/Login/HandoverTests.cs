@@ -37,7 +37,7 @@ public sealed class HandoverTests
         if (way is "revoke" or "delete user") await Eventually.Holds(() => ann.Peer.Peers is [{ IsConnected: false }], "the server has closed the socket");
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("refresh", false), InlineData("refresh", true), InlineData("revoke", true)]
     public async Task A_file_that_the_server_cannot_take_yet_stays_unsaved_through_restarts(string way, bool wipes)
     {

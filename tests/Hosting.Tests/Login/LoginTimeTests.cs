@@ -16,7 +16,7 @@ public sealed class LoginTimeTests
 {
     private const string Bearer = "BearerToken", Cookies = "Cookies";
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Bearer, Bearer)]
     [InlineData(Bearer, "Cookies,BearerToken")]
     [InlineData(Cookies, Cookies)]
@@ -38,7 +38,7 @@ public sealed class LoginTimeTests
         Assert.Equal(["before", "logged in again"], await server.TitlesAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("auth_time", "iat")]
     [InlineData(ClaimTypes.AuthenticationInstant, "iat")]
     [InlineData("iat", "other")]

@@ -88,7 +88,7 @@ public sealed partial class MapTableTests : IDisposable
         Assert.Equal(new("Visit:1", null, IsRemoved: true), batches.Current.Changes.Single());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Writes_through_a_table_keep_the_properties_that_its_class_lacks_and_the_concurrent_edits_of_the_server()
     {
         await using var server = await StartAsync();

@@ -84,7 +84,7 @@ public sealed class OpenResponseTests
         Assert.Equal(0, await board.CountAsync());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true), InlineData(false)]
     public async Task Lost_access_wipes_a_device_only_with_WipeOnLostAccess_and_a_failing_access_callback_never_does(bool wipes)
     {

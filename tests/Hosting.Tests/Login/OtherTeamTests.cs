@@ -64,7 +64,7 @@ public sealed class OtherTeamTests
         await Eventually.Holds(async () => await eve.FetchAsync(secret) == TransferOutcome.Whole, "team A has its file");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_user_who_has_changed_teams_is_told_and_gets_no_new_entry_file_or_presence()
     {
         await using var server = await new TeamServer { Rights = { [("eve", "boards/b")] = Access.Write } }.StartAsync();

@@ -16,7 +16,7 @@ public sealed class RestoreTests : IDisposable
         _backup.Dispose();
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task After_a_restore_a_removed_users_saved_write_stays_if_a_teammate_syncs_it_before_the_removal(bool wasRemoved)
     {
@@ -38,7 +38,7 @@ public sealed class RestoreTests : IDisposable
         Assert.Empty((await ann.SavedAsync()).Rejected);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("ann", false), InlineData("ann", true), InlineData("vic", true)]
     public async Task A_teammate_sees_a_users_saved_write_as_rejected_if_that_user_is_removed_before_a_restore_is_noticed(string user, bool wasRemoved)
     {

@@ -9,7 +9,7 @@ public sealed class RetiredKeyTests
 {
     public enum Cause { TeamSwitch, CopySignsOut, Eviction }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Cause.TeamSwitch, false), InlineData(Cause.CopySignsOut, false), InlineData(Cause.Eviction, false)]
     [InlineData(Cause.TeamSwitch, true), InlineData(Cause.CopySignsOut, true), InlineData(Cause.Eviction, true)]
     public async Task An_offline_write_whose_signing_key_the_server_has_retired_is_saved_once_under_a_new_key(Cause cause, bool isChecked)
@@ -25,7 +25,7 @@ public sealed class RetiredKeyTests
         Assert.Contains(laptop.Heard, message => message is LoginMessage.Retired { MayReplay: true });
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Cause.TeamSwitch, false), InlineData(Cause.CopySignsOut, false), InlineData(Cause.Eviction, false), InlineData(Cause.Eviction, true)]
     public async Task An_offline_write_with_a_retired_key_is_rejected_if_the_user_lost_access_meanwhile_even_after_a_new_grant(Cause cause, bool isRevoked)
     {

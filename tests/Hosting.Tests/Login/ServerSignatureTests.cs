@@ -7,7 +7,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed class ServerSignatureTests
 {
     // A short log comes whole with the answer to the opening, and a long one through the sync.
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(5)]
     [InlineData(1000)]
     public async Task A_new_device_verifies_the_signatures_from_its_server_only_with_the_full_check(int writes)

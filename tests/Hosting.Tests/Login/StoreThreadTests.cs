@@ -11,7 +11,7 @@ public sealed class StoreThreadTests
     private const int Users = 6;
     private readonly ConcurrentQueue<string> _appCodeOffPool = [];
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(1)]
     [InlineData(8)]
     public async Task A_rush_calls_a_database_server_outside_the_thread_pool_and_the_app_inside_it(int threads)

@@ -26,7 +26,7 @@ public sealed class HealthyServerTests
         Assert.Empty(app.Server.Node.Journal.Settings(CheckKeys.Receipts(ann.IdOf("boards/a"))));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_socket_whose_mark_was_postponed_takes_a_later_mark_and_stores_no_further_one()
     {
         var store = SettingsSpy.Create();

@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Recovery;
 /// <summary>The devices for which a recovery waits, its end, and its report.</summary>
 public sealed class RecoveryEndTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_recovery_survives_a_restart_ends_at_its_time_limit_and_notes_a_late_device()
     {
         await using var server = await new RestorableServer().StartAsync();

@@ -90,7 +90,7 @@ public sealed class RestoreNoticeTests
         Assert.DoesNotContain(server.Warnings, line => line.Contains("restored"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_repeated_lost_mark_starts_no_second_recovery_but_a_second_restore_does()
     {
         await using var server = await new RestorableServer().StartAsync();

@@ -9,7 +9,7 @@ public sealed class ReturnedFileTests
 {
     private const int PhotoBytes = 1_000_000;
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task When_a_recovery_is_completed_the_files_of_the_returned_writes_have_arrived()
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -22,7 +22,7 @@ public sealed class ReturnedFileTests
         await server.WhenAsync(later => Has(server, photo) && !later.Findings.Any(finding => finding.NeedsReview));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true), InlineData(false)]
     public async Task If_a_device_leaves_in_the_middle_of_a_file_the_report_names_that_file_until_it_has_arrived(bool showsMark)
     {

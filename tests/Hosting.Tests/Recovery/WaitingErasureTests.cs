@@ -11,7 +11,7 @@ namespace Hhs.Hosting.Tests.Recovery;
 /// <summary>A deletion or a forgetting comes back, and nobody has declared a restore.</summary>
 public sealed class WaitingErasureTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_deletion_only_withholds_its_collection_until_the_operator_confirms_or_discards_it(bool confirm)
     {
@@ -44,7 +44,7 @@ public sealed class WaitingErasureTests
         Assert.Equal(HealthStatus.Healthy, await HealthAsync(server));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_newer_generation_replaces_the_history_only_if_the_operator_confirms_it(bool confirm)
     {

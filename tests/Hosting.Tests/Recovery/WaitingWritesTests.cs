@@ -33,7 +33,7 @@ public sealed class WaitingWritesTests : IAsyncLifetime
         Assert.DoesNotContain((await _app.Storage.RecoveryReportAsync()).Findings, finding => finding.NeedsReview);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_report_names_the_writes_and_the_rolled_back_sale_from_before_the_server_noticed_its_restore()
     {
         var (ann, bob) = await SellAndFinishAfterBackupAsync();
@@ -60,7 +60,7 @@ public sealed class WaitingWritesTests : IAsyncLifetime
         await ReportedAsync(finding => finding.Description.Contains("has run before", StringComparison.Ordinal));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_worker_that_is_ahead_of_a_restored_server_starts_a_recovery_and_sees_each_change_once(bool writesMeanwhile)
     {

@@ -47,7 +47,7 @@ public sealed class WriteTimeoutTests
         Assert.Equal((1, false), (resumptions, other.Policy.HoldsCheckedWrites));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task The_report_names_the_items_that_were_approved_without_a_write_that_comes_back_later(bool restartsMeanwhile)
     {

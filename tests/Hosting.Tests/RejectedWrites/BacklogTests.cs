@@ -12,7 +12,7 @@ public sealed class BacklogTests
     // A request to the collection during a check can make a verdict doubtful, which costs another round.
     private const int Count = 40, RoundsMax = 3;
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Count, 2), InlineData(1_100, 1)]
     public async Task Refused_additions_need_few_rounds(int count, int refuseEvery)
     {

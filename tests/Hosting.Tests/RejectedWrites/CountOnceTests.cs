@@ -8,7 +8,7 @@ namespace Hhs.Hosting.Tests.Login.Replay;
 /// <summary>A restored server has already judged Ann's writes again, or has changed the permissions, when Eve brings the originals back.</summary>
 public sealed class CountOnceTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task An_addition_and_its_replay_count_once_and_later_edits_win_against_both()
     {
         await using var lost = new LostWrites(Map)

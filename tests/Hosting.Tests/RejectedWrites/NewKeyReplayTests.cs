@@ -10,7 +10,7 @@ namespace Hhs.Hosting.Tests.Login.Replay;
 /// <summary>The server retires a device's key while its user may still write. Her unsaved work arrives with the next key.</summary>
 public sealed class NewKeyReplayTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task The_offline_work_of_an_evicted_device_arrives_in_each_kind_of_collection(bool isChecked)
     {

@@ -54,7 +54,7 @@ public sealed class RefusalCodeTests
         };
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_refusal_that_the_server_sends_again_from_its_store_keeps_its_code()
     {
         ItemRefusal[] refusals = [new("Part:1", "No.") { Detail = new("rule", "Part", "name") }];

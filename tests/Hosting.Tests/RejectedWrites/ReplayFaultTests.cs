@@ -12,7 +12,7 @@ public sealed class ReplayFaultTests
 {
     private readonly MemoryFile _file = new();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task A_device_that_crashes_at_any_commit_of_a_replay_reaches_the_same_result_after_a_restart(bool isEvicted)
     {
@@ -39,7 +39,7 @@ public sealed class ReplayFaultTests
         }
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_full_disk_during_a_replay_is_reported_and_the_replay_finishes_when_space_is_free()
     {
         await using var server = await StartAsync();

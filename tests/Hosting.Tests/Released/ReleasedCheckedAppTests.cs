@@ -26,7 +26,7 @@ public sealed class ReleasedCheckedAppTests : IDisposable
 
     public void Dispose() => _folders.Dispose();
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Server_and_device_stores_of_release_c818b2a0_open_with_all_data_and_sync()
     {
         await _folders.ExtractAsync("c818b2a0");

@@ -18,7 +18,7 @@ public sealed class CheckRestoreTests : IDisposable
         _backup.Dispose();
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("ann", true), InlineData("vic", true), InlineData("vic", false)]
     public async Task Any_device_can_bring_saved_writes_back_to_a_restored_server_and_only_unsaved_writes_are_checked(string first, bool isBoardInBackup)
     {

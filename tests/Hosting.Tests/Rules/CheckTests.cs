@@ -70,7 +70,7 @@ public sealed class CheckTests
         Assert.Empty(eve.Heard.OfType<LoginMessage.Refused>());
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("throws", "has failed"), InlineData("hangs", "has not returned"), InlineData("blocks", "has not returned")]
     public async Task While_the_server_check_throws_or_hangs_the_write_stays_unsaved_with_a_reason_and_other_users_keep_syncing(string fault, string logged)
     {

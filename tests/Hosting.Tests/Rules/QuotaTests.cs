@@ -12,7 +12,7 @@ public sealed class QuotaTests
 
     private readonly NoonClock _clock = new();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true), InlineData(false)]
     public async Task Writes_beyond_the_quota_wait_until_the_next_day_and_other_users_go_on(bool isChecked)
     {

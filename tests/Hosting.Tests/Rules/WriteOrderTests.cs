@@ -36,7 +36,7 @@ public sealed class WriteOrderTests
         Assert.Equal(["visits/visit"], await server.TitlesAsync("parts"));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(0), InlineData(1)]
     public async Task Writes_that_each_need_the_previous_one_in_another_collection_are_saved(int millisecondsApart)
     {
@@ -105,7 +105,7 @@ public sealed class WriteOrderTests
         Assert.Empty((await ann.SavedAsync("visits/a")).Refused);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_write_waits_for_a_saved_write_that_a_restored_server_has_lost()
     {
         using var folder = new DataFolder();
@@ -153,7 +153,7 @@ public sealed class WriteOrderTests
         Assert.Empty(await RejectedAsync(ann));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_server_check_that_keeps_failing_delays_the_other_collections_only_for_a_while()
     {
         await using var server = await StartAsync();

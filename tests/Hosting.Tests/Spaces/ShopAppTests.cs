@@ -21,7 +21,7 @@ public sealed class ShopAppTests : IAsyncDisposable
         await Task.WhenAll(_apps.Select(each => each.Run));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Two_disconnected_hosts_sell_the_last_pen_and_one_sale_is_rolled_back_and_listed_for_review()
     {
         var anns = await StartAsync();

@@ -67,7 +67,7 @@ public class Ed25519Tests
         Assert.Equal(196, accepted);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void No_cryptography_library_accepts_a_small_order_or_mixed_order_signature_that_the_ZIP_215_verifier_refuses()
     {
         // Keys and R's with every torsion part, S right and wrong, and encodings that are not canonical.
@@ -86,7 +86,7 @@ public class Ed25519Tests
         Assert.True(yes > 100 && no > 100);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void The_ZIP_215_verifier_matches_a_naive_implementation_on_mixed_order_points()
     {
         var random = new Random(8032);
@@ -227,7 +227,7 @@ public class Ed25519Tests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Strict_verification_additionally_refuses_exactly_small_order_keys_and_noncanonical_points()
     {
         var random = new Random(255);

@@ -32,7 +32,7 @@ public class SignatureBatchTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Batch_verification_matches_the_ZIP_215_verifier_on_small_order_and_mixed_order_points()
     {
         var random = new Random(2011);

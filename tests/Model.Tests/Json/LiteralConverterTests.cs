@@ -15,7 +15,7 @@ public sealed class LiteralConverterTests
 {
     private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 200 };
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Every_JSON_value_round_trips_through_JsonSerializer() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         string text = JsonSerializer.Serialize(literal, Deep);

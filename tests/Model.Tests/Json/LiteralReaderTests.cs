@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.Json;
 
 public class LiteralReaderTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Every_JSON_value_round_trips_through_JSON_text() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         byte[] text = JsonText.Write(literal);
@@ -19,7 +19,7 @@ public class LiteralReaderTests
         Assert.Equal(CanonicalJson.Write(literal), CanonicalJson.Write(read));
     }).Check(Config.QuickThrowOnFailure.WithMaxTest(300));
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void JSON_values_without_lone_surrogates_round_trip_through_canonical_JSON() => Prop.ForAll(Literals.Arbitrary, literal =>
     {
         Assert.True(LiteralReader.TryReadCanonical(CanonicalJson.Write(literal), out var read, out var why), why.Detail);

@@ -24,7 +24,7 @@ public sealed class ConcurrentCommandTests
         Assert.Single(made.Select(one => one.Json[0].GetProperty("keyId").GetString()).Distinct());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Commands_issued_while_a_node_starts_or_stops_are_executed_exactly_once()
     {
         Platform.NeedsUnix("signals");

@@ -40,7 +40,7 @@ public sealed class ControlTests
         Assert.Same(console, Console.Out);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_command_executed_by_a_running_node_gets_all_input_and_returns_all_output()
     {
         using var data = new DataFolder();

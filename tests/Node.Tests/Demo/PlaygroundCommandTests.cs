@@ -42,7 +42,7 @@ public sealed class PlaygroundCommandTests
         Assert.Equal(HttpStatusCode.MethodNotAllowed, (await http.PostAsync("/", null)).StatusCode);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_playground_gives_the_page_the_address_of_its_node_and_stops_on_Ctrl_C()
     {
         Assert.SkipWhen(PlaygroundFiles.Find(AppContext.BaseDirectory) is null, $"the page is not built: {PlaygroundFiles.Build}");
@@ -59,7 +59,7 @@ public sealed class PlaygroundCommandTests
         Assert.Empty(Directory.GetFileSystemEntries(data.Path));   // nothing is kept
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_open_option_starts_the_desktop_browser_with_the_playground_address()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere there is no command that a test could stand in for");

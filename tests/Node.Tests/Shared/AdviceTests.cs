@@ -26,7 +26,7 @@ public sealed partial class AdviceTests
     [InlineData("verify --repair")]
     public void The_check_of_suggested_commands_reports_an_incomplete_or_unknown_command(string words) => Assert.NotEmpty(MistakesIn(words));
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]

@@ -157,7 +157,7 @@ public sealed class LiveListTests : Apps
         await Eventually.Holds(() => live.Count == 2 && live.Error is null, "the list follows its map again");
     });
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public Task After_WhenCurrentAsync_each_kind_of_list_shows_the_last_write(bool isNode) => UiThread.RunAsync(async () =>

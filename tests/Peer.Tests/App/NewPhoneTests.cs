@@ -14,7 +14,7 @@ namespace Hhs.Peer.Tests.App;
 /// <summary>An app creates its private list at the first start, and the user types the recovery phrase afterwards.</summary>
 public sealed class NewPhoneTests : Apps
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Recovery_replaces_an_empty_encrypted_list_with_the_list_of_the_same_name_from_the_old_phone()
     {
         var (relay, words) = await OldPhoneAsync();
@@ -46,7 +46,7 @@ public sealed class NewPhoneTests : Apps
         Assert.Equal(new Literal.Array(opened["id"]!), restored);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_recovery_phrase_typed_offline_recreates_the_empty_list_and_restores_the_old_list_once_online()
     {
         var (relay, words) = await OldPhoneAsync();
@@ -87,7 +87,7 @@ public sealed class NewPhoneTests : Apps
         Assert.Equal(id, await IdOfAsync(Todos(phone)));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task An_item_that_is_added_during_the_recovery_is_kept()
     {
         var (relay, words) = await OldPhoneAsync();

@@ -17,7 +17,7 @@ public sealed partial class CallTableTests
         Assert.Equal(CallTable.All.Select(call => call.Name).Concat(answeredByWorkerScript).Order(StringComparer.Ordinal), called);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Calls_marked_as_idempotent_write_no_entry()
     {
         var idempotent = CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name).ToHashSet(StringComparer.Ordinal);

@@ -9,7 +9,7 @@ namespace Hhs.Peer.Tests.Calls;
 /// <summary>Numbers of items to which pages add.</summary>
 public sealed class CounterCallsTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public async Task Across_partitions_and_restarts_a_counter_shows_the_last_assigned_value_plus_later_and_concurrent_increments(int seed, bool isPrivate)

@@ -31,7 +31,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _tab.DisposeAsync();
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [MemberData(nameof(Kinds))]
     public async Task Random_edits_of_three_editors_are_stored_as_typed_and_the_returned_splices_lead_to_the_merged_text(bool isPrivate, bool isNested)
     {
@@ -73,7 +73,7 @@ public sealed class EditCallsTests : IAsyncLifetime
         Assert.Equal([new(4, 0, " copied")], again.Splices);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_paste_larger_than_one_operation_is_written_completely_and_only_once(bool isPrivate)

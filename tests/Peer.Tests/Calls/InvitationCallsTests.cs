@@ -96,7 +96,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
         Assert.Equal("", ((Literal.Map)await DoAsync("object.whenHere", followed)).Text("type"));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_used_up_invitation_fails_each_call_even_after_a_reload_until_a_new_invitation_gives_access()
     {
         var diary = await DiaryAsync();

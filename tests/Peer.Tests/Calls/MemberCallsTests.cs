@@ -97,7 +97,7 @@ public sealed class MemberCallsTests
         }
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_recovery_phrase_gives_a_second_page_the_encrypted_text_of_the_first()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });

@@ -85,7 +85,7 @@ public sealed class PeerCallsTests
         Assert.Equal(2, (await again.ContentsAsync()).Elements.Count);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Creating_an_invitation_works_with_a_relay_and_fails_if_no_connected_peer_has_the_object(bool isRelay)

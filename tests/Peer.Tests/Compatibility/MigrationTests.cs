@@ -26,7 +26,7 @@ public sealed class MigrationTests : OldFolders
         if (!OperatingSystem.IsWindows()) Assert.Equal(TempFiles.OwnerOnly, File.GetUnixFileMode(files.Database));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Store_migration_reports_progress_from_0_to_1_also_within_one_large_file_and_none_at_a_later_start()
     {
         var photo = Photo(3, pieces: 100);

@@ -12,7 +12,7 @@ namespace Hhs.Peer.Tests.Objects;
 /// <summary>Objects that an app does not use sync with a real relay, and stay unloaded while they are unchanged.</summary>
 public sealed class UnloadingTests : Apps
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false), InlineData(true)]
     public async Task An_unchanged_object_is_confirmed_as_synced_after_a_restart_without_loading_its_log(bool isPrivate)
     {
@@ -41,7 +41,7 @@ public sealed class UnloadingTests : Apps
         }
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task SyncAsync_exchanges_the_changes_of_a_map_that_is_not_opened_and_leaves_it_unloaded()
     {
         var relay = await RelayAsync();

@@ -16,7 +16,7 @@ namespace Hhs.Peer.Tests.Sessions;
 /// <summary>Tabs that know nothing but a relay that hosts nothing.</summary>
 public sealed class BlindRelayPageTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Two_tabs_sync_through_a_blind_relay_also_after_the_relay_restarts()
     {
         var key = SecretKey.Generate(SystemRandom.Instance);

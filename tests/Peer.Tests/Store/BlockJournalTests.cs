@@ -70,7 +70,7 @@ public sealed class BlockJournalTests : JournalContract
         Assert.InRange(file.Length, 1, atOnce.Length * 1.2);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1), InlineData(2)]
     public void A_crash_at_any_file_operation_or_a_full_disk_leaves_the_state_before_or_after_the_commit(int seed)
     {

@@ -33,7 +33,7 @@ public sealed class FileJournalTests : JournalContract
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_crash_at_any_byte_of_a_write_keeps_all_earlier_commits()
     {
         var chain = Chain(6);
@@ -194,7 +194,7 @@ public sealed class FileJournalTests : JournalContract
         Assert.True(Journal.TryGetSetting("long", out value) && value.Span[0] == 4);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Dropping_objects_shrinks_the_file()
     {
         Journal.PutSetting("name", "value"u8.ToArray());
@@ -209,7 +209,7 @@ public sealed class FileJournalTests : JournalContract
         Assert.Empty(Journal.Quarantine);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_crash_during_compaction_loses_nothing()
     {
         List<JournalEntry> chain = Chain(6), other = Chain(6, "other");

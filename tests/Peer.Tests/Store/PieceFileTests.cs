@@ -69,7 +69,7 @@ public sealed class PieceFileTests
         Assert.Equal(0, _pieces.Length);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_crash_at_any_file_write_of_an_attachment_operation_leaves_the_state_before_or_after_that_operation()
     {
         JournalEntry[] first = Photo(1, 100, 100, 100), second = Photo(2, 100, 100), third = Photo(3, 100, 100, 100, 100);

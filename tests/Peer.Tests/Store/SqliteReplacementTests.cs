@@ -64,7 +64,7 @@ public sealed class SqliteReplacementTests : IDisposable
     }
 
     // Rows of many sizes in random order make SQLite move rows between pages, which leaves copies that secure_delete misses.
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(2), InlineData(256)]
     public void A_scrub_leaves_no_byte_of_deleted_data_in_any_file(int blockEntries)
     {

@@ -7,7 +7,7 @@ public class HandshakeFuzzTests
     private static readonly HandshakeSettings Alice = HandshakeSettings.For(HandshakePair.Alice);
     private static readonly HandshakeSettings Bob = HandshakeSettings.For(HandshakePair.Bob);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Native_peers_close_the_handshake_on_any_altered_message_2_or_3()
     {
         var random = new Random(103);

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tests.Pool;
 /// <summary>A dialler that is given inputs of all kinds in any order, by a driver that does what it is told, early or late.</summary>
 public class RandomDialTests
 {
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public void Under_random_inputs_the_dialler_never_dials_an_address_twice_at_once_forgets_a_peer_or_leaks_state(bool isPage)

@@ -65,7 +65,7 @@ public class GossipTests
         Assert.NotEmpty(host.Sent(honest));
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Many_peers_that_announce_but_never_answer_cannot_starve_an_honest_peer()
     {
         var host = new Host(settings: SyncSettings.Default with { PeersMax = 32 });

@@ -288,7 +288,7 @@ public class PackedEntriesTests
         Assert.Contains(host.Sent(peer), asked => asked is SyncMessage.HeaderRequest { MaxHeaders: > 500 });
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(33, 300)]
     [InlineData(40, 1_000)]
     [InlineData(64, 700)]
@@ -314,7 +314,7 @@ public class PackedEntriesTests
         Assert.InRange(mostAsked, 500, int.MaxValue);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void An_endless_compressed_sync_response_is_cut_off_and_penalized()
     {
         var (host, peer, copy) = Level();

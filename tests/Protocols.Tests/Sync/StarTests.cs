@@ -236,7 +236,7 @@ public class StarTests
         Assert.Equal(0, device.Host.Sync.ProgressAt(device.Host.Now).Untaken);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void The_servers_work_for_devices_that_join_write_and_leave_grows_linearly()
     {
         Assert.InRange(ReadsFor(devices: 2_000), 1, 11 * ReadsFor(devices: 200));

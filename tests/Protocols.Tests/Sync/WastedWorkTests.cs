@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Tests.Sync;
 /// <summary>What a peer can have us do for nothing: a tenth of the time, and no more of its own news is lost by it than a moment.</summary>
 public class WastedWorkTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_peer_that_repeatedly_requests_and_cancels_the_whole_history_is_throttled()
     {
         var host = new Host(PeerCopy.Linear(20_000)) { Drains = false };

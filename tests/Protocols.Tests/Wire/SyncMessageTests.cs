@@ -120,7 +120,7 @@ public class SyncMessageTests
         Assert.Equal(RejectCode.Malformed, why.Code);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Parsing_refuses_sync_messages_beyond_each_limit()
     {
         string Hashes(int count) => string.Join(',', Enumerable.Repeat($"\"{One}\"", count));

@@ -47,7 +47,7 @@ public class GossipTests
         Assert.InRange(figures.SecondsMax, 0, SyncSettings.Default.LazyAfter.TotalSeconds);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Changes_still_reach_all_nodes_quickly_when_a_fifth_of_the_nodes_leave_at_once()
     {
         var run = new GossipRun(seed: 1, SyncSettings.Default, nodes: 200, Topology.Random(seed: 1, nodes: 200, degree: 12));

@@ -39,7 +39,7 @@ public class AlbumTests
     public void A_simulation_with_attachments_is_deterministic_for_twenty_more_seeds() =>
         Parallel.For(100, 120, A_simulation_with_attachments_is_deterministic_for_a_given_seed);
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Listing_attachments_works_on_a_full_disk()
     {
         var world = new PeerWorld(1) { Attachments = new() };

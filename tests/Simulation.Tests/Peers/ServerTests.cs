@@ -45,7 +45,7 @@ public class ServerTests
     public void A_crash_at_any_storage_call_while_the_server_refuses_a_write_loses_nothing() =>
         Assert.NotEmpty(CrashAtEachStoreCall("map", refusalRate: 0.5, "backlog").Devices[0].Refused);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_device_that_was_offline_while_history_was_forgotten_twice_keeps_its_increments_and_its_file()
     {
         var run = new ServerRun(PlanOf("map", ServerSteps.MissedGenerations));

@@ -6,7 +6,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class BatchTests
 {
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task The_rows_of_a_transaction_are_saved_together_once_and_are_judged_on_the_result(Provider provider)
@@ -46,7 +46,7 @@ public sealed class BatchTests
         Assert.Equal(2, await server.WithDbAsync(db => db.Folders.CountAsync()));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_transaction_is_refused_whole_and_no_step_of_it_opens_a_door_for_the_next(Provider provider)

@@ -3,7 +3,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 /// <summary>The steps of a batch find their rows by the ids, so an id must lead to the same row in each.</summary>
 public sealed class RowIdentityTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_batch_finds_a_filtered_row_again_and_never_takes_a_new_row_for_one_that_its_cascade_has_deleted()
     {
         using var database = new TestDatabase(Provider.Sqlite);

@@ -178,7 +178,7 @@ public sealed class HistoryTests : IAsyncLifetime
         Assert.Empty((await counter.Object.AskAsync<Actors.Collections.TableMessages.Names>(new Actors.Collections.TableMessages.NamedSince([]))).Entries!);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(/* isPrivate */ false, /* isNested */ false)]
     [InlineData(/* isPrivate */ false, /* isNested */ true)]
     [InlineData(/* isPrivate */ true, /* isNested */ false)]

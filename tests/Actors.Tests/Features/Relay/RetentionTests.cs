@@ -25,7 +25,7 @@ public sealed class RetentionTests : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(0.25)]
     [InlineData(1.5)]
     [InlineData(15)]

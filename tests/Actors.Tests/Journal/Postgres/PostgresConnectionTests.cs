@@ -18,7 +18,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
 
     private PostgresSettings Through => shared.Settings(_schema) with { ConnectionString = PostgresServer.ConnectionStringAt(_proxy.Port) };
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void A_commit_whose_answer_or_request_was_lost_is_stored_once()
     {
         using var journal = PostgresJournal.Open(Through);
@@ -138,7 +138,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
         Assert.Empty(told);   // not that it answers again
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData("server login has been failing, try again later (server_login_retry)", true)]
     [InlineData("server login has been failing, cached error: connect failed (server_login_retry)", false)]
     [InlineData("server conn crashed?", true)]

@@ -14,7 +14,7 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
     private Task<HhsNode> Start(HhsSettings? settings = null) =>
         HhsNode.StartAsync((settings ?? new()) with { Journal = new() { Provider = JournalProvider.PostgreSql, PostgreSql = shared.Settings(_schema) } });
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Attachments_are_added_read_after_a_restart_fetched_both_ways_and_deleted()
     {
         byte[] bytes = SampleFiles.Bytes(70_000);

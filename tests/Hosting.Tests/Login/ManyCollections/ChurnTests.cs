@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Login.ManyCollections;
 /// <summary>A device opens, writes and closes many more collections than it may have open at once.</summary>
 public sealed class ChurnTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public Task Closed_collections_leave_nothing_in_the_store_or_in_memory() => RunAsync(30);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]

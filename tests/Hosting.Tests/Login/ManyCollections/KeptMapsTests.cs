@@ -126,7 +126,7 @@ public sealed partial class KeptMapsTests : IDisposable
         await FailsAsync("add Keep", peer.Maps("boards", WorkJson.Default.Work).NamesAsync());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_map_no_longer_assigned_to_a_device_is_closed_only_after_its_photo_is_uploaded()
     {
         await using var server = await StartAsync();

@@ -37,7 +37,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
         Assert.Empty(_store.Loads);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task On_connecting_only_a_changed_collection_is_loaded_and_it_is_unloaded_afterwards()
     {
         await _server.Boards["a"].AddAsync(new("news"));
@@ -76,7 +76,7 @@ public sealed class UnloadedCollectionTests : IAsyncLifetime
         Assert.DoesNotContain(_b, _store.Loads);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_collection_with_an_attachment_is_scanned_once_and_not_at_each_start()
     {
         await using (var writer = await RestartAsync()) await writer.SaveAsync("plan", await writer.AttachAsync());

@@ -13,7 +13,7 @@ public sealed class SpaceRestoreTests : IDisposable
         _backup.Dispose();
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(true), InlineData(false)]
     public async Task A_restored_server_gets_lost_transactions_back_from_a_viewer_as_final_without_running_the_check(bool hasBackupTheShop)
     {

@@ -18,7 +18,7 @@ public sealed class PreviewPropertyTests
     [Fact, Trait("Category", "Long")]
     public void Each_forged_write_is_refused_or_merges_to_the_result_that_the_server_check_was_shown() => ForSeeds(first: 0, count: 10, RunForger);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Each_counter_merges_to_the_value_that_the_server_check_was_shown_also_over_unchecked_and_ignored_writes() =>
         ForSeeds(first: 0, count: 10, RunCounter);
 

@@ -123,7 +123,7 @@ public sealed class HostileSlotTests
         Ask(log, Other, expected: false);
     }
 
-    [Theory, InlineData(20), InlineData(500)]
+    [Theory, InlineData(20), InlineData(500), Trait("Category", "Long")]
     public void Thousands_of_random_permission_grants_and_revokes_on_random_branches_are_evaluated_in_time(int people)
     {
         var random = new Random(people);

@@ -38,7 +38,7 @@ public sealed class SpaceOracleLaws
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void The_outcome_of_transactions_does_not_depend_on_the_order_in_which_entries_arrived()
     {
         foreach (var history in Histories(12))

@@ -126,7 +126,7 @@ public sealed class AttachmentCommandTests : IDisposable
         Assert.Equal(["sleepers"], node.Actors("objects")!.Children.Select(child => child.Name));
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task The_join_command_transfers_small_attachments_both_ways_and_the_fetch_command_downloads_the_large_ones()
     {
         string id = await _ann.CreateSetAsync("album"), config = _bob.Write("small.conf", $$"""

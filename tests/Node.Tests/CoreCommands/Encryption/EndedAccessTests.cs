@@ -5,7 +5,7 @@ namespace Hhs.Node.Tests.Commands;
 /// <summary>Commands of somebody who was removed while offline, and had written something.</summary>
 public sealed class EndedAccessTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Commands_tell_a_removed_member_of_the_removal_and_show_the_last_version_with_the_offline_writes()
     {
         using DataFolder ann = new(), bob = new();

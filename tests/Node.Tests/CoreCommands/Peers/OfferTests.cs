@@ -5,7 +5,7 @@ namespace Hhs.Node.Tests.Commands;
 /// <summary>Whom a node talks to, and about what.</summary>
 public sealed class OfferTests
 {
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Only_peers_on_the_allow_list_can_join_and_a_running_node_applies_a_change_at_once()
     {
         using DataFolder alice = new(), bob = new();

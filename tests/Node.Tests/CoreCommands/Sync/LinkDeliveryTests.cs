@@ -28,7 +28,7 @@ public sealed class LinkDeliveryTests
             (await ann.HhsAsync("share", "chat", "--read", "--peer", peer, "--json")).Json[0].GetProperty("sent").GetBoolean();
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Joining_again_while_offline_reports_that_no_peer_could_be_reached()
     {
         using DataFolder ann = new(), bob = new();

@@ -59,7 +59,7 @@ public sealed class ServeAndJoinTests
         Assert.Equal(0, await serving.EndAsync());
     }
 
-    [Theory(Timeout = Hang.Test), InlineData("received: 2 entries"), InlineData("\"event\":\"unconfirmed\"", "--json")]
+    [Theory(Timeout = Hang.Test), InlineData("received: 2 entries"), InlineData("\"event\":\"unconfirmed\"", "--json"), Trait("Category", "Long")]
     public async Task The_join_command_does_not_report_synced_if_no_peer_confirms_the_local_changes(string says, params string[] options)
     {
         using var data = new DataFolder();
@@ -98,7 +98,7 @@ public sealed class ServeAndJoinTests
         await serving.LineWithAsync("\"entries\":2");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Joining_with_the_until_synced_option_waits_for_a_peer_that_pauses_during_the_transfer()
     {
         using DataFolder alice = new(), bob = new();
@@ -115,7 +115,7 @@ public sealed class ServeAndJoinTests
         Assert.Equal(401, joined.Json[^1].GetProperty("entries").GetInt32());
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Joining_with_the_until_synced_option_fails_if_the_peers_lack_the_object_or_are_unreachable()
     {
         using DataFolder alice = new(), bob = new();

@@ -56,7 +56,7 @@ public sealed class TransferTests : IAsyncDisposable
         Assert.DoesNotContain(photo.Id, heard.SelectMany(carried => carried.Topics));
     }
 
-    [Theory(Timeout = Hang.Test)]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_relay_accepts_offered_attachments_within_its_quota_and_expires_those_that_no_peer_still_needs(bool isPage)

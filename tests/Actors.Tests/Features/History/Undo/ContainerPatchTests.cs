@@ -121,7 +121,7 @@ public sealed class ContainerPatchTests
         Assert.Equal((Literal)"old", Assert.Single(Fields()[0].Candidates).Value);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Undo_in_an_encrypted_object_restores_more_data_than_fits_in_one_operation()
     {
         var (record, list) = (Device.Of(RecordPayloads.Create("r"), isPrivate: true), Device.Of(SequencePayloads.Create("l"), isPrivate: true));

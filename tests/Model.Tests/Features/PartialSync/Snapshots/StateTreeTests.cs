@@ -10,7 +10,7 @@ public sealed class StateTreeTests
 {
     private static readonly ContentHash Id = ContentHash.Of("an object"u8);
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1, 10)]
     [InlineData(2, 400)]
     [InlineData(3, 5_000)]

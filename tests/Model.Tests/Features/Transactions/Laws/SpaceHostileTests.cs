@@ -17,7 +17,7 @@ public sealed class SpaceHostileTests
 {
     private static readonly SecretKey Ann = SpaceReplica.Key(1), Bob = SpaceReplica.Key(2), Cyd = SpaceReplica.Key(3);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void An_author_with_a_later_permission_grant_cannot_beat_the_transaction_of_an_earlier_grantee_by_trying_10000_nonces()
     {
         var home = SpaceReplica.Create(SpaceWriter.CreatePayload("s", [Ann], null, [("buy", ["buy"])], [("transact", "buy")]));

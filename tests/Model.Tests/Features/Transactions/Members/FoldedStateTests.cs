@@ -20,7 +20,7 @@ public class FoldedStateTests
 
     public static TheoryData<string> Types => [CounterType.Id, RegisterType.Id, RecordType.Id, SetType.Id, NativeSetType.Id, GrowSetType.Id];
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [MemberData(nameof(Types))]
     public void Incrementally_computed_and_replayed_object_states_evaluate_every_transaction_condition_alike(string typeId)
     {

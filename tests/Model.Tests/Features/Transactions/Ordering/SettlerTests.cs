@@ -8,7 +8,7 @@ namespace Hhs.Model.Tests.Settling;
 /// <summary>The engine by itself, over entries that mean nothing: the state is the order, some entries are seals, and some take rights away.</summary>
 public class SettlerTests
 {
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public void Ordering_transactions_incrementally_and_from_scratch_both_match_the_specification()
     {
         for (int seed = 0; seed < 40; seed++)

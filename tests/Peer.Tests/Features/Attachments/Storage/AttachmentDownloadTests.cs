@@ -41,7 +41,7 @@ public sealed class AttachmentDownloadTests
         await Eventually.Holds(async () => (await ann.Attachments.StatusAsync(fern)).IsElsewhere, "Ann knows that Bob has hers");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task Opening_a_large_attachment_downloads_it_through_a_node_to_which_both_devices_are_connected()
     {
         var settings = new HhsSettings

@@ -11,7 +11,7 @@ public sealed class OnlyCopyTests : IDisposable
 
     public void Dispose() => Assert.Empty(_bench.Failures);
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(false, false), InlineData(true, false), InlineData(true, true)]
     public void A_full_disk_keeps_a_file_that_is_referenced_by_an_object_that_the_peer_does_not_sync(bool isMoved, bool isByShortCommand)
     {

@@ -44,7 +44,7 @@ public class RedialTests
         Assert.Contains(family.Dials.Skip(before), dial => dial.By == Bob && dial.Address == DoorOf(Ann, Relay));
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(Relay, 1, 2, 3)]   // the friend calls on coming back
     [InlineData(null, 1, 7, 9)]
     [InlineData(null, 30, 2, 3)]
@@ -58,7 +58,7 @@ public class RedialTests
         Assert.InRange(family.Dials.Count, least, most);
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(Relay, 30)]
     [InlineData(Relay, 10 * 3600)]
     [InlineData(null, 3600)]   // the other two devices cannot be called

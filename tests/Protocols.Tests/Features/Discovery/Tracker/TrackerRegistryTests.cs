@@ -208,7 +208,7 @@ public sealed class TrackerRegistryTests
         Assert.Empty(Query(after, "v", TimeSpan.FromSeconds(600)));
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
