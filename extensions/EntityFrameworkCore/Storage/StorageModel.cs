@@ -41,7 +41,7 @@ internal static class StorageModel
         var tables = Types.Select(type => TableOf(model.FindEntityType(type)!)).ToList();
         if (model.GetEntityTypes().FirstOrDefault(entity => !Types.Contains(entity.ClrType) && tables.Contains(TableOf(entity))) is not { } copy) return;
         throw new InvalidOperationException($"{copy.Name} is mapped to the package's table {copy.GetTableName()}, probably by scaffolding. Remove the classes "
-            + "for HhsWrite, HhsKey and HhsScope from your context, or scaffold only your own tables, with --table or --schema.");
+            + "for HhsWrite, HhsKey and HhsScope from your context, or scaffold only your own tables, with --table.");
 
         static (string?, string?) TableOf(IMutableEntityType entity) => (entity.GetTableName(), entity.GetSchema());
     }
