@@ -30,6 +30,9 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
         if (collection is { Id: not null, IsGone: false } && collection.Generation == question.Generation && SourceOf(collection) is { } source)
         {
             var entries = FindLost(question, collection, source);
+            // A copy whose access was undecided during the recovery has not listed its voided writes yet. Those of a deleted copy stay erased.
+            if (!question.NeedsAllHeads && _uncompared.TryGetValue(collection, out var savedBefore))
+                entries = entries.Union(FindVoided(collection, source, savedBefore)).OrderDescending();
             // A copy without access can be very old, so it would list writes that the server has erased long ago.
             bool mustBeSure = question.NeedsAllHeads || collection.Access == Access.None;
             bool isWithheld = mustBeSure && !question.Heads.All(source.Scope.Log.Contains);
