@@ -29,7 +29,7 @@ internal sealed class SalesDb(DbContextOptions<SalesDb> options) : DbContext(opt
         {
             rows.CompareEvery = TimeSpan.FromHours(1);
             tables(rows);
-        })).StartAsync();
+        })) { ReplacesModel = true }.StartAsync();
     }
 
     public static IQueryable<Row<short, Sale>> OwnSales(SalesDb db) => db.Sales.Select(s => Row.For(s.RepId, s));

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -27,6 +28,7 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
     private readonly PortForwarder _front = new();
     private WebApplication? _app;
     private bool _hasTables;
+    private IModel? _otherModel;
 
     /// <summary>Changes the host before each start. It runs last, so it can replace settings and services.</summary>
     public Action<WebApplicationBuilder>? Configure { get; set; }
@@ -39,6 +41,9 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
 
     /// <summary>The cluster of which this is an instance, or null for a single server with its store in <see cref="Folder"/>.</summary>
     public TestCluster? Cluster { get; init; }
+
+    /// <summary>Maps the tables with another instance of the model than the later contexts have, as after EF Core has evicted it from its cache.</summary>
+    public bool ReplacesModel { get; init; }
 
     public ServerLog Log { get; } = new();
 
@@ -63,6 +68,7 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
             _hasTables = true;
         }
         _app = CreateBuilder().Build();
+        if (ReplacesModel) MapWithOtherModel();
         _app.MapHhs("/sync", (ClaimsPrincipal user, string name) => AccessOf(user.Identity!.Name!, name)).RequireAuthorization();
         await _app.StartAsync();
         if (Cluster is not null) await Cluster.JoinAsync(Services);
@@ -130,6 +136,16 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
             TestContext.Current.TestOutputHelper?.WriteLine($"{level}: {text}");
     }
 
+    private void MapWithOtherModel()
+    {
+        var options = new DbContextOptionsBuilder<TDb>();
+        database.Configure(options);
+        using var db = (TDb)Activator.CreateInstance(typeof(TDb), options.EnableServiceProviderCaching(false).Options)!;
+        _otherModel = db.Model;
+        Assert.Same(_otherModel, Family.Tables[0].EntityType.Model);
+        _otherModel = null;
+    }
+
     private WebApplicationBuilder CreateBuilder()
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -146,6 +162,7 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
             database.Configure(options);
             options.ConfigureWarnings(warnings => warnings.Log(Microsoft.EntityFrameworkCore.Diagnostics.CoreEventId.ManyServiceProvidersCreatedWarning));
             ConfigureDb?.Invoke(options);
+            if (_otherModel is not null) options.UseModel(_otherModel);
         });
         addRows(builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")));
         Cluster?.Configure(builder);

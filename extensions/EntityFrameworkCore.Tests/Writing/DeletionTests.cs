@@ -40,7 +40,7 @@ public sealed class DeletionTests
     public async Task A_deletion_in_a_tree_neither_deletes_nor_unlinks_another_users_row(Provider provider)
     {
         using var database = new TestDatabase(provider);
-        await using var server = await new RowsServer<TreeDb>(database, AddRows).StartAsync();
+        await using var server = await new RowsServer<TreeDb>(database, AddRows) { ReplacesModel = true }.StartAsync();
         Folder deep = new(1), linked = new(1), own = new(1), kept = new(1);
         Folder middle = new(1) { ParentId = deep.Id }, child = new(1) { ParentId = own.Id };
         await server.SaveAsync(db => db.AddRange(deep, linked, own, kept, middle, child, new Folder(2) { ParentId = middle.Id, LinkId = linked.Id }));

@@ -17,7 +17,7 @@ public sealed class RefusalCodeTests
     public async Task A_refusal_has_a_code_and_names_the_column_at_fault_by_its_name_on_devices(Provider provider)
     {
         using var database = new TestDatabase(provider);
-        await using var server = await new RowsServer<ShelfDb>(database, AddRows).StartAsync();
+        await using var server = await new RowsServer<ShelfDb>(database, AddRows) { ReplacesModel = true }.StartAsync();
         await server.SaveAsync(db => db.Add(new Shelf { Id = 1, Owner = "ann" }));
         await server.SaveAsync(db => db.Add(new Book { Id = 100, Owner = "ann", ShelfId = 1, Isbn = "1" }));
         await using var ann = await server.DeviceAsync("ann");

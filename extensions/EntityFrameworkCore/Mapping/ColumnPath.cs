@@ -47,7 +47,7 @@ internal sealed class ColumnPath(IReadOnlyList<IPropertyBase> objects, IProperty
     /// <summary>Returns the present value in a row, or null if its object is null.</summary>
     public object? ValueIn(EntityEntry row)
     {
-        if (objects.Count == 0) return row.Property(property).CurrentValue;
+        if (objects.Count == 0) return row.Property(property.Name).CurrentValue;
         if (!IsShadow) return ValueIn(row.Entity, objects.Append(property));
         var owned = row;
         foreach (var member in objects) owned = member is INavigation ? owned?.Reference(member.Name).TargetEntry : null;

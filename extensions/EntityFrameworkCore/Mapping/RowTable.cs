@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore.Metadata;
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>A declared table that has been checked against the model.</summary>
+/// <remarks>EF Core builds its model again if its cache evicts it. So give a context the names of these types and properties, never the objects.</remarks>
 internal sealed class RowTable(TableDefinition definition, IEntityType entityType, IKey key, KeyFormat ids, IdFormat scopes)
 {
     public string Name => definition.Name;

@@ -10,7 +10,7 @@ namespace Hhs.EntityFrameworkCore;
 /// <remarks>It ignores global filters, as the database does. It tracks no entities, because EF Core would then delete them even after a soft delete.</remarks>
 internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry deleted)
 {
-    private readonly FoundRow _root = new(deleted.Metadata, KeysOf(deleted.Metadata).ToDictionary(key => key, key => deleted.Property(key).CurrentValue));
+    private readonly FoundRow _root = RootOf(deleted, write.Family.Tables[0].EntityType.Model);
     private readonly IReadOnlyList<RowTable> _tables = write.Family.Tables;
     private readonly List<(IForeignKey ForeignKey, object?[] Key, HashSet<string> Rows)> _outside = [];
 
@@ -46,6 +46,13 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
             if (!before.IsSubsetOf(after.Select(child => child.Identity))) return true;
         }
         return false;
+    }
+
+    // The types are compared with those of the tables, so they must come from the same instance of the model.
+    private static FoundRow RootOf(EntityEntry row, IModel model)
+    {
+        var type = model.FindEntityType(row.Metadata.Name)!;
+        return new(type, KeysOf(type).ToDictionary(key => key, key => row.Property(key.Name).CurrentValue));
     }
 
     private async Task<Predicate<FoundRow>> FindOutsideAsync(IEntityType type, List<FoundRow> rows)

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
@@ -29,7 +28,7 @@ internal sealed class ChosenValues
 
     /// <summary>Notes the values of a save, also of a failed one.</summary>
     public void Note(List<PropertyEntry> properties) => _current.AddRange(
-        properties.Where(MayBeTaken).Select(property => new Chosen(property.EntityEntry.Metadata, property.Metadata, property.CurrentValue!)));
+        properties.Where(MayBeTaken).Select(property => new Chosen(property.EntityEntry.Metadata.Name, property.Metadata.Name, property.CurrentValue!)));
 
     /// <summary>Returns true if an attempt that has met a duplicate should be repeated. Call it after the rollback.</summary>
     public async Task<bool> ShouldRepeatAsync(DbContext db, CancellationToken cancel)
@@ -38,7 +37,7 @@ internal sealed class ChosenValues
         _previous = _current;
         if (previous is null) return _current.Count > 0;
         // The first value is the lowest of a series, and the last one is that of the failed save.
-        foreach (var values in previous.Except(_current).GroupBy(chosen => chosen.Property))
+        foreach (var values in previous.Except(_current).GroupBy(chosen => (chosen.Type, chosen.Property)))
         {
             foreach (var chosen in new[] { values.First(), values.Last() }.Distinct())
             {
@@ -59,7 +58,8 @@ internal sealed class ChosenValues
     {
         try
         {
-            return await EntitySet.Of(db, chosen.Type).HasValueAsync(chosen.Property.Name, chosen.Value, cancel).ConfigureAwait(false);
+            var rows = EntitySet.Of(db, db.Model.FindEntityType(chosen.Type)!);
+            return await rows.HasValueAsync(chosen.Property, chosen.Value, cancel).ConfigureAwait(false);
         }
         // A column that cannot be compared, such as one of PostgreSQL's type json, cannot be unique either.
         catch (DbException error) when (DatabaseErrors.Classify(error, WriteStage.Writing).Kind != FailureKind.Temporary)
@@ -68,5 +68,5 @@ internal sealed class ChosenValues
         }
     }
 
-    private sealed record Chosen(IEntityType Type, IProperty Property, object Value);
+    private sealed record Chosen(string Type, string Property, object Value);
 }

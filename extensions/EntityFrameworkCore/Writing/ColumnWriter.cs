@@ -202,5 +202,5 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     }
 
     private static bool HasParentObject(EntityEntry row, RowColumn column) => column.Path.Objects.Count == 0
-        && column.Reference!.ForeignKey.DependentToPrincipal is { } parent && row.Reference(parent).CurrentValue is not null;
+        && column.Reference!.ForeignKey.DependentToPrincipal is { } parent && row.Reference(parent.Name).CurrentValue is not null;
 }

@@ -37,7 +37,7 @@ internal static class Setters
             else if (value is null && !path.Property.IsNullable) return Refuse.Required(column);
             else if (path.Objects.Count > 0) new NestedObjects(table, row).Change(path.Objects, owner => SetMember(owner, path, value));
             else if (PublicSetterOf(path) is not null) SetMember(row.Entity, path, value);
-            else row.Property(path.Property).CurrentValue = value;
+            else row.Property(path.Property.Name).CurrentValue = value;
             return null;
         }
         catch (ValidationException invalid)

@@ -34,7 +34,7 @@ internal sealed class TradeDb(DbContextOptions<TradeDb> options) : DbContext(opt
                 await db.SaveChangesAsync();
             }
         }
-        return await new RowsServer<TradeDb>(database, AddRows) { ConfigureDb = configureDb }.StartAsync();
+        return await new RowsServer<TradeDb>(database, AddRows) { ConfigureDb = configureDb, ReplacesModel = true }.StartAsync();
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
