@@ -92,8 +92,8 @@ public sealed class HostTests
         return started.Task.WaitAsync(Eventually.Patience).GetAwaiter().GetResult();
     }
 
-    private static async Task<bool> IsAtAsync(ActorSystem system, string node, ContentHash id) => (await system
-        .ActorSelection($"/user/{node}/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}").Ask<ActorIdentity>(new Identify(null), Eventually.Patience)).Subject is not null;
+    private static async Task<bool> IsAtAsync(ActorSystem system, string node, ContentHash id) =>
+        await ActorLookup.FindAsync(system, $"/user/{node}/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}") is not null;
 
     private sealed class Host : ReceiveActor
     {

@@ -48,8 +48,8 @@ internal sealed class TestCluster : IAsyncDisposable
     public static int MembersUp(HhsNode node) => Akka.Cluster.Cluster.Get(node.System).State.Members.Count(m => m.Status == MemberStatus.Up);
 
     /// <summary>Whether the object has an actor at this node.</summary>
-    public static async Task<bool> HasAsync(HhsNode node, ContentHash id) => (await node.System
-        .ActorSelection($"/user/hhs/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}").Ask<ActorIdentity>(new Identify(null), Eventually.Patience)).Subject is not null;
+    public static async Task<bool> HasAsync(HhsNode node, ContentHash id) =>
+        await ActorLookup.FindAsync(node.System, $"/user/hhs/objects/registry/{Placement.ObjectMessageExtractor.NameOf(id)}") is not null;
 
     /// <summary>How many objects this node has, awake or not. None before its region has started, which a node does not wait for.</summary>
     public static async Task<int> EntitiesAtAsync(HhsNode node) => !ClusterSharding.Get(node.System).ShardTypeNames.Contains("objects") ? 0 : (await ClusterSharding.Get(node.System).ShardRegion("objects")

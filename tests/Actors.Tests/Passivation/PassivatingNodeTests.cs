@@ -71,7 +71,6 @@ public sealed class PassivatingNodeTests
         $"both have {entries} entries");
 
     internal static Task Asleep(HhsNode node, ContentHash id) => Eventually.Holds(
-        async () => (await node.System.ActorSelection($"/user/hhs/objects/{id.ToString().Replace('/', '_').Replace('+', '-')}")
-            .Ask<ActorIdentity>(new Identify(null), Eventually.Patience)).Subject is null,
+        async () => await ActorLookup.FindAsync(node.System, $"/user/hhs/objects/{id.ToString().Replace('/', '_').Replace('+', '-')}") is null,
         "the object sleeps");
 }

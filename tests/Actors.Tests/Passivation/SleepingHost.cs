@@ -92,9 +92,8 @@ internal sealed class SleepingHost : IAsyncDisposable
         (bool)Assert.IsType<ObjectProtocol.Answered>(await Say(id, new ObjectProtocol.Ask(new SetMessages.Contains(CanonicalJson.Hash(element))))).Value;
 
     /// <summary>The actor of an object that is awake, or a child of it.</summary>
-    public async Task<IActorRef?> FindAsync(ContentHash id, string child = "") =>
-        (await System.ActorSelection($"/user/objects/{id.ToString().Replace('/', '_').Replace('+', '-')}{child}")
-            .Ask<ActorIdentity>(new Identify(null), Eventually.Patience, TestContext.Current.CancellationToken)).Subject;
+    public Task<IActorRef?> FindAsync(ContentHash id, string child = "") =>
+        ActorLookup.FindAsync(System, $"/user/objects/{id.ToString().Replace('/', '_').Replace('+', '-')}{child}");
 
     public async ValueTask DisposeAsync() => await System.Terminate();
 
