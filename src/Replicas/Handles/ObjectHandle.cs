@@ -415,7 +415,7 @@ public sealed partial class ObjectHandle
     /// <summary>Returns a new lookup for the users behind this object's signing keys.</summary>
     internal UserIdLookup UserIds() => new(Root, _host.UserIdOf);
 
-    // Methods that undo changes (docs/data/undo.md).
+    // Methods that undo changes (docs/data/history.md#undo).
 
     /// <summary>Restores the contents of an earlier version, including all nested objects. It writes new entries and leaves the history intact.</summary>
     /// <param name="version">The version to restore.</param>

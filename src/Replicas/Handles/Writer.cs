@@ -8,7 +8,7 @@ namespace Hhs.Actors.Node;
 /// <remarks>
 /// A step is a group of writes that are undone together. The writer remembers the latest 100 steps, with at most 100,000 entries in total.
 /// An undo preserves the later writes of other people.
-/// The class is thread-safe: steps, undos and redos run one at a time, in the order of the calls. Source: docs/data/undo.md.
+/// The class is thread-safe: steps, undos and redos run one at a time, in the order of the calls. Source: docs/data/history.md#undo.
 /// </remarks>
 /// <param name="name">The author name in the history, at most 47 characters; null for the node's name. The name is not authenticated.</param>
 public sealed class Writer(string? name = null)

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The samples of docs/data/undo.md about restore and revert.</summary>
+/// <summary>The samples of docs/data/history.md#undo about restore and revert.</summary>
 public sealed class UndoSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/data/undo.md about steps.</summary>
+/// <summary>The sample of docs/data/history.md#undo about steps.</summary>
 public sealed class WriterSample
 {
     [Fact(Timeout = Hang.Test)]

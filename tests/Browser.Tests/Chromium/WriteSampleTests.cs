@@ -3,14 +3,14 @@ using static Hhs.Browser.Tests.Chromium.CheckedSite;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>Runs the JavaScript of docs/server/life-of-a-write.md against a server with a check.</summary>
+/// <summary>Runs the JavaScript of docs/server/life-of-a-write.md and docs/data/conflicts.md against a server with a check.</summary>
 [Trait("Category", "Long")]
 public sealed class WriteSampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
     public async Task The_sample_page_shows_a_write_as_saved_waiting_in_conflict_and_rejected()
     {
-        string[] samples = Checkout.Samples("docs/server/life-of-a-write.md", "jsx");
+        string[] samples = [.. Checkout.Samples("docs/server/life-of-a-write.md", "jsx"), .. Checkout.Samples("docs/data/conflicts.md", "jsx")];
         Assert.Equal(3, samples.Length);
         var (write, showStatus, resolve) = (samples[0], samples[1], samples[2]);
         await using var site = new CheckedSite(chromium);

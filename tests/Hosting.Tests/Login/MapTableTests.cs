@@ -155,7 +155,7 @@ public sealed partial class MapTableTests : IDisposable
         }
     }
 
-    // It has the code of docs/types/collections.md.
+    // It has the code of docs/server/rows.md.
     [Fact(Timeout = Hang.Test)]
     public async Task A_new_device_updates_and_queries_a_table_of_the_server()
     {

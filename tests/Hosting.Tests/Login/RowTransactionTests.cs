@@ -153,7 +153,7 @@ public sealed class RowTransactionTests : IAsyncDisposable
         Assert.Equal(order, (await _lines.ToDictionaryAsync()).Values.Single().Order);
     }
 
-    // It has the code of docs/types/collections.md.
+    // It has the code of docs/rows/transactions.md.
     private static async Task<string> AddOrderAsync(ReplicatedRows rows, IReplicatedMap<Order> orders, IReplicatedMap<Line> lines)
     {
         string key = await rows.TransactAsync(tx =>

@@ -6,7 +6,7 @@ namespace Hhs.Model.Types;
 /// <remarks>
 /// The patch applies the difference between the versions <c>from</c> and <c>to</c> on top of <c>now</c>. Data that has changed between <c>from</c>
 /// and <c>now</c> is left alone, and changes that are already in effect are not repeated. For an undo, <c>to</c> is <c>from</c> without the undone entries.
-/// So one undo step is one patch, even if other users wrote between its entries. Source: docs/data/undo.md.
+/// So one undo step is one patch, even if other users wrote between its entries. Source: docs/data/history.md#undo.
 /// </remarks>
 internal sealed class Patch
 {

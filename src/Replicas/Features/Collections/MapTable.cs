@@ -7,7 +7,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>A table within a map: the items whose keys begin with the table's name and a colon, such as <c>Visit:17</c>.</summary>
 /// <remarks>
 /// It is a view, and is not stored. Only devices use it, so messages do not serialize it for the nodes of a cluster.
-/// It has nothing to do with the SQL tables of <c>Features/Tables</c>. Source: docs/types/collections.md.
+/// It has nothing to do with the SQL tables of <c>Features/Tables</c>. Source: docs/server/rows.md.
 /// </remarks>
 internal sealed class MapTable
 {

@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 namespace Hhs.Actors.Node;
 
 /// <summary>Sends the writes of a handle, and records their entries in the caller's undo step if there is one.</summary>
-/// <remarks>Source: docs/data/undo.md.</remarks>
+/// <remarks>Source: docs/data/history.md#undo.</remarks>
 internal static class StepRecorder
 {
     /// <summary>Sends a write. Inside an undo step, also records its entries, even if the write fails halfway.</summary>

@@ -12,7 +12,7 @@ using Hhs.Peer.Objects;
 
 namespace Hhs.Peer;
 
-/// <summary>A map that holds the rows of several tables, under keys such as <c>Visit:17</c>. Source: docs/types/collections.md.</summary>
+/// <summary>A map that holds the rows of several tables, under keys such as <c>Visit:17</c>. Source: docs/server/rows.md.</summary>
 /// <remarks>
 /// Each table is used like a map of its own, with whole keys and camelCase property names. All tables sync together, in the order of the writes.
 /// Reuse the instance, because calls that you do not await keep their order only within one instance. All members are thread-safe.
@@ -51,7 +51,7 @@ public sealed class ReplicatedRows
     [RequiresUnreferencedCode(HhsPeer.NeedsReflection), RequiresDynamicCode(HhsPeer.NeedsReflection)]
     public IReplicatedMap<T> Table<T>(string? name = null) where T : notnull => GetTable<T>(null, name);
 
-    /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/types/collections.md.</summary>
+    /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/rows/transactions.md.</summary>
     /// <remarks>
     /// The callback runs once, before this method returns, and cannot be asynchronous. If it throws, nothing is written.
     /// A transaction can have 63 changes: each row counts as one, and so does each changed property of an existing row.
