@@ -12,6 +12,7 @@ permissions:
 
 env:
   NuGetAudit: true   # a package with a known vulnerability fails the restore
+  HhsRequireBundle: true   # the packages are never made with an unbundled hhs.js
 
 concurrency: release
 

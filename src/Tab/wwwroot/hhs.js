@@ -10,7 +10,7 @@ import { kinds, ReplicatedObject } from './objects.js';
 import { guardWaitingWrites, readResults, StoredResults } from './stored-results.js';
 import { defaultStore, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
-// Other modules import these. Naming them here saves a page without a bundler one round trip.
+// Other modules import these. Naming them here saves a round trip if this file is published unbundled.
 import './add-batch.js';
 import './last-edits.js';
 import './login-probe.js';

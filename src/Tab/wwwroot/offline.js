@@ -11,6 +11,7 @@ const isCode = ({ headers }) => /^[^;]*(javascript|css|font|wasm)/i.test(headers
 const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));
 const isPersonal = ({ headers }) => /no-store|private/i.test(headers.get('cache-control')) || /cookie|authorization|\*/i.test(headers.get('vary'));
 const Personal = "its server marks it as one user's, by Cache-Control: no-store or private, or by Vary: Cookie";
+const StubStart = 'import { internalModules }';   // as npm/bundler/bundle.mjs writes it
 const SortOutMs = 10_000;   // pages wait meanwhile
 const SlowMs = 1000, ProbeMs = 4000, StallMs = 3000, SilentMs = 30_000;
 let probing, silentUntil = 0;
@@ -194,6 +195,7 @@ async function keep({ runtime, files }) {
     const [page, ...others] = wanted, answer = await get(page), html = answer.redirected ? null : await answer.clone().text();
     if (!answer.redirected) await keepFile(cache, page, answer, true);   // else the login has ended
     await Promise.all(others.map(async file => keepFile(cache, file, await get(file))));
+    await keepStubs(cache, wanted);
     await Promise.all(startPages(page).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start, html, get)));
     await keepRuntime(runtime);
     if (isPersonal(answer) && !await pageFor(cache, page)) throw new Error(`${page} is not kept: ${Personal}`);
@@ -202,6 +204,25 @@ async function keep({ runtime, files }) {
   } catch (failure) {
     if (!(failure instanceof TypeError) || !await cache.match(new URL(unversioned.at(-1), runtime))) throw failure;
   }
+}
+
+/**
+ * The published hhs.js contains its modules, and their own addresses have stubs that forward to it. This page may load none of them.
+ * If another page got the whole modules of an earlier release from the cache, it would have two copies of their state. So the stubs replace those.
+ * @param {Cache} cache
+ * @param {Set<string>} wanted The files that the page has loaded. The stubs are added.
+ * @returns {Promise<void>}
+ */
+async function keepStubs(cache, wanted) {
+  const isBesideBundle = url => url.endsWith('.js') && wanted.has(new URL('hhs.js', url).href);
+  const scripts = (await cache.keys()).map(({ url }) => url).filter(url => isBesideBundle(url) && !wanted.has(url) && !ofRuntime(url));
+  await Promise.all(scripts.map(async url => {
+    const answer = await fetch(url, { cache: 'no-cache' }).then(complete);
+    // Any other script stays as it is, because its new version may import files that are not kept.
+    if (!(await answer.clone().text()).startsWith(StubStart)) return;
+    await keepFile(cache, url, answer);
+    wanted.add(url);
+  }));
 }
 
 // All or nothing: an update that breaks off leaves the one before.
