@@ -35,12 +35,12 @@ public sealed class AnnouncementsTests(ITestOutputHelper output)
             await Eventually.Holds(() => sessions.All(s => s.Last.Contains(frontier, StringComparison.Ordinal)), "all sessions have been told");
         }
 
-        await Eventually.Holds(() => counted.BytesOf("drained") > 0, "what has left is reported");
+        await Eventually.Holds(() => counted.BytesOf("from-sessions") > 0, "what has left is reported");
         process.Refresh();
         output.WriteLine($"{changes} changes, {Sessions} sessions: {watch.ElapsedMilliseconds} ms, processor {(process.TotalProcessorTime - processor).TotalMilliseconds:F0} ms, {(SentOverTcp() - sent) / 1024} KiB sent over TCP");
         output.WriteLine(counted.ToString());
-        Assert.InRange(counted.MessagesOf("to-peer"), changes, changes * 2);
-        Assert.InRange(counted.MessagesOf("drained"), 1, changes * Sessions / 5);
+        Assert.InRange(counted.MessagesOf("to-peers") + counted.MessagesOf("to-sessions"), changes, changes * 2);
+        Assert.InRange(counted.MessagesOf("drained") + counted.MessagesOf("from-sessions"), 1, changes * Sessions / 5);
         Assert.All(sessions, s => Assert.Equal(changes, s.Count));
     }
 

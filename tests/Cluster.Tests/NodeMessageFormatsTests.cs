@@ -36,7 +36,9 @@ public sealed class NodeMessageFormatsTests : IDisposable
         object back = _relay.FromBinary(_relay.ToBinary(message), _relay.Manifest(message));
         Assert.Equal(Convert.ToHexString(_relay.ToBinary(message)), Convert.ToHexString(_relay.ToBinary(back)));
         Assert.Equal(_relay.Manifest(message), _relay.Manifest(back));
-        if (message is not (Drained or FromPeer or ToPeers or ObjectProtocol.Grew or ToEntity { Message: ObjectsProtocol.ToObject })) Assert.Equal(message, back);   // those compare by reference in part
+        bool comparesByReference = message
+            is Drained or FromPeer or FromSessions or ToPeers or ToSessions or ObjectProtocol.Grew or ToEntity { Message: ObjectsProtocol.ToObject };
+        if (!comparesByReference) Assert.Equal(message, back);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
 using Hhs.Actors.Mesh;
@@ -25,7 +24,7 @@ public sealed class SessionsTests : IAsyncDisposable
         akka.stdout-loglevel = OFF
         akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1h
         """));
-    private readonly Probe _session, _topics, _channel;
+    private readonly ActorProbe _session, _topics, _channel;
     private readonly IActorRef _proxies, _region;
     private IActorRef _remote;
     private int _released;
@@ -33,7 +32,7 @@ public sealed class SessionsTests : IAsyncDisposable
     public SessionsTests()
     {
         (_session, _topics, _channel) = (new(_system, Peer.Text), new(_system, "topics"), new(_system, "channel"));
-        _proxies = _system.ActorOf(SessionProxiesActor.Props());
+        _proxies = _system.ActorOf(SessionProxiesActor.Props(BatchDelays.Default));
         _region = _system.ActorOf(Props.Create(() => new Region(_proxies)));
         _remote = Remote(lostAfter: Hang.Wait);
     }
@@ -74,7 +73,7 @@ public sealed class SessionsTests : IAsyncDisposable
         // What another channel had sent is no business of the next.
         proxy.Tell(new MeshProtocol.SendOnTopic(Topic, new byte[70]), _channel.Ref);
         await _session.NextAsync<MeshProtocol.SendOnTopic>();
-        var next = new Probe(_system, "next");
+        var next = new ActorProbe(_system, "next");
         _proxies.Tell(new SessionProxiesActor.ChannelChanged(Id, next.Ref));
         Assert.Equal(next.Ref, (await _channel.NextAsync<MeshProtocol.PeerLeft>()).Next);
         Assert.Equal(_channel.Ref, (await next.NextAsync<MeshProtocol.PeerJoined>()).Before);
@@ -152,7 +151,7 @@ public sealed class SessionsTests : IAsyncDisposable
     public async Task The_actor_that_forwards_a_peers_messages_inside_the_cluster_stops_when_the_peer_disconnects()
     {
         var (_, proxy) = await JoinedAsync();
-        var watcher = new Probe(_system, "watcher");
+        var watcher = new ActorProbe(_system, "watcher");
         watcher.Watch(proxy);
         _remote.Tell(new MeshProtocol.PeerLeft(Topic, Peer), _session.Ref);
         await _channel.NextAsync<MeshProtocol.PeerLeft>();
@@ -163,7 +162,7 @@ public sealed class SessionsTests : IAsyncDisposable
     [Fact(Timeout = Hang.Test)]
     public async Task A_node_that_is_leaving_the_cluster_forwards_no_new_sync_requests_to_its_shard_region()
     {
-        var region = new Probe(_system, "region");
+        var region = new ActorProbe(_system, "region");
         _remote = _system.ActorOf(RemoteSessionsActor.Props(region.Ref, _topics.Ref, new(10, Hang.Wait, Hang.Wait, Hang.Wait, Hang.Wait)));
         var (begun, handedOver) = (new TaskCompletionSource(), new TaskCompletionSource<Akka.Done>());
         var shutdown = CoordinatedShutdown.Get(_system);
@@ -202,38 +201,5 @@ public sealed class SessionsTests : IAsyncDisposable
     private sealed class Region : ReceiveActor
     {
         public Region(IActorRef proxies) => Receive<ToEntity>(to => proxies.Forward(to.Message));
-    }
-
-    /// <summary>An actor that the test plays.</summary>
-    private sealed class Probe
-    {
-        private readonly Channel<object> _told = Channel.CreateUnbounded<object>();
-
-        public Probe(ActorSystem system, string name) => Ref = system.ActorOf(Props.Create(() => new Listener(_told.Writer)), name);
-
-        public IActorRef Ref { get; }
-
-        public void Watch(IActorRef actor) => Ref.Tell(new WatchIt(actor));
-
-        public void Forget()
-        {
-            while (_told.Reader.TryRead(out _)) { }
-        }
-
-        public async Task<T> NextAsync<T>()
-        {
-            while (true) if (await _told.Reader.ReadAsync(TestContext.Current.CancellationToken) is T wanted) return wanted;
-        }
-
-        private sealed record WatchIt(IActorRef Actor);
-
-        private sealed class Listener : ReceiveActor
-        {
-            public Listener(ChannelWriter<object> told)
-            {
-                Receive<WatchIt>(watch => Context.Watch(watch.Actor));
-                ReceiveAny(message => told.TryWrite(message));
-            }
-        }
     }
 }

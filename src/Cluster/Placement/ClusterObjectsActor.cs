@@ -33,7 +33,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         ActorNote.Begin(Context, "sends what is for an object to the node that has it");
         var settings = ClusterSettings.FromConfig(Context.System.Settings.Config);
         if (ClusterConfiguration.ExposureWarning(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
-        var proxies = Context.ActorOf(SessionProxiesActor.Props(), "session-proxies");
+        var proxies = Context.ActorOf(SessionProxiesActor.Props(settings.BatchDelays), "session-proxies");
         var topics = Context.ActorOf(TopicsActor.Props(services.Mesh, services.Journal, proxies, settings), "topics");
         var inCluster = services with { Mesh = topics, IsShared = true, FencedDelay = settings.LeftAfterFenced };
         var registry = Context.ActorOf(ObjectsActor.Props(inCluster), "registry");

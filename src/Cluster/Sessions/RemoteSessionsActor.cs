@@ -5,6 +5,7 @@ using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Wire;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Cluster.Sessions;
 
@@ -14,7 +15,7 @@ namespace Hhs.Cluster.Sessions;
 /// </summary>
 /// <remarks>
 /// A session subscribes to an object through Akka's shard region, which finds or starts the object.
-/// After that, this actor and the proxy communicate directly.
+/// After that, the messages bypass the region, and travel in batches: see <see cref="SessionBatches"/> and <see cref="RemoteNodeActor"/>.
 /// Back-pressure works end to end. A peer's message counts as processed only after the remote object has processed it.
 /// An object's message counts as sent only after the local session has sent it.
 /// If a node dies or a message is lost, the sessions subscribe to the object again.
@@ -23,10 +24,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 {
     private readonly IActorRef _region, _topics;
     private readonly ProcessingTimeout _timeouts;
+    private readonly SessionBatches _batches;
     private readonly Dictionary<PeerId, Session> _sessions = [];
     private readonly Dictionary<long, Route> _routes = [];
     private readonly Dictionary<(string Topic, PeerId Peer), Route> _byTopic = [];
-    private readonly Dictionary<IActorRef, Dictionary<(long Route, int Channel), int>> _drained = [];
     private readonly long _started = Stopwatch.GetTimestamp();
     private long _lastNumber;
 
@@ -37,19 +38,21 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     {
         ActorNote.Begin(Context, "carries what sessions here and objects elsewhere say");
         (_region, _topics, _timeouts) = (region, topics, new(settings.LostAfter));
+        _batches = new(Timers, Self, settings.BatchDelays);
         Receive<MeshProtocol.PeerJoined>(OnPeerJoined);
         Receive<MeshProtocol.PeerLeft>(OnPeerLeft);
         Receive<MeshProtocol.TopicMessage>(OnTopicMessage);
         Receive<MeshProtocol.TopicDrained>(drained => { if (_sessions.TryGetValue(drained.Peer, out var session)) OnDrained(session, drained.Bytes); });
         Receive<Joined>(OnJoined);
-        Receive<Processed>(done =>
+        Receive<Processed>(OnProcessed);
+        Receive<ToPeers>(OnToPeers);
+        Receive<ToSessions>(batch =>
         {
-            if (!_routes.TryGetValue(done.Route, out var route) || !route.Unprocessed.Remove(done.Number, out var message)) return;
-            _timeouts.OnProcessed(route.Topic);
-            message.Release();
+            foreach (var processed in batch.Processed) OnProcessed(processed);
+            foreach (var message in batch.Messages) OnToPeers(message);
         });
-        Receive<ToPeers>(to => { foreach (var receiver in to.To) OnToPeer(receiver, to.Message); });
-        Receive<FlushDrained>(_ => OnFlushDrained());
+        Receive<string>(text => text == FromSessions.Offer, _ => _batches.AddReader(Context.Watch(Sender)));
+        Receive<SessionBatches.Due>(due => _batches.Send(due.Node));
         Receive<Charged>(charged =>
         {
             if (_sessions.TryGetValue(charged.Peer, out var session)) session.Actor.Tell(new MeshProtocol.Charge(charged.Why, charged.Points));
@@ -64,16 +67,11 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    private sealed record FlushDrained
-    {
-        public static readonly FlushDrained Instance = new();
-    }
-
     private sealed class Session(IActorRef actor)
     {
         public IActorRef Actor => actor;
         public HashSet<IActorRef> Proxies { get; } = [];
-        public Queue<(Route Route, int Channel, int Bytes)> Unsent { get; } = new();
+        public Queue<(Route Route, int Channel, int Bytes, bool IsPush)> Unsent { get; } = new();
     }
 
     /// <summary>One session's subscription to one remote object.</summary>
@@ -92,6 +90,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
         public long Received { get; set; }
+        // Null until a device gets a push, and again after a response, because the next stage of a download waits for the device's heads.
+        public PushConfirmations? Confirmations { get; set; }
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -153,17 +153,32 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     private void Send(Route route, MeshProtocol.TopicMessage message)
     {
         route.Unprocessed.Add(++_lastNumber, (message.Release, Now));
-        route.Proxy.Tell(new FromPeer(route.Topic, route.Number, _lastNumber, message.Message));
+        bool isConfirmation = route.Confirmations?.Contains(message.Message) == true;
+        _batches.Add(route.Proxy!, message.Peer, new FromPeer(route.Topic, route.Number, _lastNumber, message.Message), isConfirmation);
+    }
+
+    private void OnProcessed(Processed done)
+    {
+        if (!_routes.TryGetValue(done.Route, out var route) || !route.Unprocessed.Remove(done.Number, out var message)) return;
+        _timeouts.OnProcessed(route.Topic);
+        message.Release();
     }
 
     private void OnPeerLeft(MeshProtocol.PeerLeft left)
     {
         if (!_byTopic.Remove((left.Topic, left.Peer), out var route)) return;
         _routes.Remove(route.Number);
-        route.Proxy?.Tell(new Leave(route.Topic, route.Number));
+        if (route.Proxy is { } proxy) _batches.Add(proxy, left.Peer, new Leave(route.Topic, route.Number));
     }
 
-    private void OnToPeer(Receiver to, ReadOnlyMemory<byte> message)
+    private void OnToPeers(ToPeers bundle)
+    {
+        bool isForDevices = bundle.To.Any(to => _routes.TryGetValue(to.Route, out var route) && route.Peer.IsLogin);
+        byte[]? confirmation = isForDevices ? PushConfirmations.Of(bundle.Message) : null;
+        foreach (var receiver in bundle.To) OnToPeer(receiver, bundle.Message, confirmation);
+    }
+
+    private void OnToPeer(Receiver to, ReadOnlyMemory<byte> message, byte[]? confirmation)
     {
         if (!_routes.TryGetValue(to.Route, out var route) || !_sessions.TryGetValue(route.Peer.Peer, out var session)) return;
         if (to.Number != ++route.Received)
@@ -172,7 +187,11 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
             return;
         }
         route.Outbox = Sender;
-        session.Unsent.Enqueue((route, to.Channel, message.Length));
+        // Other peers wait for the answer to their heads, and get their next push only after the report that this one was sent.
+        bool isPush = route.Peer.IsLogin && EntriesMessage.IsAnnouncement(message.Span);
+        if (!isPush) route.Confirmations = null;
+        else if (confirmation is not null) (route.Confirmations ??= new()).Expect(confirmation);
+        session.Unsent.Enqueue((route, to.Channel, message.Length, isPush));
         session.Actor.Tell(new MeshProtocol.SendOnTopic(route.Peer.Topic, message));
     }
 
@@ -183,21 +202,13 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         while (bytes > 0 && session.Unsent.TryDequeue(out var first))
         {
             bytes -= first.Bytes;
-            if (first.Route.Outbox is not { } outbox) continue;
-            if (_drained.Count == 0) Timers.StartSingleTimer(nameof(FlushDrained), FlushDrained.Instance, DrainReportDelay);
-            if (!_drained.TryGetValue(outbox, out var drained)) _drained.Add(outbox, drained = []);
-            drained[(first.Route.Number, first.Channel)] = drained.GetValueOrDefault((first.Route.Number, first.Channel)) + first.Bytes;
+            if (first.Route.Outbox is { } outbox) _batches.AddDrained(outbox, first.Route.Number, first.Channel, first.Bytes, first.IsPush);
         }
-    }
-
-    private void OnFlushDrained()
-    {
-        foreach (var (outbox, drained) in _drained) outbox.Tell(new Drained([.. drained.Select(d => (d.Key.Route, d.Key.Channel, d.Value))]));
-        _drained.Clear();
     }
 
     private void OnTerminated(Terminated ended)
     {
+        if (_batches.TryRemoveReader(ended.ActorRef)) return;
         var peer = new PeerId(ended.ActorRef.Path.Name);
         if (_sessions.TryGetValue(peer, out var session) && session.Actor.Equals(ended.ActorRef))
         {
@@ -205,7 +216,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
             foreach (var proxy in session.Proxies)
             {
                 Context.Unwatch(proxy);
-                proxy.Tell(Ended.Instance);
+                _batches.AddEnded(proxy, peer);
             }
             return;
         }
@@ -227,9 +238,6 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         if (lost.Count > 0) _topics.Tell(new TopicsActor.RejoinTopics(lost));
     }
 
-    // How long reports of sent bytes are collected before they go to the object's node.
-    // Keep it short, because an object that has reached its send limit waits for these reports.
-    private static readonly TimeSpan DrainReportDelay = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JoinRetryDelay = TimeSpan.FromSeconds(5);
     private const int DoublingsMax = 3;

@@ -9,7 +9,7 @@ namespace Hhs.Cluster.Sessions;
 
 /// <summary>
 /// Manages the <see cref="SessionProxyActor"/>s on this node, which represent peer sessions of other cluster nodes.
-/// It also tracks which actor currently handles each local object's sync messages.
+/// It also tracks which actor currently handles each local object's sync messages, and passes the items of each batch to their proxies.
 /// </summary>
 internal sealed class SessionProxiesActor : ReceiveActor
 {
@@ -19,13 +19,15 @@ internal sealed class SessionProxiesActor : ReceiveActor
     // Maps each proxy actor to the peer session on another cluster node that it represents.
     private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];
     private readonly Dictionary<IActorRef, IActorRef> _outboxes = [];   // Maps each remote node to its RemoteNodeActor.
+    private readonly BatchDelays _delays;
     private long _count;
 
-    public static Props Props() => Akka.Actor.Props.Create(() => new SessionProxiesActor());
+    public static Props Props(BatchDelays delays) => Akka.Actor.Props.Create(() => new SessionProxiesActor(delays));
 
-    public SessionProxiesActor()
+    public SessionProxiesActor(BatchDelays delays)
     {
         ActorNote.Begin(Context, "has a proxy for each session of another node");
+        _delays = delays;
         Receive<ChannelChanged>(change =>
         {
             if (change.Channel is null) _channels.Remove(change.Topic);
@@ -38,6 +40,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
             _subscribers.RemoveTopic(removed.Topic);
         });
         Receive<Join>(OnJoin);
+        Receive<FromSessions>(OnBatch);
         Receive<Terminated>(terminated => OnTerminated(terminated.ActorRef));
     }
 
@@ -53,9 +56,10 @@ internal sealed class SessionProxiesActor : ReceiveActor
         {
             if (!_outboxes.TryGetValue(Sender, out var outbox))
             {
-                _outboxes.Add(Sender, outbox = Context.ActorOf(RemoteNodeActor.Props(Sender), $"remote-node-{++_count}"));
+                _outboxes.Add(Sender, outbox = Context.ActorOf(RemoteNodeActor.Props(Sender, _delays), $"remote-node-{++_count}"));
                 Context.Watch(outbox);
                 Context.Watch(Sender);
+                Sender.Tell(FromSessions.Offer);
             }
             proxy = Context.ActorOf(SessionProxyActor.Props(Sender, outbox, join), $"session-proxy-{++_count}");
             _proxies.Add((Sender, join.Peer), proxy);
@@ -64,6 +68,18 @@ internal sealed class SessionProxiesActor : ReceiveActor
         }
         _subscribers.Add(join.Topic, proxy);
         proxy.Tell(new SessionProxyActor.JoinTopic(join, _channels.GetValueOrDefault(join.Topic)));
+    }
+
+    // An item without a proxy is dropped. Its session sees that the proxy has stopped, and subscribes again.
+    private void OnBatch(FromSessions batch)
+    {
+        if (!_outboxes.TryGetValue(Sender, out var outbox)) return;
+        outbox.Tell(new RemoteNodeActor.BatchArrived(batch.Drained));
+        foreach (var (peer, message) in batch.Messages) ProxyOf(peer)?.Tell(message);
+        foreach (var (peer, leave) in batch.Leaves) ProxyOf(peer)?.Tell(leave);
+        foreach (var peer in batch.Ended) ProxyOf(peer)?.Tell(Ended.Instance);
+
+        IActorRef? ProxyOf(PeerId peer) => _proxies.GetValueOrDefault((Sender, peer));
     }
 
     private void OnTerminated(IActorRef terminated)

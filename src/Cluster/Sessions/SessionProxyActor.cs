@@ -48,7 +48,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         Receive<Done>(done =>
         {
             if (!_subscriptions.TryGetValue(done.Topic, out var subscription)) return;
-            if (subscription.Unprocessed.Remove(done.Number)) _node.Tell(new Processed(subscription.Route, done.Number));
+            if (subscription.Unprocessed.Remove(done.Number)) _outbox.Tell(new Processed(subscription.Route, done.Number));
         });
         Receive<MeshProtocol.SendOnTopic>(send => _outbox.Tell(new MeshProtocol.SendToMany(send.TopicText, [(_self, send.Message)]), Sender));
         Receive<MeshProtocol.Charge>(charge => _node.Tell(new Charged(_peer.Peer, charge.Why, charge.Points)));
@@ -99,7 +99,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         before?.Tell(new MeshProtocol.PeerLeft(name, _self, next), Self);
         // Acknowledge the unprocessed messages now, so that the peer's connection keeps reading.
         // The object's previous actor will not acknowledge them: it either passes them to the new actor or drops them.
-        foreach (long number in subscription.Unprocessed) _node.Tell(new Processed(subscription.Route, number));
+        foreach (long number in subscription.Unprocessed) _outbox.Tell(new Processed(subscription.Route, number));
         subscription.Unprocessed.Clear();
         if (next is null) return;
         next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
@@ -122,7 +122,7 @@ internal sealed class SessionProxyActor : ReceiveActor
     {
         // If the message belongs to a subscription that has ended, drop it but acknowledge it, so that the peer's connection keeps reading.
         if (!_subscriptions.TryGetValue(from.Topic, out var subscription) || subscription.Route != from.Route)
-            _node.Tell(new Processed(from.Route, from.Number));
+            _outbox.Tell(new Processed(from.Route, from.Number));
         else if (subscription.Channel is { } channel) Deliver(from, subscription, channel);
         else subscription.Buffered.Add(from);
     }

@@ -6,6 +6,9 @@ namespace Hhs.Cluster;
 /// <summary>Settings of a cluster. HOCON: <c>hhs.cluster</c>; cluster.conf explains each key.</summary>
 internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval, TimeSpan LostAfter, TimeSpan LeftAfterFenced, TimeSpan LeaseTimeout)
 {
+    /// <summary>The delays of reports to other nodes. No key sets them.</summary>
+    public BatchDelays BatchDelays { get; init; } = BatchDelays.Default;
+
     /// <summary>Returns true if the configuration sets <c>hhs.cluster.listen</c>.</summary>
     public static bool IsConfigured(Config config) => config.GetString("hhs.cluster.listen") is { Length: > 0 };
 

@@ -47,6 +47,39 @@ internal static class MessageFields
 
     public static Position? ReadHeads(this BinaryReader from) => from.ReadBoolean() ? Position.Of([.. from.ReadList(from.ReadHash).Distinct()]) : null;
 
+    public static void Put(this BinaryWriter to, Drained drained) => to.Put(drained.Parts, part =>
+    {
+        to.Write7BitEncodedInt64(part.Route);
+        to.Write7BitEncodedInt(part.Channel);
+        to.Write7BitEncodedInt(part.Bytes);
+    });
+
+    public static Drained ReadDrained(this BinaryReader from) =>
+        new(from.ReadList(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt(), from.Read7BitEncodedInt())));
+
+    public static void Put(this BinaryWriter to, IReadOnlyList<Receiver> receivers) => to.Put(receivers, receiver =>
+    {
+        to.Write7BitEncodedInt64(receiver.Route);
+        to.Write7BitEncodedInt64(receiver.Number);
+        to.Write7BitEncodedInt(receiver.Channel);
+    });
+
+    public static List<Receiver> ReadReceivers(this BinaryReader from) =>
+        from.ReadList(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt()));
+
+    public static void PutWithLength(this BinaryWriter to, ReadOnlyMemory<byte> bytes)
+    {
+        to.Write7BitEncodedInt(bytes.Length);
+        to.Write(bytes.Span);
+    }
+
+    public static byte[] ReadWithLength(this BinaryReader from)
+    {
+        int length = from.Read7BitEncodedInt();
+        if (length < 0 || length > from.BaseStream.Length - from.BaseStream.Position) throw new InvalidDataException($"{length} bytes do not follow");
+        return from.ReadBytes(length);
+    }
+
     public static bool HasMore(this BinaryReader from) => from.BaseStream.Position < from.BaseStream.Length;
 
     public static byte[] ReadRemaining(this BinaryReader from) => from.ReadBytes((int)(from.BaseStream.Length - from.BaseStream.Position));

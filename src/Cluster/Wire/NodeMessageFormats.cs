@@ -23,18 +23,12 @@ internal static class NodeMessageFormats
         Of<Charged>("charged-1",
             (m, to) => { to.Write(m.Peer.Text); to.Write((int)CodeOf(m.Why)); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
             from => new(new(from.ReadString()), new(from.ToEnum<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
-        Of<Drained>("drained-2",
-            (m, to) => to.Put(m.Parts, part =>
-            {
-                to.Write7BitEncodedInt64(part.Route);
-                to.Write7BitEncodedInt(part.Channel);
-                to.Write7BitEncodedInt(part.Bytes);
-            }),
-            from => new(from.ReadList(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt(), from.Read7BitEncodedInt())))),
+        Of<Drained>("drained-2", (m, to) => to.Put(m), from => from.ReadDrained()),
         Of("ended-1", Ended.Instance),
         Of<FromPeer>("from-peer-1",
             (m, to) => { to.Put(m.Topic); to.Write(m.Route); to.Write(m.Number); to.Write(m.Message.Span); },
             from => new(from.ReadHash(), from.ReadInt64(), from.ReadInt64(), from.ReadRemaining())),
+        BatchFormats.FromSessions,
         Of<Join>("join-5",
             (m, to) =>
             {
@@ -55,14 +49,9 @@ internal static class NodeMessageFormats
         Of<Processed>("processed-1", (m, to) => { to.Write(m.Route); to.Write(m.Number); }, from => new(from.ReadInt64(), from.ReadInt64())),
         Of("settings-changed-1", SettingsChanged.Instance),
         Of<ToPeers>("to-peers-1",
-            (m, to) =>
-            {
-                to.Put(m.To, one => { to.Write7BitEncodedInt64(one.Route); to.Write7BitEncodedInt64(one.Number); to.Write7BitEncodedInt(one.Channel); });
-                to.Write(m.Message.Span);
-            },
-            from => new(
-                To: from.ReadList(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt())),
-                Message: from.ReadRemaining())),
+            (m, to) => { to.Put(m.To); to.Write(m.Message.Span); },
+            from => new(To: from.ReadReceivers(), Message: from.ReadRemaining())),
+        BatchFormats.ToSessions,
         Of("follow-lost-1", ObjectProtocol.FollowLost.Instance),
         // The message says that an object's log has new entries. It leaves the entries out, because the receiver can read them from the shared store.
         Of<ObjectProtocol.Grew>("grew-1",

@@ -80,6 +80,15 @@ internal sealed record FromPeer(ContentHash Topic, long Route, long Number, Read
 /// </summary>
 internal sealed record Drained(IReadOnlyList<(long Route, int Channel, int Bytes)> Parts) : IRelayMessage;
 
+/// <summary>A batch of the messages above, from all sessions of the sending node. The lists are processed in the order of their declaration.</summary>
+internal sealed record FromSessions(
+    IReadOnlyList<(PeerId Peer, FromPeer Message)> Messages, IReadOnlyList<(PeerId Peer, Leave Leave)> Leaves, IReadOnlyList<PeerId> Ended, Drained Drained)
+    : IRelayMessage
+{
+    /// <summary>Tells a node that the sender reads batches. It is a plain string, which a node of an earlier release reads and ignores.</summary>
+    public const string Offer = "hhs-batches-1";
+}
+
 // The following messages go from an object's cluster node back to the node that holds the peer's connection.
 
 /// <summary>
@@ -95,6 +104,9 @@ internal sealed record Processed(long Route, long Number) : IRelayMessage;
 /// <param name="Message">The bytes to send.</param>
 /// <param name="To">The connections over which the bytes are sent.</param>
 internal sealed record ToPeers(ReadOnlyMemory<byte> Message, IReadOnlyList<Receiver> To) : IRelayMessage;
+
+/// <summary>A batch for all sessions of the receiving node. It goes only to a node that has sent <see cref="FromSessions"/>.</summary>
+internal sealed record ToSessions(IReadOnlyList<Processed> Processed, IReadOnlyList<ToPeers> Messages) : IRelayMessage;
 
 /// <summary>One recipient of a <see cref="ToPeers"/> message.</summary>
 /// <param name="Route">The id of the peer's subscription to the object.</param>
