@@ -155,7 +155,10 @@ export class Binding {
     addEventListener('pagehide', write, options);
     // Letters that are not stored yet reach others only at the next visit (last-edits.js). So the browser asks first, except on iOS.
     addEventListener('beforeunload', event => {
-      if (this.#typing || this.#isWriting) event.preventDefault();
+      if (this.#typing || this.#isWriting) {
+        event.preventDefault();
+        event.returnValue = true;   // for Chrome before 119
+      }
       write();
     }, options);
   }

@@ -320,7 +320,11 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     public async Task Leaving_the_page_writes_pending_input_at_once_and_prompts_the_user_until_it_is_stored()
     {
         Assert.Equal("true,false,last", await RunAsync("", """
-            const mayLeave = () => dispatchEvent(new Event('beforeunload', { cancelable: true })), seen = [mayLeave()];
+            const mayLeave = () => {
+              const event = Object.defineProperty(new Event('beforeunload', { cancelable: true }), 'returnValue', { writable: true });
+              return dispatchEvent(event) || !event.returnValue;   // Chrome before 119 asks only if that is set
+            };
+            const seen = [mayLeave()];
             ann.type('last');
             seen.push(mayLeave());
             await until(mayLeave);
