@@ -18,7 +18,8 @@ using Microsoft.Extensions.Logging;
 namespace Hhs.Hosting;
 
 /// <summary>
-/// The endpoint of <c>MapHhs</c>. A plain HTTP request returns the logged-in user, and a WebSocket request syncs. Source: docs/protocol/login.md.
+/// The endpoint of <c>MapHhs</c>. A GET returns the logged-in user, a POST an <see cref="AccessReport"/>, and a WebSocket request syncs.
+/// Source: docs/protocol/login.md.
 /// </summary>
 internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, ConnectionAdmission admission, IHostApplicationLifetime lifetime)
 {
@@ -37,15 +38,18 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         string origin = $"{http.Request.Headers.Origin}";
         bool isOwnOrigin = origin.Length == 0 || origin.Equals($"{http.Request.Scheme}://{http.Request.Host}", StringComparison.OrdinalIgnoreCase);
         bool isSocket = http.WebSockets.IsWebSocketRequest;
+        bool asksForUser = !isSocket && !HttpMethods.IsPost(http.Request.Method);
         bool isOriginAllowed = isOwnOrigin || (isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : hasToken);
         bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
         else if (!isOriginAllowed) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
-        else if (!isSocket) await WriteLoginInfoAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
+        else if (asksForUser) await WriteLoginInfoAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
         else
         {
             var began = await LoginTimes.FindAsync(http, users.Options).ConfigureAwait(false);
-            await AdmitAsync(http, node, new(user, default, http.User, began, now) { UserId = id }, login?.ExpiresUtc).ConfigureAwait(false);
+            var device = new LoginDevice(user, default, http.User, began, now) { UserId = id };
+            if (isSocket) await AdmitAsync(http, node, device, login?.ExpiresUtc).ConfigureAwait(false);
+            else await ReportAccessAsync(http, node, device).ConfigureAwait(false);
         }
     }
 
@@ -58,6 +62,37 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
             ["user"] = StagingServer.UserFor(users.ListenOn(node).Host.Staging, user), ["key"] = $"{node.KeyId}", ["pass"] = pass,
             ["since"] = $"{since?.ToUnixTimeSeconds()}", ["expiresIn"] = $"{(long?)remaining?.TotalSeconds}",
         };
+        await WriteJsonAsync(http, response).ConfigureAwait(false);
+    }
+
+    private async Task ReportAccessAsync(HttpContext http, HhsNode node, LoginDevice login)
+    {
+        if (await AccessReport.ReadNamesAsync(http.Request.Body, http.RequestAborted).ConfigureAwait(false) is not { } names)
+        {
+            await RefuseAsync(http, 400, "the body must be a JSON array of names").ConfigureAwait(false);
+            return;
+        }
+        var server = users.ListenOn(node).Host;
+        if (await TryReportAsync(new(server, login), names, node, login.User, http.RequestAborted).ConfigureAwait(false) is not { } reports)
+        {
+            await RefuseAsync(http, 503, "the server cannot check your access now").ConfigureAwait(false);
+            return;
+        }
+        await WriteJsonAsync(http, new() { ["user"] = StagingServer.UserFor(server.Staging, login.User), ["collections"] = reports }).ConfigureAwait(false);
+    }
+
+    // A report calls the app like a first opening, so it takes a place too. The page's socket meets the same failure, and logs it.
+    private async Task<JsonObject?> TryReportAsync(AccessReport report, List<string> names, HhsNode node, ContentHash user, CancellationToken cancel)
+    {
+        using var place = await admission.EnterAsync(user, cancel).ConfigureAwait(false);
+        if (place is null) return null;
+        var building = node.Scheduler.RunAsync(() => report.BuildAsync(names, cancel));
+        await ((Task)building).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return building.IsCompletedSuccessfully ? await building.ConfigureAwait(false) : null;
+    }
+
+    private static async Task WriteJsonAsync(HttpContext http, JsonObject response)
+    {
         http.Response.ContentType = "application/json; charset=utf-8";
         using (var writer = new Utf8JsonWriter(http.Response.BodyWriter)) response.WriteTo(writer);
         await http.Response.BodyWriter.FlushAsync().ConfigureAwait(false);
