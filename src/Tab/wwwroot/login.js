@@ -12,6 +12,9 @@ export class Login {
   #link;
   #probe;
   #asked;      // the server's last answer
+  #headers;    // of the last request
+  #isConfirmed = false;   // the server has named this user to this page
+  #isInOpfs = false;
   #heardAt = 0;   // when it first named this login
   #askedAt = 0;   // by the wall clock, which goes on while the device sleeps
   #onSignedOut = new Set();
@@ -35,10 +38,10 @@ export class Login {
     for (const store of storesToErase()) await erase(store).catch(reportError);
     const undeleted = storesToErase();
     this.#asked = await this.#ask();
-    if (this.#asked.user) remembered.set(this.#key, this.#asked.user);
-    else if (this.#isRefused) remembered.set(this.#key, null);   // so that going offline does not open the store either
+    this.#isConfirmed = !!this.#asked.user;
+    this.#rememberUser();
     this.user = this.#asked.user ?? remembered.get(this.#key);
-    if (!this.user) throw new HhsError('SignedOut', this.#asked.why);
+    if (!this.user || this.#isRefused) throw new HhsError('SignedOut', this.#asked.why);
     // The user has logged in again while the deletion still fails. A later attempt would delete the writes of this new login.
     if (undeleted.includes(this.#store)) remembered.set(ToErase + this.#store, null);
     return this.#store;
@@ -50,8 +53,23 @@ export class Login {
    */
   async rememberStorage() {
     if (await hasDatabase(this.#store).catch(() => false)) return;
+    this.#isInOpfs = true;
     remembered.set(opfsKey(this.#store), 'yes');
     await markAsInOpfs(this.#store);
+  }
+
+  /**
+   * Asks for the user's present access to collections. It fails if the server has named the user, but gives no report.
+   * @param {string[]} names
+   * @returns {Promise<Record<string, import('./stored-access.js').Report> | undefined>} Undefined without a login, and with an earlier release.
+   */
+  async askAccess(names) {
+    if (!this.#asked.user) return undefined;
+    if (names.length === 0) return {};
+    const request = { method: 'POST', headers: this.#headers, body: JSON.stringify(names), redirect: 'manual' };
+    const answer = await fetch(this.#url, request), { user, collections } = parse(await answer.text());
+    if (user !== this.user) throw new Error(`${this.#url} answers ${answer.status} to a POST, and does not name this user`);
+    return collections;
   }
 
   get #store() { return `${this.#key} ${this.user}`; }
@@ -93,15 +111,27 @@ export class Login {
     if (!this.#asked.isExpired && elapsed >= renewalMs(this.#asked.expiresIn)) this.check();
   }
 
-  get #isRefused() { return this.#isRequired && this.#asked.isExpired; }
+  /** With `requireLogin`, only silence counts as offline. A store outlasts an outage, such as a deployment, if this page has had the user's login. */
+  get #isRefused() {
+    const { isExpired, isOtherAnswer, isOutage } = this.#asked;
+    if (!this.#isRequired) return false;
+    return isOutage ? !this.#isConfirmed : !!(isExpired || isOtherAnswer);
+  }
+
+  /** A refused user is forgotten, so that going offline does not open her store either. An outage says nothing about her login. */
+  #rememberUser() {
+    if (this.#asked.user) remembered.set(this.#key, this.#asked.user);
+    else if (this.#isRefused && !this.#asked.isOutage) remembered.set(this.#key, null);
+  }
 
   async #accept(asked) {
     if (this.#link.ending.aborted) return;   // a late answer must not close the store of a later open()
     this.#asked = asked;
     const isUsable = asked.user ? asked.user === this.user : !this.#isRefused;
     if (asked.user) this.#probe = new LoginProbe(this.#url);   // a captive portal may have stopped the last one
+    this.#isConfirmed ||= !!asked.user;
     if (isUsable) return this.#tell().catch(() => {});
-    remembered.set(this.#key, asked.user ?? null);
+    this.#rememberUser();
     await this.#end();
   }
 
@@ -136,6 +166,7 @@ export class Login {
   async signOut(lose) {
     const store = this.#store;
     await this.#link.call('login.signOut', { lose });
+    if (this.#isInOpfs) remembered.set(opfsKey(store), 'yes');   // the app may have cleared localStorage, and its service worker the caches
     remembered.set(ToErase + store, '');
     remembered.set(this.#key, null);
     remembered.set(Ended + this.#url, remembered.get(Last + this.#url));   // the app's cookie may outlast this, at least offline
@@ -163,24 +194,39 @@ export class Login {
 
   async #ask() {
     this.#askedAt = Date.now();
+    let answer;
     try {
-      const token = await this.#token?.(), headers = token ? { authorization: `Bearer ${token}` } : {};
+      const token = await this.#token?.(), headers = this.#headers = token ? { authorization: `Bearer ${token}` } : {};
       const signal = AbortSignal.timeout(remembered.get(this.#key) ? CheckMs : FirstMs);   // without a store to fall back on, a slow answer is worth more
-      const answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal });
+      answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal });
       const isRedirected = answer.type === 'opaqueredirect';
       if (isRedirected || [401, 403].includes(answer.status)) return { isExpired: true, isRedirected, why: 'nobody is logged in: log in first' };
-      const { user, key, pass, since, expiresIn } = await answer.json().catch(() => ({}));
-      if (!pass) throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`);   // an error page can be JSON, too
+      const { user, key, pass, since, expiresIn } = parse(await answer.text());
+      if (!pass || !user) {   // an error page can be JSON, too
+        const isOutage = answer.status >= 500 || [408, 429].includes(answer.status);
+        return { isOtherAnswer: true, isOutage, why: `your login cannot be checked: ${this.#url} answers ${answer.status}, and not as MapHhs does` };
+      }
       if (since && `${user} ${since}` === remembered.get(Ended + this.#url)) return { isExpired: true, why: 'you have signed out: log in again' };
       if (`${user} ${since}` !== remembered.get(Last + this.#url)) this.#heardAt = performance.now();
       remembered.set(Last + this.#url, `${user} ${since}`);
       const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
       return { user, key, since, expiresIn, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
-      return { why: `nobody is logged in here, and the server cannot be asked: ${failure.message}` };
+      const isOutage = !!answer || (failure?.name !== 'TimeoutError' && await this.#hasHiddenAnswer());
+      return { isOutage, why: `nobody is logged in here, and the server cannot be asked: ${failure?.message}` };
     }
   }
+
+  /** A token function that throws, and an answer without CORS headers, look like a missing network. A request without either tells them apart. */
+  async #hasHiddenAnswer() {
+    const canBeHidden = !!this.#token || !this.runtime;
+    if (!this.#isRequired || this.#isConfirmed || !canBeHidden) return false;
+    const request = { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(CheckMs) };
+    return fetch(this.#url, request).then(() => true, () => false);
+  }
 }
+
+const parse = json => guarded(() => JSON.parse(json)) ?? {};
 
 /**
  * The pause between two requests that renew a cookie. ASP.NET Core renews it only in the second half of its life, so several requests must fall there.

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
@@ -63,6 +64,32 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
         App.Reconnect();
         await RunAsync("await fetch('/login/ann'); await begin({ requireLogin: true });");
         Assert.Equal("unsaved", await App.TitlesAsync("a"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task With_requireLogin_no_answer_counts_as_offline_and_an_outage_closes_no_confirmed_store()
+    {
+        const string Open = "const outcome = options => hhs.open({ server: '/sync', requireLogin: true, ...options }).then(() => 'open', ({ code }) => code);";
+        await StartAsync();
+        await RunAsync("await begin({ requireLogin: true }); window.stored = { ...localStorage };");
+        await RunAsync(Open + "same(await outcome({ token: () => Promise.reject(new Error('log in again')) }), 'SignedOut');");
+        foreach (int status in (int[])[500, 502, 429])
+        {
+            AnswerWith(status, "<html>");
+            await RunAsync(Open + "same(await outcome(), 'SignedOut'); await h.goOnline(); await board.all();");
+        }
+        await RunAsync("same(Object.keys(localStorage).sort(), Object.keys(stored).sort());");
+
+        AnswerWith(404, "");
+        await RunAsync("dispatchEvent(new Event('focus')); await until(() => state.status === 'signedOut');");
+        foreach (var (status, body) in ((int, string)[])[(404, ""), (400, "{}"), (200, "<html>"), (200, "null")])
+        {
+            AnswerWith(status, body);
+            await RunAsync(Open + "Object.assign(localStorage, stored); same(await outcome(), 'SignedOut');");
+        }
+
+        void AnswerWith(int status, string body) =>
+            App.Intercept = (http, next) => http.Request.Path == "/sync" ? Results.Text(body, statusCode: status).ExecuteAsync(http) : next(http);
     }
 
     [Fact(Timeout = Hang.Test)]

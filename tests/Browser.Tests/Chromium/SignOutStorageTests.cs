@@ -28,9 +28,10 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
         """);
 
     [Fact(Timeout = Hang.Test)]
-    public Task Files_that_cannot_be_deleted_fail_the_sign_out_although_the_app_has_cleared_localStorage() => RunAsync("""
+    public Task Files_that_cannot_be_deleted_fail_the_sign_out_although_the_app_has_cleared_localStorage_and_the_caches() => RunAsync("""
         const h = await open();
         localStorage.clear();
+        same(await Promise.all((await caches.keys()).map(name => caches.delete(name))), [true]);
         breakOpfs();
         hideUsageDetails();
         same([await outcome(h.signOut()), await hasFiles()], ['NotStored', true]);
