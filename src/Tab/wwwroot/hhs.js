@@ -15,7 +15,10 @@ import './add-batch.js';
 import './last-edits.js';
 import './login-probe.js';
 import './presence.js';
+import './stored-access.js';
 import './stored-data.js';
+import './stored-saving.js';
+import './stored-state.js';
 
 export { live } from './live.js';
 export { isCurrent } from './stored-results.js';
@@ -33,12 +36,12 @@ export async function open({
   const login = server ? new Login(server, token, requireLogin, verifyAllSignatures) : null, from = folder(runtime ?? login?.runtime);
   const refreshed = refresh(from, storedResults ? ['results-file.js'] : []);
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore()]);
-  const usesResults = storedResults && !why, lastVisit = usesResults ? (await readResults(ofUser))?.store : undefined;
+  const usesResults = storedResults && !why, lastVisit = usesResults ? await readResults(ofUser) : undefined;
   if (!lastVisit) await refreshed;
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading, refreshed);
   if (name || !times) link.stamps = { name, times };
-  if (usesResults) link.results = new StoredResults(ofUser, link);
-  if (lastVisit) link.beginEarly(lastVisit);
+  if (usesResults) link.results = new StoredResults(ofUser, link, login, lastVisit);
+  if (lastVisit) link.beginEarly(lastVisit.store);
   else await link.ready;
   // After sleep, too: a connection may look open through which nothing comes any more.
   const dial = () => link.call('peer.dial').catch(() => {});
@@ -46,7 +49,7 @@ export async function open({
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
   const started = start(link, login, { fetchMax, peers, via });
   const openStored = keep ? null : () => open({ server, token, runtime, peers });
-  const hhs = new Hhs(link, lastVisit?.identity ?? await started, login, openStored);
+  const hhs = new Hhs(link, lastVisit?.store.identity ?? await started, login, openStored);
   hhs.ready = started.then(known => { Object.assign(hhs, known); });
   hhs.ready.catch(failure => failure.code === 'Closed' || reportError(failure));
   if (lastVisit) guardWaitingWrites(link, started);

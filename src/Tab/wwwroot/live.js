@@ -51,7 +51,8 @@ class Live {
       if (link.isSignedOut) return this.#show(undefined, null);
       if (failure.code === 'Dropped') return this.#show(emptyLike(this.#value), null);
       const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
-      if (!isOver) this.#show(failure.code === 'Cleared' ? undefined : this.#value, failure);
+      const isValueGone = failure.code === 'Cleared' || !isCurrent(this.#value);
+      if (!isOver) this.#show(isValueGone ? undefined : this.#value, failure);
     } finally {
       if (this.#following === following) this.#following = null;
     }

@@ -3,6 +3,7 @@
 import { cleared, Feed, HhsError, newStamp, watched } from './link.js';
 import { reused } from './live.js';
 import { presenceOf } from './presence.js';
+import { StoredState } from './stored-state.js';
 import { stepsOf } from './undo.js';
 
 export class ReplicatedObject {
@@ -31,6 +32,7 @@ export class ReplicatedObject {
     if (this.#isGone) return Promise.reject(cleared());
     const send = () => {
       const answer = stepsOf(this.#link).call(call, { ...args, ...this.#about });
+      this.#results?.onAsked(this.name, call);
       if (this.#results) answer.then(() => this.#results.onAnswered(this.name), () => {});
       return answer;
     };
@@ -38,7 +40,8 @@ export class ReplicatedObject {
   }
 
   /** The values of `read`, after the stored one. Only types with a `storedForm` store theirs. */
-  view(terms, read, signal, form = this.storedForm) {
+  view(terms, read, signal) {
+    const form = this.storedForm;
     return form && this.#results ? this.#results.follow({ name: this.name, terms, ...form }, read, signal) : read(signal);
   }
 
@@ -119,7 +122,16 @@ export class ReplicatedObject {
   ownRejected(writes) { return writes; }
 
   async #followSync(told, signal) {
-    for await (const state of this.view('access', stop => this.#syncStates(stop), signal, StoredAccess)) if (!signal.aborted) told(state);
+    const tell = state => signal.aborted || told(state);
+    const stored = this.#results && new StoredState(this.#link, this.#results, this.name, tell);
+    try {
+      for await (const state of this.#syncStates(signal)) {
+        stored?.onCurrent(stop => this.#syncStates(stop));
+        tell(state);
+      }
+    } finally {
+      stored?.close();
+    }
   }
 
   async *#syncStates(signal) {
@@ -215,8 +227,6 @@ export class ReplicatedObject {
 
 const SignedOut = Object.freeze({ access: 'none', status: 'signedOut', trouble: null, unsaved: 0, rejected: [] });
 const Dropped = { ...SignedOut, status: 'offline' };
-// The access lets a page enable its controls before the runtime has started. The rest of a stored state would mislead.
-const StoredAccess = { toStored: ({ access }) => access, fromStored: access => ({ ...Dropped, access }) };
 
 class ReplicatedSet extends ReplicatedObject {
   listensAs = 'set';

@@ -7,10 +7,10 @@ const ResultsMax = 100, HandlesMax = 500, BytesMax = 2 << 20;
 const WriteDelayMs = 100, RetryMs = 50, OpenAttempts = 20, RemoveMs = 2000;
 
 /**
- * @typedef {{ key: string, name: string, json: string, bytes: number, isHandle: boolean }} Entry
- *   A view's result, or a collection's id and kind. The `name` of a family ends with a slash.
+ * @typedef {{ key: string, name: string, json: string, bytes: number, isHandle: boolean, isState?: boolean }} Entry
+ *   A view's result, a collection's sync state, or a collection's id and kind. The `name` of a family ends with a slash.
  * @typedef {{ identity: { keyId: string }, idempotent: string[] }} StoreInfo
- * @typedef {{ name: string, onExpired: () => void }} Ticket
+ * @typedef {{ name: string, isState?: boolean, onExpired: () => void }} Ticket
  * @typedef {object} SyncHandle
  * @property {() => number} getSize
  * @property {(bytes: Uint8Array, options: { at: number }) => number} read
@@ -23,6 +23,7 @@ const WriteDelayMs = 100, RetryMs = 50, OpenAttempts = 20, RemoveMs = 2000;
  * Holds the entries in memory, the least recently used first, and rewrites the whole file after a change.
  *
  * A result that was read before an erasure may arrive after it. So a reader takes a ticket before it reads, and the erasure makes that ticket expire.
+ * Likewise, each write removes the sync states, and makes their tickets expire.
  */
 export class ResultsFile {
   #file;
@@ -34,6 +35,9 @@ export class ResultsFile {
   #tickets = new Map();
   /** A wiped collection still opens, but the next start removes it. So its id is not stored again. */
   #erasedNames = new Set();
+  /** Whether the memory or the disk may have a sync state. */
+  #mayHaveStates = true;
+  #runningWrites = 0;
   #isDirty = false;
   #isSignedOut = false;
 
@@ -79,22 +83,25 @@ export class ResultsFile {
    * Issues a ticket for a collection or family now, and a new one after each erasure there.
    * @param {string} name
    * @param {(ticket: string) => void} onTicket
+   * @param {boolean} [isState]
    * @returns {() => void} Ends that.
    */
-  issueTickets(name, onTicket) {
+  issueTickets(name, onTicket, isState) {
     let ticket = '';
     const issue = () => {
-      this.#tickets.set(ticket = crypto.randomUUID(), { name, onExpired: issue });
+      this.#tickets.set(ticket = crypto.randomUUID(), { name, isState, onExpired: issue });
       onTicket(ticket);
     };
     issue();
     return () => { this.#tickets.delete(ticket); };
   }
 
-  /** @param {{ ticket: string, key: string, json?: string }} result Without `json`, the view has grown too large, and its entry goes. */
-  save({ ticket, key, json }) {
-    const name = this.#tickets.get(ticket)?.name;
-    if (name !== undefined) this.#put({ key, name, isHandle: false }, json);
+  /** @param {{ ticket?: string, key: string, json?: string }} result Without `json`, the entry goes. That needs no ticket. */
+  save({ ticket = '', key, json }) {
+    const { name, isState } = this.#tickets.get(ticket) ?? {};
+    if (json === undefined) return this.#put({ key, name: '', isHandle: false }, undefined);
+    const mayMissWrite = isState && this.#runningWrites > 0;
+    if (name !== undefined && !mayMissWrite) this.#put({ key, name, isHandle: false, isState }, json);
   }
 
   /**
@@ -106,6 +113,7 @@ export class ResultsFile {
   async observe(call, args, run) {
     if (call === 'login.open') return this.#saveHandle(JSON.parse(args).name, run);
     if (call === 'family.open') return this.#saveHandle(`${JSON.parse(args).family}/`, run);
+    if (this.#isWrite(call, args)) return this.#runWrite(run);
     const answer = await run();
     if (call === 'login.signOut' && answer[0] === '+') {
       this.#isSignedOut = this.#isDirty = true;
@@ -123,11 +131,7 @@ export class ResultsFile {
   erase(name, keepsHandle) {
     /** @param {string} other */
     const covers = other => other === name || (other.endsWith('/') && name.startsWith(other));
-    for (const [id, ticket] of [...this.#tickets]) {
-      if (!covers(ticket.name)) continue;
-      this.#tickets.delete(id);
-      ticket.onExpired();
-    }
+    this.#expire(ticket => covers(ticket.name));
     if (!keepsHandle) this.#erasedNames.add(name);
     this.#eraseWhere(entry => entry.isHandle ? this.#erasedNames.has(entry.name) : covers(entry.name));
   }
@@ -141,6 +145,41 @@ export class ResultsFile {
       if (this.#entries.size > 0) this.#file.write(encode({ store: this.#store, entries: [...this.#entries.values()] }), { at: 0 });
     } catch (failure) {
       console.info(`hhs: the results are not stored: ${failure}`);
+    }
+  }
+
+  /**
+   * An edit of a text is idempotent. Without splices, it only reads.
+   * @param {string} call
+   * @param {string} args
+   */
+  #isWrite(call, args) { return call === 'text.edit' ? JSON.parse(args).splices?.length > 0 : !this.#store?.idempotent.includes(call); }
+
+  /**
+   * The states leave the disk before the write reaches it, so that no crash leaves one that says "saved".
+   * @param {() => Promise<string>} run
+   */
+  async #runWrite(run) {
+    if (this.#mayHaveStates) {
+      this.#eraseWhere(entry => !!entry.isState);
+      this.#mayHaveStates = false;
+      this.write();   // at once, because the user may leave the page after her write
+    }
+    this.#runningWrites++;
+    try {
+      return await run();
+    } finally {
+      this.#runningWrites--;
+      this.#expire(ticket => !!ticket.isState);
+    }
+  }
+
+  /** @param {(ticket: Ticket) => boolean} isExpired */
+  #expire(isExpired) {
+    for (const [id, ticket] of [...this.#tickets]) {
+      if (!isExpired(ticket)) continue;
+      this.#tickets.delete(id);
+      ticket.onExpired();
     }
   }
 
@@ -160,6 +199,7 @@ export class ResultsFile {
    */
   #put(entry, json) {
     if (this.#isSignedOut) return;
+    if (entry.isState) this.#mayHaveStates = true;
     const before = this.#entries.get(entry.key);
     this.#entries.delete(entry.key);
     if (json !== undefined) this.#entries.set(entry.key, { ...entry, json, bytes: encode({ ...entry, json }).length });

@@ -1,7 +1,9 @@
 // The page's side of stored results: a live view starts with its last result, and the runtime's answer replaces it. results-file.js writes the file.
 
-const ItemsMax = 5000, ResultBytesMax = 512 << 10;
-const SaveMs = 500, ReadAttempts = 3, RetryMs = 20;
+import { AccessCheck } from './stored-access.js';
+import { Saver, Tickets } from './stored-saving.js';
+
+const ReadAttempts = 3, RetryMs = 20;
 
 /**
  * @typedef {import('./link.js').Link} Link
@@ -35,20 +37,28 @@ export function markOutdated(value) {
 export class StoredResults {
   #store;
   #link;
+  #access;
   /** @type {Promise<Contents | undefined> | undefined} */
   #reading;
   /** The names that the runtime has opened for this page. */
   #opened = new Set();
   /** @type {Set<string>} The names for which the runtime has answered a read or write. A stored result could be older than that answer. */
   #answered = new Set();
+  /** @type {Map<string, number>} For each of the other names, the number of writes that wait for the runtime. */
+  #waitingWrites = new Map();
+  /** @type {Set<(name: string) => void>} */
+  onWaitingWrite = new Set();
 
   /**
    * @param {string} store
-   * @param {Link} link
+   * @param {import('./tabs.js').SharedLink} link
+   * @param {import('./login.js').Login} login
+   * @param {Contents} [lastVisit]
    */
-  constructor(store, link) {
+  constructor(store, link, login, lastVisit) {
     this.#store = store;
     this.#link = link;
+    this.#access = new AccessCheck(link, login, lastVisit?.entries ?? []);
     link.wish('results', 'results.start', {}).catch(() => {});
   }
 
@@ -58,17 +68,32 @@ export class StoredResults {
    * @param {Promise<any>} opening
    */
   async open(name, opening) {
-    if (this.#opened.has(name)) return opening;
     opening.then(() => this.#opened.add(name), () => this.#opened.add(name));
-    const stored = await this.#find(name);
-    return stored === undefined ? opening : stored;   // a family's answer is null
+    await this.#access.waitForErasure(name);
+    const entry = this.#opened.has(name) ? undefined : await this.#findEntry(name);
+    return entry ? JSON.parse(entry.json) : opening;
   }
+
+  /**
+   * @param {string} name
+   * @param {string} call
+   */
+  onAsked(name, call) {
+    if (this.#hasAnswered(name) || this.#link.idempotent.includes(call)) return;
+    this.#waitingWrites.set(name, this.countWaitingWrites(name) + 1);
+    queueMicrotask(() => this.onWaitingWrite.forEach(tell => tell(name)));
+  }
+
+  /** @param {string} name */
+  countWaitingWrites(name) { return this.#waitingWrites.get(name) ?? 0; }
 
   /** @param {string} name */
   onAnswered(name) { this.#answered.add(name); }
 
   /**
    * Yields the stored result of a view, if there is one, and then the runtime's results, which it stores.
+   *
+   * A view that the app ends right at a result loses its stored result. The app may have failed to show it, and would fail at each later visit.
    * @template T
    * @param {View} view
    * @param {(signal: AbortSignal) => AsyncIterable<T>} read
@@ -76,18 +101,25 @@ export class StoredResults {
    * @returns {AsyncGenerator<T>}
    */
   async *follow({ name, terms, toStored = toJson, fromStored = fromJson }, read, signal) {
-    const wantsStored = !this.#hasAnswered(name), tickets = new Tickets(this.#link, name, signal);
+    const tickets = new Tickets(this.#link, { name }, signal);
+    let key, timer, mayHaveFailed = false;
     try {
-      const key = await hashOf([name, terms]);   // a query can contain personal data, too
-      const stored = wantsStored ? await this.#find(key) : undefined;
-      if (stored !== undefined && !tickets.isOver) yield /** @type {T} */ (markOutdated(fromStored(stored)));
+      key = await hashOf([name, terms]);   // a query can contain personal data, too
+      const stored = await this.#findResult(name, key);
+      if (stored && !tickets.isOver) {
+        mayHaveFailed = true;
+        yield /** @type {T} */ (markOutdated(fromStored(JSON.parse(stored.json))));
+      }
       for (let ticket; (ticket = await tickets.next());) {
         const saver = new Saver(this.#link, ticket.id, key, toStored);
         try {
           for await (const value of read(ticket.expired)) {
             this.onAnswered(name);
             saver.save(value);
+            clearTimeout(timer);
+            mayHaveFailed = true;
             yield value;
+            timer = setTimeout(() => { mayHaveFailed = false; });   // React renders in a microtask, and unsubscribes there after a failure
           }
         } finally {
           saver.close();
@@ -96,20 +128,49 @@ export class StoredResults {
       }
     } finally {
       tickets.close();
+      if (mayHaveFailed) this.#link.call('results.save', { key }).catch(() => {});
     }
+  }
+
+  /**
+   * Returns the stored sync state of a collection, if it still holds.
+   * @param {string} name
+   * @returns {Promise<import('./stored-state.js').State | undefined>}
+   */
+  async findState(name) {
+    const entry = await this.#findResult(name, stateKeyOf(name));
+    if (!entry?.isState) return undefined;   // the worker of an earlier release keeps a state after a write
+    const state = JSON.parse(entry.json);
+    return this.#access.hasAccess(name, state.access) ? state : undefined;
   }
 
   /** @param {string} name */
   #hasAnswered(name) { return name.endsWith('/') ? [...this.#answered].some(other => other.startsWith(name)) : this.#answered.has(name); }
 
+  /**
+   * @param {string} name
+   * @param {string} key
+   */
+  async #findResult(name, key) {
+    await this.#access.wait();   // first, because an erasure may arrive meanwhile
+    if (this.#hasAnswered(name)) return undefined;
+    const entry = await this.#findEntry(key);
+    return entry && this.#access.allows(entry) ? entry : undefined;
+  }
+
   /** @param {string} key */
-  async #find(key) {
+  async #findEntry(key) {
     const contents = await (this.#reading ??= readResults(this.#store).finally(() => { this.#reading = undefined; }));
     if (!contents || contents.store.identity.keyId !== this.#link.identity?.keyId) return undefined;
-    const entry = contents.entries.find(each => each.key === key);
-    return entry && JSON.parse(entry.json);
+    return contents.entries.find(each => each.key === key);
   }
 }
+
+/**
+ * No name has a tab, so the key differs from those of names.
+ * @param {string} name
+ */
+export const stateKeyOf = name => `${name}\tstate`;
 
 /**
  * @param {string} store
@@ -131,135 +192,21 @@ export async function readResults(store) {
 }
 
 /**
- * Makes the browser ask before the user leaves, while a write waits for the runtime's start.
+ * Makes the browser ask before the user leaves, while a write waits for the runtime's start. Browsers on iOS never ask.
  * @param {Link} link
  * @param {Promise<unknown>} ready
  */
 export async function guardWaitingWrites(link, ready) {
-  /** @param {Event} event */
-  const guard = event => { if (link.pendingWrites.length > 0) event.preventDefault(); };
+  /** @param {BeforeUnloadEvent} event */
+  const guard = event => {
+    if (link.pendingWrites.length === 0) return;
+    event.preventDefault();
+    event.returnValue = true;   // for Chrome before 119
+  };
   addEventListener('beforeunload', guard);
   await Promise.allSettled([ready]);
   await Promise.allSettled(link.pendingWrites);
   removeEventListener('beforeunload', guard);
-}
-
-/** The worker's tickets for one view. A ticket expires with an erasure or a takeover, and the view then reads everything again. */
-class Tickets {
-  isOver = false;
-  #stop;
-  #signal;
-  #abort = () => this.close();
-  #expiry = new AbortController();
-  /** @type {{ id: string | null, expired: AbortSignal } | undefined} */
-  #latest;
-  /** @type {unknown} */
-  #failure;
-  #wake = () => {};
-
-  /**
-   * @param {Link} link
-   * @param {string} name
-   * @param {AbortSignal} [signal]
-   */
-  constructor(link, name, signal) {
-    /** @param {unknown} failure */
-    const onEnded = failure => {
-      if (!link.ending.aborted) return this.#take(null);   // the view goes on, and is not stored
-      this.#failure = failure;
-      this.close();
-    };
-    this.#stop = link.listen({ as: 'resultTickets', name }, (/** @type {{ ticket: string | null }} */ { ticket }) => this.#take(ticket), onEnded);
-    this.#signal = signal;
-    signal?.addEventListener('abort', this.#abort);
-    if (signal?.aborted) this.close();
-  }
-
-  /** Waits for a ticket that no earlier call has returned. Returns undefined at the end of the view or the store. */
-  async next() {
-    while (!this.isOver && !this.#latest) await new Promise(next => { this.#wake = () => next(undefined); });
-    if (this.#failure) throw this.#failure;
-    const ticket = this.isOver ? undefined : this.#latest;
-    this.#latest = undefined;
-    return ticket;
-  }
-
-  close() {
-    this.isOver = true;
-    this.#signal?.removeEventListener('abort', this.#abort);
-    this.#expiry.abort();
-    this.#wake();
-    setTimeout(this.#stop);   // after the view's last result was sent
-  }
-
-  /** @param {string | null} id */
-  #take(id) {
-    if (this.isOver) return;
-    this.#expiry.abort();
-    this.#expiry = new AbortController();
-    this.#latest = { id, expired: this.#expiry.signal };
-    this.#wake();
-  }
-}
-
-/** Sends a view's first result to the worker at once, and later ones at most twice a second. */
-class Saver {
-  #link;
-  #entry;
-  #toStored;
-  /** @type {unknown} */
-  #unsent;
-  #sent = '';
-  /** @type {ReturnType<typeof setTimeout> | undefined} */
-  #timer;
-
-  /**
-   * @param {Link} link
-   * @param {string | null} ticket
-   * @param {string} key
-   * @param {(value: any) => unknown} toStored
-   */
-  constructor(link, ticket, key, toStored) {
-    this.#link = link;
-    this.#entry = { ticket, key };
-    this.#toStored = toStored;
-  }
-
-  /** @param {unknown} value */
-  save(value) {
-    if (!this.#entry.ticket) return;
-    // Converted now, because the app may change its map or array. Null stands for a result that is too large.
-    this.#unsent = countOf(value) > ItemsMax ? null : this.#toStored(value);
-    if (this.#timer === undefined) this.#send();
-  }
-
-  close() {
-    clearTimeout(this.#timer);
-    this.#send();
-    clearTimeout(this.#timer);
-  }
-
-  #send() {
-    this.#timer = undefined;
-    if (this.#unsent === undefined) return;
-    const json = JSON.stringify(this.#unsent);
-    const fits = this.#unsent !== null && new TextEncoder().encode(json).length <= ResultBytesMax;
-    this.#unsent = undefined;
-    if (json === this.#sent) return;
-    this.#sent = json;
-    this.#link.call('results.save', { ...this.#entry, json: fits ? json : undefined }).catch(() => {});
-    this.#timer = setTimeout(() => this.#send(), SaveMs);
-  }
-}
-
-/**
- * @param {unknown} value
- * @returns {number}
- */
-function countOf(value) {
-  if (!(value instanceof Map)) return Array.isArray(value) ? value.length : 1;
-  const isFamily = value.values().next().value instanceof Map;
-  return isFamily ? [...value.values()].reduce((sum, map) => sum + map.size, 0) : value.size;
 }
 
 /**

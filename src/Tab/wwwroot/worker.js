@@ -44,7 +44,8 @@ onmessage = async ({ data }) => {
     }
     else if (data.listen && JSON.parse(data.listen).as === 'resultTickets') {
       const send = ticket => postMessage({ tab, n, change: `+${JSON.stringify({ ticket })}` });
-      if (results) listeners.set(++last, { tab, n, stop: results.issueTickets(JSON.parse(data.listen).name, send) });
+      const { name, isState } = JSON.parse(data.listen);
+      if (results) listeners.set(++last, { tab, n, stop: results.issueTickets(name, send, isState) });
       else send(null);
     }
     else if (data.listen) {

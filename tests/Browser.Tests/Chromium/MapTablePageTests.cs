@@ -98,6 +98,7 @@ public sealed class MapTablePageTests(ChromiumFixture chromium) : IClassFixture<
     private const string Show = """
         const views = [hhs.live(visits), hhs.live(tasks)], stops = views.map(view => view.subscribe(() => {}));
         await until(() => views.every(view => view.value));
+        await new Promise(next => setTimeout(next));   // a view that ends in the task of its result is not stored
         same(views.map(view => titles(view.value)), ['a,b', 't,u']);
         stops.forEach(stop => stop());
         """;

@@ -39,11 +39,13 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
             await Promise.all([boards.put('b', { title: 'b' }), boards.put('a', { title: 'a' }), steps.insert(0, { title: 'x' }, { title: 'y' })]);
             await Promise.all([logs.append({ title: 'l' }), (await h.map('tours/a')).put('t', { title: 't' })]);
             await shows('b,a|a|x,y|l|t|t');
-            await stateOf(boards);
 
             // The stored results are now older than the store.
+            await nextTask();
             stops.forEach(stop => stop());
             await Promise.all([steps.insert(0, { title: 'w' }), boards.update('a', { note: 'newer' })]);
+            boards.onSync(() => {});
+            await isStored('isState');
             await h.close();
             same(/Confidential|diary/.test(await readResults()), false);
 
@@ -100,7 +102,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         await tours["a"].PutAsync("1", new("ForgottenSecret"));
         const string firstValues = """
             await start();
-            const firstOf = async opening => { for await (const value of (await opening).watch()) return value; };
+            const firstOf = async opening => (await opening).watch().next();
             window.reading = Promise.all([h.maps('tours'), ...['tours/a', 'boards/b', 'boards/c'].map(name => h.map(name))].map(firstOf));
             window.kept = await firstOf(h.map('boards/d'));
             """;
@@ -168,6 +170,130 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         await RunAsync(page, "same((await failureOf(start({ requireLogin: true }))).split(':')[0], 'SignedOut');");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_result_that_the_page_fails_to_show_does_not_come_back_at_the_next_visit()
+    {
+        var page = await LogInAsync("ann");
+        await _site.App.Boards["a"].PutAsync("1", new("bad"));
+        const string failingViews = """
+            const failLoop = async query => { for await (const items of boards.watch(query)) throw new Error(hhs.isCurrent(items)); };
+            // React renders in a microtask, and unsubscribes when an error boundary takes over.
+            const failComponent = query => new Promise((_, failed) => {
+              const stop = hhs.live(boards, query).subscribe(items => items && queueMicrotask(() => { stop(); failed(new Error(hhs.isCurrent(items))); }));
+            });
+            const wereCurrent = (...views) => Promise.all(views.map(view => view.catch(({ message }) => message)));
+            const storedCount = count => until(async () => (await readResults()).match(/"isHandle":false/g)?.length === count);
+            await start();
+            await use('map', 'boards');
+            """;
+        await RunAsync(page, $$"""
+            {{failingViews}}
+            same(await wereCurrent(failLoop({ take: 1 }), failComponent({ take: 2 })), ['true', 'true']);
+            for (const take of [3, 4, 5]) await boards.watch({ take }).next();
+            await storedCount(3);
+            await h.close();
+            """);
+
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, $$"""
+                {{failingViews}}
+                same(await wereCurrent(failLoop({ take: 3 }), failComponent({ take: 4 })), ['false', 'false']);
+                window.removed = storedCount(1);
+                """);
+        }
+        await RunAsync(page, "await removed;");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_early_sync_state_never_hides_an_unsaved_or_rejected_write()
+    {
+        var page = await LogInAsync("ann");
+        await RunAsync(page, """
+            await start();
+            await Promise.all(['boards', 'jobs', 'comments'].map(family => use('map', family)));
+            const stop = comments.onSync(() => {});
+            await isStored('isState');
+            stop();
+            await jobs.put('refused', { title: '' });
+            await until(async () => (await stateOf(jobs)).rejected.length > 0);
+            await h.goOnline(false);
+
+            // No view sees the write to the comments.
+            await Promise.all([comments.put('1', { author: 'ann', text: 'unsaved' }), boards.put('1', { title: 'unsaved' })]);
+            [jobs, boards].forEach(statesOf);
+            await isStored('isState');
+            await h.close();
+            """);
+
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, """
+                await start();
+                await Promise.all(['boards', 'jobs', 'comments'].map(family => use('map', family)));
+                window.states = [comments, jobs, boards].map(statesOf);
+                await until(() => states[2].length > 0);
+                boards.put('2', { title: 'waiting' });
+                await until(() => states[2].length > 1);
+                same(states, [[], [], ['write 1 0?', 'write 2 0?']]);
+                """);
+        }
+        await RunAsync(page, """
+            await until(() => states.every(all => /^write 0 .$/.test(all.at(-1))));
+            same(states.map(all => all.at(-1)), ['write 0 0', 'write 0 1', 'write 0 0']);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_shows_no_data_that_the_reachable_server_has_erased_and_no_access_that_it_has_lowered()
+    {
+        var page = await LogInAsync("ann");
+        var (app, tours) = (_site.App, _site.App.Get<IServiceProvider>().GetRequiredKeyedService<IReplicatedMaps<CheckedSite.Job>>("tours"));
+        app.Get<IOptions<HhsLoginOptions>>().Value.WipeOnLostAccess = true;
+        foreach (string key in (string[])["wiped", "forgotten", "lowered"])
+        {
+            app.Rights[("ann", key)] = Access.Write;
+            await app.Boards[key].PutAsync("1", new(key));
+        }
+        await tours["a"].PutAsync("1", new("deleted"));
+        const string views = """
+            const { setTimeout: startTimer } = window;
+            window.setTimeout = (work, ms) => ms === 10_000 ? 0 : startTimer(work, ms);   // the page's limit for an erasure
+            await start();
+            window.shown = {};
+            window.states = {};
+            for (const key of ['wiped', 'forgotten', 'lowered']) {
+              h.map(`boards/${key}`).then(map => { [states[key], shown[key]] = [statesOf(map), follow(map.watch())]; });
+            }
+            h.maps('tours').then(family => { shown.family = follow(family.watch()); });
+            """;
+        await RunAsync(page, $$"""
+            {{views}}
+            await until(async () => (await readResults()).match(/isState/g)?.length === 3);
+            await until(() => Object.keys(shown).length === 4 && Object.values(shown).every(all => all.at(-1)));
+            await isStored('deleted');
+            await h.close();
+            """);
+        await Task.WhenAll(tours.DeleteAsync("a"), app.Boards.ForgetHistoryAsync("forgotten"));
+        (app.Rights[("ann", "wiped")], app.Rights[("ann", "lowered")]) = (Access.None, Access.Read);
+
+        using (_runtime.Hold())
+        {
+            await page.ReloadAsync();
+            await RunAsync(page, $$"""
+                {{views}}
+                await until(() => shown.lowered?.length > 0);
+                same([shown, states], [{ forgotten: [], lowered: ['lowered?'] }, { forgotten: [], lowered: [] }]);
+                """);
+        }
+        await RunAsync(page, """
+            await until(() => [shown.wiped, shown.family, states.wiped].every(all => all?.length > 0));
+            same([shown.wiped, shown.family, states.wiped].map(all => [...new Set(all)]), [[''], [''], ['none 0 0']]);
+            """);
+    }
+
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task Results_are_stored_within_their_bounds_and_an_open_view_is_stored_again_after_a_takeover_and_a_forgetting()
     {
@@ -178,9 +304,18 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
             await start();
             await use('map', 'boards');
             await boards.put('1', { title: 'small' });
-            const results = async () => JSON.parse(await readResults() || '{}').entries?.filter(entry => !entry.isHandle) ?? [];
+            const readWhole = () => readResults().then(text => JSON.parse(text || '{}')).catch(readWhole);
+            const results = async () => (await readWhole()).entries?.filter(entry => !entry.isHandle) ?? [];
             window.stored = (...expected) => until(async () => String((await results()).map(({ json }) => json.match(/small|again/))) === String(expected));
-            for (let take = 1; take <= 110; take++) for await (const items of boards.watch({ take })) break;
+            window.showOnce = async query => {
+              const ending = new AbortController(), view = boards.watch(query, ending);
+              await view.next();
+              const end = view.next();
+              await nextTask().then(nextTask);
+              ending.abort();
+              await end;
+            };
+            for (let take = 1; take <= 110; take++) await showOnce({ take });
             await stored(...Array(100).fill('small'));
             hhs.live(boards).subscribe(() => {});
             """);
@@ -193,7 +328,7 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
             const large = count => Promise.all(Array.from({ length: count }, () => boards.add({ title: 'x'.repeat(50_000) })));
             await large(11);
             await stored();
-            for (let take = 8; take < 14; take++) for await (const items of boards.watch({ skip: 3, take })) break;
+            for (let take = 8; take < 14; take++) await showOnce({ skip: 3, take });
             await until(async () => (await readResults()).length > 1_500_000);
             await h.close();
             same((await readResults()).length < 2.1 * 2 ** 20, true);
@@ -203,7 +338,23 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
     private static Task RunAsync(IPage page, string script) => CheckedSite.RunAsync(page, $$"""
         {{RuntimeGate.ReadResults}}
         const start = async options => { window.h = await hhs.open({ server: '/sync', storedResults: true, ...options }); };
-        const asksBeforeLeaving = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+        const asksBeforeLeaving = () => {
+          const event = Object.defineProperty(new Event('beforeunload', { cancelable: true }), 'returnValue', { writable: true });
+          return !dispatchEvent(event) && !!event.returnValue;   // Chrome before 119 asks only if that is set
+        };
+        const nextTask = () => new Promise(next => setTimeout(next));   // a view that ends in the task of its result is not stored
+        const isStored = text => until(async () => (await readResults()).includes(text));
+        const follow = view => {
+          const shown = [];
+          (async () => { for await (const value of view) shown.push(titlesIn(value) + (hhs.isCurrent(value) ? '' : '?')); })();
+          return shown;
+        };
+        const titlesIn = items => [...items.values()].map(item => item instanceof Map ? titles(item) : item.title).join();
+        const statesOf = object => {
+          const states = [];
+          object.onSync(state => states.push(`${state.access} ${state.unsaved} ${state.rejected.length}${hhs.isCurrent(state) ? '' : '?'}`));
+          return states;
+        };
         {{script}}
         """);
 

@@ -71,6 +71,7 @@ public sealed class TeamSampleTests(ChromiumFixture chromium) : IClassFixture<Ch
     private static async Task AddBeforeRuntimeAsync(IPage page, RuntimeGate runtime)
     {
         await RuntimeGate.WhenStoredAsync(page, "bread");
+        await RuntimeGate.WhenStoredAsync(page, "isState");
         using (runtime.Hold())
         {
             await page.ReloadAsync();
