@@ -26,7 +26,11 @@ hhs.AddMaps<Item>("shared").Check((Change<Item> change) => Check(change)).Keep((
 hhs.AddMaps<Item>("jobs").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => JobsOf(user));
 var care = config.GetSection("Care").Exists() ? new CareApp(config.GetSection("Care")) : null;
 care?.AddTo(builder.Services, hhs);
-builder.Services.Configure<HhsLoginOptions>(options => options.WebFolder = config["WebFolder"]);
+builder.Services.Configure<HhsLoginOptions>(options =>
+{
+    options.WebFolder = config["WebFolder"];
+    options.CheckEvery = config.GetValue("CheckEvery", options.CheckEvery);
+});
 builder.Services.AddHealthChecks().AddHhs();
 if (config.GetSection("Hhs:Cluster").Exists()) JoinCluster();
 
@@ -37,6 +41,9 @@ app.Use((http, next) =>
     if (name is not null) http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "Token"));
     return next(http);
 });
+using var work = new WorkCounter();
+work.CountWebSocketsOf(app);
+app.MapGet("/work", work.Read);
 app.MapHhs("/sync", (ClaimsPrincipal _, string name) => name.StartsWith("catalogue/", StringComparison.Ordinal) ? Access.Read : Access.Write);
 app.MapHealthChecks("/ready");
 TestRoutes.Map(app);

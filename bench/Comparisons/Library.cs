@@ -10,12 +10,12 @@ internal sealed class Library : IDisposable
 {
     private readonly string _name;
 
-    public Library(string name)
+    public Library(string name, Func<ProcessStartInfo, ProcessStartInfo>? adjust = null)
     {
         _name = name;
         var start = new ProcessStartInfo("node") { WorkingDirectory = Folder, RedirectStandardInput = true, RedirectStandardOutput = true };
         foreach (string argument in (string[])["--expose-gc", "--max-old-space-size=8192", "peers.mjs", name]) start.ArgumentList.Add(argument);
-        Process = Process.Start(start)!;
+        Process = Process.Start(adjust?.Invoke(start) ?? start)!;
     }
 
     public Process Process { get; }

@@ -52,21 +52,22 @@ export function disconnect () {
   }
 }
 
-export async function shareChange () {
-  addItem(allDevices[0].documents.get(sharedMap))
+/** @param {{ device: number }} writer */
+export async function shareChange ({ device }) {
+  addItem(allDevices[device].documents.get(sharedMap))
   sharedItems++
   await whenAllHaveSharedItems()
 }
 
-/** @param {{ count: number }} writesPerDevice */
-export async function writeOwn ({ count }) {
-  await Promise.all(allDevices.map(device => write(device.providers.get(device.firstJob), count)))
+/** @param {{ writers: number, count: number }} writes */
+export async function writeOwn ({ writers, count }) {
+  await Promise.all(allDevices.slice(0, writers).map(device => write(device.providers.get(device.firstJob), count)))
 }
 
-/** @param {{ count: number }} writesPerDevice */
-export async function writeShared ({ count }) {
-  await Promise.all(allDevices.map(device => write(device.providers.get(sharedMap), count)))
-  sharedItems += allDevices.length * count
+/** @param {{ writers: number, count: number }} writes */
+export async function writeShared ({ writers, count }) {
+  await Promise.all(allDevices.slice(0, writers).map(device => write(device.providers.get(sharedMap), count)))
+  sharedItems += writers * count
   await whenAllHaveSharedItems()
 }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors;
 
@@ -53,6 +54,7 @@ namespace Hhs.Actors;
 
     private void Handle(object message, List<Func<object, bool>> handlers)
     {
+        ActorMetrics.Handled();
         foreach (var tryHandle in handlers) if (tryHandle(message)) return;
         Unhandled(message);
     }

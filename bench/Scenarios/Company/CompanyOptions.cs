@@ -15,8 +15,19 @@ internal sealed class CompanyOptions(string[] words)
 
     public bool MeasuresPage => words.Contains(OnlyPage) || !words.Contains(OnlyApp);
 
+    /// <summary>The folder of bench/CompanyApp. It stands beside this program, unless <c>HHS_BENCH_SERVER</c> names a published copy.</summary>
+    public string ServerFolder { get; private init; } = Path.GetFullPath(Environment.GetEnvironmentVariable("HHS_BENCH_SERVER") ?? AppContext.BaseDirectory);
+
+    /// <summary>Whether the server optimizes each method at its first call, instead of in tiers.</summary>
+    public bool OptimizesAtOnce { get; private init; }
+
+    /// <summary>The same options for the build of <c>--against=FOLDER</c>, or null without that option.</summary>
+    public CompanyOptions? OtherBuild => words.LastOrDefault(IsOtherBuild) is { } word
+        ? new(words) { ServerFolder = Path.GetFullPath(word[Against.Length..]), OptimizesAtOnce = OptimizesAtOnce }
+        : null;
+
     /// <summary>Settings for the server, such as <c>--Hhs:mesh:sessions-max=5000</c>.</summary>
-    public IEnumerable<string> ServerSettings => words.Where(IsSetting);
+    public IEnumerable<string> ServerSettings => words.Where(word => IsSetting(word) && !IsOtherBuild(word));
 
     /// <summary>Checks the options, prints the conditions and the table's head, and runs a scenario. Returns the exit code.</summary>
     public static async Task<int> RunAsync(TextWriter output, string[] words, Func<CompanyOptions, Task> scenario)
@@ -27,11 +38,16 @@ internal sealed class CompanyOptions(string[] words)
             await Console.Error.WriteLineAsync(error);
             return 2;
         }
-        output.WriteLine($"server: {ServerInstance.Description}, {options.Instances} on {(options.UsesPostgres ? "PostgreSQL" : "SQLite")}");
+        output.WriteLine($"server: {ServerInstance.Describe(options.ServerFolder)}, {options.Instances} on {(options.UsesPostgres ? "PostgreSQL" : "SQLite")}");
+        if (options.OtherBuild is { } other) output.WriteLine($"other build: {ServerInstance.Describe(other.ServerFolder)}");
+        if (words.Contains(Pin)) output.WriteLine($"cores: {Cores.Divide()}");
         Comparison.PrintTo(output, []);
         await scenario(options);
         return 0;
     }
+
+    /// <summary>Returns these options for <see cref="WarmScenario"/>. The user's own settings win.</summary>
+    public CompanyOptions ForWarmServer() => new(["--CheckEvery=01:00:00", .. words]) { OptimizesAtOnce = true };
 
     /// <summary>Returns a tenth of a size, and then the size.</summary>
     public int[] Sizes(int size) => words.Contains(NoTenth) || size < 10 ? [size] : [size / 10, size];
@@ -50,13 +66,18 @@ internal sealed class CompanyOptions(string[] words)
         get
         {
             string? unknown = words.Except(Switches).FirstOrDefault(word => !IsSetting(word));
-            if (unknown is not null) return $"unknown option '{unknown}': use {string.Join(", ", Switches)}, or --SETTING=VALUE";
+            if (unknown is not null) return $"unknown option '{unknown}': use {string.Join(", ", Switches)}, {Against}FOLDER or --SETTING=VALUE";
+            if (OtherBuild?.ServerFolder is { } other && !File.Exists(Path.Combine(other, "Hhs.CompanyApp.dll"))) return $"{other} has no published CompanyApp";
+            if (words.Contains(Pin) && !Cores.CanDivide) return $"{Pin} needs Linux and two cores";
             return UsesPostgres ? PostgresServer.Missing : null;
         }
     }
 
     private static bool IsSetting(string word) => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal);
 
+    private static bool IsOtherBuild(string word) => word.StartsWith(Against, StringComparison.Ordinal);
+
+    private const string Pin = "--pin", Against = "--against=";
     private const string Alone = "--alone", NoTenth = "--no-tenth", Postgres = "--postgres", Cluster = "--cluster", OnlyApp = "--app", OnlyPage = "--page";
-    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster, OnlyApp, OnlyPage];
+    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster, OnlyApp, OnlyPage, Pin];
 }

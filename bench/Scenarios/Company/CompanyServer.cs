@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using Hhs.Browser.Tests.Chromium;
+using Hhs.CompanyApp;
 using Hhs.Node.Demo.Clusters;
 
 namespace Hhs.Bench.Company;
@@ -29,13 +30,19 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
         ServerInstance CreateInstance(int index)
         {
             string[] cluster = options.Instances == 1 ? [] : ClusterSettings(index == 0 ? seedPort : ServerInstance.FreePort(), seedPort);
-            return new([.. common, $"--Hhs:DataDirectory={At($"data-{index}")}", .. cluster, .. options.ServerSettings]);
+            return new(options, [.. common, $"--Hhs:DataDirectory={At($"data-{index}")}", .. cluster, .. options.ServerSettings]);
         }
     }
 
     public IEnumerable<Process> Processes => _instances.Select(instance => instance.Process);
 
     public TimeSpan DatabaseTime => _databaseProcesses?.ProcessorTime ?? TimeSpan.Zero;
+
+    public async Task<WorkDone?> ReadWorkAsync()
+    {
+        var counts = await Task.WhenAll(_instances.Select(instance => instance.Http.GetFromJsonAsync<WorkDone>("work")));
+        return counts.Aggregate((sum, next) => sum! + next!);
+    }
 
     /// <summary>Returns a device's endpoint. Devices are spread evenly over the instances.</summary>
     public Uri AddressFor(int device) => new(_instances[device % _instances.Length].Http.BaseAddress!, "sync");
@@ -63,7 +70,7 @@ internal sealed class CompanyServer : IMeasuredServer, IDisposable
         return await StartAsync();
     }
 
-    /// <summary>Calls one of the app's <see cref="CompanyApp.TestRoutes"/>.</summary>
+    /// <summary>Calls one of the app's <see cref="TestRoutes"/>.</summary>
     public Task CallAsync(string route) => _instances[0].Http.GetStringAsync(route);
 
     /// <summary>Calls a route, and returns its result.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hhs.CompanyApp;
 
 namespace Hhs.Bench.Company;
 
@@ -9,17 +10,41 @@ namespace Hhs.Bench.Company;
 /// <param name="PeakMiB">The sum of the instances' peak memory since their start.</param>
 internal sealed record Cost(TimeSpan Elapsed, TimeSpan Processor, TimeSpan Database, double PeakMiB)
 {
+    /// <summary>The counts of the work, or null if the server has none.</summary>
+    public WorkDone? Work { get; init; }
+
+    public static Cost operator +(Cost first, Cost next) =>
+        new(first.Elapsed + next.Elapsed, first.Processor + next.Processor, first.Database + next.Database, next.PeakMiB)
+        {
+            Work = first.Work is null ? null : first.Work + next.Work!,
+        };
+
     public static async Task<Cost> MeasureAsync(IMeasuredServer server, Func<Task> work)
     {
+        var before = await server.ReadWorkAsync();
         var (processor, database) = (ProcessorTime(server), server.DatabaseTime);
         var clock = Stopwatch.StartNew();
         await work();
-        return new(clock.Elapsed, ProcessorTime(server) - processor, server.DatabaseTime - database, PeakOf(server));
+        var cost = new Cost(clock.Elapsed, ProcessorTime(server) - processor, server.DatabaseTime - database, PeakOf(server));
+        return before is null ? cost : cost with { Work = (await server.ReadWorkAsync())! - before };
+    }
+
+    /// <summary>Waits until a phase has no more effects, such as the optimizing of its busiest code. It gives up after half a minute.</summary>
+    public static async Task WaitUntilIdleAsync(IMeasuredServer server)
+    {
+        int idleSamples = 0;
+        for (int sample = 0; sample < IdleSamplesMax && idleSamples < IdleSamplesMin; sample++)
+        {
+            var before = ProcessorTime(server);
+            await Task.Delay(IdleSample);
+            bool isIdle = ProcessorTime(server) - before < IdleSample / 5;
+            idleSamples = isIdle ? idleSamples + 1 : 0;
+        }
     }
 
     public static double PeakOf(IMeasuredServer server) => Refreshed(server).Sum(process => process.PeakWorkingSet64) / (double)(1 << 20);
 
-    private static TimeSpan ProcessorTime(IMeasuredServer server) => new(Refreshed(server).Sum(process => process.TotalProcessorTime.Ticks));
+    private static TimeSpan ProcessorTime(IMeasuredServer server) => new(server.Processes.Sum(process => ProcessorClock.Read(process).Ticks));
 
     private static IEnumerable<Process> Refreshed(IMeasuredServer server)
     {
@@ -29,6 +54,10 @@ internal sealed record Cost(TimeSpan Elapsed, TimeSpan Processor, TimeSpan Datab
             yield return process;
         }
     }
+
+    // Devices and sockets put some work off for two seconds.
+    private const int IdleSamplesMin = 5, IdleSamplesMax = 60;
+    private static readonly TimeSpan IdleSample = TimeSpan.FromMilliseconds(500);
 }
 
 /// <summary>The processes whose cost is measured.</summary>
@@ -38,4 +67,7 @@ internal interface IMeasuredServer
 
     /// <summary>The processor time that a separate database has used so far.</summary>
     TimeSpan DatabaseTime { get; }
+
+    /// <summary>Returns the work since the server's start, or null if the server does not count it.</summary>
+    Task<WorkDone?> ReadWorkAsync();
 }

@@ -40,15 +40,15 @@ internal sealed class HhsCompany : ICompany
     public async Task FirstSyncAsync()
     {
         _mayConnect.SetResult();
-        await OnEachDeviceAsync((device, _) => Task.WhenAll(WhenLoadedAsync(device, "jobs"), WhenLoadedAsync(device, "shared")));
+        await OnEachAsync(_devices, (device, _) => Task.WhenAll(WhenLoadedAsync(device, "jobs"), WhenLoadedAsync(device, "shared")));
         await WhenAllHaveAsync(_ => SharedMap, _sharedItems);
         await WhenAllHaveAsync(FirstJob, TestRoutes.ItemsPerJob);
         if (_failedCalls > 0) Console.WriteLine($"WARNING: {_failedCalls} calls of devices failed, and were repeated");
     }
 
-    public async Task ShareChangeAsync()
+    public async Task ShareChangeAsync(int device)
     {
-        await MapOf(_devices[0], SharedMap).AddAsync(NextItem());
+        await MapOf(_devices[device], SharedMap).AddAsync(NextItem());
         await WhenAllHaveAsync(_ => SharedMap, ++_sharedItems);
     }
 
@@ -61,18 +61,19 @@ internal sealed class HhsCompany : ICompany
     public Task ReconnectAsync()
     {
         _mayConnect.SetResult();
-        return OnEachDeviceAsync(async (device, _) =>
+        return OnEachAsync(_devices, async (device, _) =>
         {
             if (!await device.SyncAsync(SyncTimeout)) throw new TimeoutException("a device did not sync after the restart");
         });
     }
 
-    public Task WriteOwnAsync(int writesPerDevice) => OnEachDeviceAsync((device, number) => WriteAsync(device, FirstJob(number), writesPerDevice));
+    public Task WriteOwnAsync(int writers, int writesPerDevice) =>
+        OnEachAsync(_devices[..writers], (device, number) => WriteAsync(device, FirstJob(number), writesPerDevice));
 
-    public async Task WriteSharedAsync(int writesPerDevice)
+    public async Task WriteSharedAsync(int writers, int writesPerDevice)
     {
-        await OnEachDeviceAsync((device, _) => WriteAsync(device, SharedMap, writesPerDevice));
-        _sharedItems += _devices.Length * writesPerDevice;
+        await OnEachAsync(_devices[..writers], (device, _) => WriteAsync(device, SharedMap, writesPerDevice));
+        _sharedItems += writers * writesPerDevice;
         await WhenAllHaveAsync(_ => SharedMap, _sharedItems);
     }
 
@@ -133,9 +134,9 @@ internal sealed class HhsCompany : ICompany
         }
     }
 
-    private async Task OnEachDeviceAsync(Func<HhsPeer, int, Task> work)
+    private static async Task OnEachAsync(HhsPeer[] devices, Func<HhsPeer, int, Task> work)
     {
-        Task[] tasks = [.. _devices.Select((device, number) => Task.Run(() => work(device, number)))];
+        Task[] tasks = [.. devices.Select((device, number) => Task.Run(() => work(device, number)))];
         var all = Task.WhenAll(tasks);
         while (await Task.WhenAny(all, Task.Delay(ProgressInterval)) != all)
             await Console.Error.WriteLineAsync($"{tasks.Count(task => task.IsCompletedSuccessfully)} of {tasks.Length} devices are done");
@@ -148,7 +149,7 @@ internal sealed class HhsCompany : ICompany
         foreach (var (number, device) in _devices.Index())
         {
             var map = MapOf(device, nameForDevice(number));
-            while (await map.CountAsync() < items) await Task.Delay(10);
+            while (await map.CountAsync() < items) await Task.Delay(PollInterval);
         }
     }
 
@@ -161,4 +162,5 @@ internal sealed class HhsCompany : ICompany
     private const string SharedMap = "shared/a";
     private const long StoreBytes = 8 << 20;
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromMinutes(10), ProgressInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 }

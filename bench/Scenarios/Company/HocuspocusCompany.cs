@@ -19,6 +19,8 @@ internal sealed class HocuspocusCompany(int devices, int jobsPerDevice) : ICompa
 
     public TimeSpan DatabaseTime => TimeSpan.Zero;
 
+    public Task<WorkDone?> ReadWorkAsync() => Task.FromResult<WorkDone?>(null);
+
     public async Task PrepareAsync()
     {
         await _clients.AskAsync("prepare", ("folder", _folder.FullName), ("devices", devices), ("jobsPerDevice", jobsPerDevice),
@@ -28,7 +30,7 @@ internal sealed class HocuspocusCompany(int devices, int jobsPerDevice) : ICompa
 
     public Task FirstSyncAsync() => _clients.AskAsync("connect", ("port", _port));
 
-    public Task ShareChangeAsync() => _clients.AskAsync("shareChange");
+    public Task ShareChangeAsync(int device) => _clients.AskAsync("shareChange", ("device", device));
 
     public async Task RestartAsync()
     {
@@ -41,9 +43,9 @@ internal sealed class HocuspocusCompany(int devices, int jobsPerDevice) : ICompa
     // The clients still have their documents.
     public Task ReconnectAsync() => FirstSyncAsync();
 
-    public Task WriteOwnAsync(int writesPerDevice) => _clients.AskAsync("writeOwn", ("count", writesPerDevice));
+    public Task WriteOwnAsync(int writers, int writesPerDevice) => _clients.AskAsync("writeOwn", ("writers", writers), ("count", writesPerDevice));
 
-    public Task WriteSharedAsync(int writesPerDevice) => _clients.AskAsync("writeShared", ("count", writesPerDevice));
+    public Task WriteSharedAsync(int writers, int writesPerDevice) => _clients.AskAsync("writeShared", ("writers", writers), ("count", writesPerDevice));
 
     public async ValueTask DisposeAsync()
     {
@@ -59,7 +61,7 @@ internal sealed class HocuspocusCompany(int devices, int jobsPerDevice) : ICompa
 
     private async Task StartServerAsync()
     {
-        _server = new("hocuspocus-server");
+        _server = new("hocuspocus-server", Cores.ForServer);
         _port = (int)(await _server.AskAsync("start", ("folder", _folder.FullName)))["port"]!;
     }
 }

@@ -15,7 +15,7 @@ internal interface ICompany : IAsyncDisposable
     Task FirstSyncAsync();
 
     /// <summary>Adds an item to a shared map on one device, and waits until all devices have it.</summary>
-    Task ShareChangeAsync();
+    Task ShareChangeAsync(int device);
 
     /// <summary>Starts a new server on the same store. The devices stay disconnected.</summary>
     Task RestartAsync();
@@ -23,9 +23,9 @@ internal interface ICompany : IAsyncDisposable
     /// <summary>Connects all devices again, and waits until each is in sync.</summary>
     Task ReconnectAsync();
 
-    /// <summary>Lets each device add items to its first job. It adds the next item when the server has confirmed the previous one.</summary>
-    Task WriteOwnAsync(int writesPerDevice);
+    /// <summary>Lets the first devices add items to their first jobs. Each adds the next item when the server has confirmed the previous one.</summary>
+    Task WriteOwnAsync(int writers, int writesPerDevice);
 
     /// <summary>Does the same with one shared map, and waits until all devices have all items.</summary>
-    Task WriteSharedAsync(int writesPerDevice);
+    Task WriteSharedAsync(int writers, int writesPerDevice);
 }

@@ -17,4 +17,17 @@ internal sealed class Report(TextWriter output, string size)
         BesideHocuspocus($"{work}, processor {unit}", ours, theirs, cost => figure(cost.Processor), aim);
         if (ours.Database > TimeSpan.Zero) Row($"{work}, PostgreSQL's processor {unit}", figure(ours.Database));
     }
+
+    /// <summary>Prints the counts of the server's work, for one of the operations.</summary>
+    public void Work(string phase, Cost cost, int operations)
+    {
+        if (cost.Work is not { } work) return;
+        string counts = FormattableString.Invariant(
+            $"{Each(work.MessagesSent):0.#} WebSocket messages down, {Each(work.MessagesReceived):0.#} up, {Each(work.ActorMessages):0.#} actor messages");
+        string costs = FormattableString.Invariant(
+            $"{Each(work.Commits):0.##} commits, {Each(work.AllocatedBytes) / 1024:0} KiB allocated, {work.Compiling / cost.Processor:0 %} compiling");
+        output.WriteLine($"| {size}: {phase}, work | | | | | {counts}, {costs} |");
+
+        double Each(long count) => (double)count / operations;
+    }
 }

@@ -1,7 +1,7 @@
 namespace Hhs.Bench.Company;
 
 /// <summary>All devices of a company connect at once, get one change, reconnect after a restart of the server, and then stay idle.</summary>
-/// <remarks>Both syncs meet a new process, so their cost includes loading and compiling its code.</remarks>
+/// <remarks>Each phase meets code that its process has never run, so its cost includes compiling. <see cref="WarmScenario"/> leaves that out.</remarks>
 internal static class RushScenario
 {
     public static async Task RunAsync(TextWriter output, int devices, int collections, TimeSpan idle, CompanyOptions options)
@@ -29,26 +29,26 @@ internal static class RushScenario
         {
             await company.PrepareAsync();
             var firstSync = await Cost.MeasureAsync(company.Server, company.FirstSyncAsync);
-            var change = await Cost.MeasureAsync(company.Server, company.ShareChangeAsync);
+            await Cost.WaitUntilIdleAsync(company.Server);
+            var change = await Cost.MeasureAsync(company.Server, () => company.ShareChangeAsync(device: 0));
             await company.RestartAsync();
             var reconnect = await Cost.MeasureAsync(company.Server, company.ReconnectAsync);
             return new(firstSync, change, reconnect, idle == TimeSpan.Zero ? null : await MeasureIdleAsync(company.Server, idle));
         }
     }
 
-    // After a rush, the runtime goes on optimizing its busiest methods for some seconds. That is no cost of idle devices.
     private static async Task<Cost> MeasureIdleAsync(IMeasuredServer server, TimeSpan idle)
     {
-        await Task.Delay(SettlingTime);
+        await Cost.WaitUntilIdleAsync(server);
         return await Cost.MeasureAsync(server, () => Task.Delay(idle));
     }
 
     private static void Print(Report report, Costs ours, Costs? theirs)
     {
-        PrintPhase(report, "first sync", ours.FirstSync, theirs?.FirstSync, aim: "2x");
+        PrintPhase(report, "first sync", ours.FirstSync, theirs?.FirstSync, aim: "3x");
         report.BesideHocuspocus("first sync, peak MiB", ours.FirstSync, theirs?.FirstSync, cost => cost.PeakMiB, aim: "1,536");
-        PrintPhase(report, "one shared change", ours.Change, theirs?.Change, aim: "");
-        PrintPhase(report, "reconnect", ours.Reconnect, theirs?.Reconnect, aim: "0.5x");
+        PrintPhase(report, "the first shared change", ours.Change, theirs?.Change, aim: "4x");
+        PrintPhase(report, "reconnect", ours.Reconnect, theirs?.Reconnect, aim: "1.5x");
         report.BesideHocuspocus("reconnect, peak MiB", ours.Reconnect, theirs?.Reconnect, cost => cost.PeakMiB);
         if (ours.Idle is { } idle) report.ProcessorTime("idle", "% of a core", idle, null, time => 100 * time / idle.Elapsed, aim: "5");
     }
@@ -57,9 +57,8 @@ internal static class RushScenario
     {
         report.ProcessorTime(phase, "s", ours, theirs, time => time.TotalSeconds, aim);
         report.BesideHocuspocus($"{phase}, s until all devices are done", ours, theirs, cost => cost.Elapsed.TotalSeconds);
+        report.Work(phase, ours, operations: 1);
     }
 
     private sealed record Costs(Cost FirstSync, Cost Change, Cost Reconnect, Cost? Idle);
-
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(15);
 }

@@ -7,19 +7,15 @@ using Hhs.Bench.Runner;
 namespace Hhs.Bench.Company;
 
 /// <summary>One process of bench/CompanyApp. It keeps its address and its settings when it restarts.</summary>
-/// <remarks>The app stands beside this program, unless <c>HHS_BENCH_SERVER</c> names the folder of a published copy.</remarks>
-internal sealed class ServerInstance(string[] settings) : IDisposable
+internal sealed class ServerInstance(CompanyOptions options, string[] settings) : IDisposable
 {
     private readonly HttpClient _http = new() { BaseAddress = new($"http://127.0.0.1:{FreePort()}"), Timeout = Timeout.InfiniteTimeSpan };
     private Process? _process;
 
-    public static string Description
+    public static string Describe(string folder)
     {
-        get
-        {
-            bool isCompiled = Conditions.IsReadyToRun(Path.Combine(Folder, "Hhs.Hosting.dll"));
-            return $"{Folder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}, an app's default runtime settings";
-        }
+        bool isCompiled = Conditions.IsReadyToRun(Path.Combine(folder, "Hhs.Hosting.dll"));
+        return $"{folder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}, an app's default runtime settings";
     }
 
     public HttpClient Http => _http;
@@ -36,11 +32,12 @@ internal sealed class ServerInstance(string[] settings) : IDisposable
     /// <summary>Starts the process, and waits until its health check passes.</summary>
     public async Task StartAsync()
     {
-        var start = OwnProcess.Of(Path.Combine(Folder, "Hhs.CompanyApp"), [$"--urls={_http.BaseAddress}", .. settings]);
+        var start = OwnProcess.Of(Path.Combine(options.ServerFolder, "Hhs.CompanyApp"), [$"--urls={_http.BaseAddress}", .. settings]);
         start.RedirectStandardInput = true;
-        start.WorkingDirectory = Folder;
+        start.WorkingDirectory = options.ServerFolder;
         foreach (string name in Conditions.RuntimeVariables) start.Environment.Remove(name);
-        _process = Process.Start(start)!;
+        if (options.OptimizesAtOnce) (start.Environment["DOTNET_TieredCompilation"], start.Environment["DOTNET_ReadyToRun"]) = ("0", "0");
+        _process = Process.Start(Cores.ForServer(start))!;
         await WhenListeningAsync(_process);
         while (!await IsReadyAsync()) await Task.Delay(20);
     }
@@ -86,6 +83,4 @@ internal sealed class ServerInstance(string[] settings) : IDisposable
         _process?.Dispose();
         _process = null;
     }
-
-    private static string Folder => Path.GetFullPath(Environment.GetEnvironmentVariable("HHS_BENCH_SERVER") ?? AppContext.BaseDirectory);
 }

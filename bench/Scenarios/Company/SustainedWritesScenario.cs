@@ -1,6 +1,6 @@
 namespace Hhs.Bench.Company;
 
-/// <summary>All devices write as fast as the server confirms: first to their own collections, and then to a shared one.</summary>
+/// <summary>On a new server, all devices write as fast as it confirms: first to their own collections, and then to a shared one.</summary>
 /// <remarks>
 /// Both libraries get the same number of writes, and a shared round lasts until every device has every write. So they do the same work at any speed.
 /// A device's first write to a collection is measured apart, because it happens only once.
@@ -12,21 +12,21 @@ internal static class SustainedWritesScenario
         Round[] own = ownWrites == 0 ? [] :
         [
             new("the first write to an own map", IsShared: false, WritesPerDevice: 1, Aim: ""),
-            new("own writes, on a new server", IsShared: false, ownWrites, Aim: "2.5x"),
-            new("own writes, again", IsShared: false, ownWrites, Aim: "2.5x"),
+            new("own writes, on a new server", IsShared: false, ownWrites, Aim: "4x"),
+            new("own writes, again", IsShared: false, ownWrites, Aim: "4x"),
         ];
         Round[] shared = sharedWrites == 0 ? [] :
         [
-            new("the first write to a shared map", IsShared: true, WritesPerDevice: 1, Aim: ""),
-            new("shared writes", IsShared: true, sharedWrites, Aim: "2x"),
+            new("the first write to a shared map", IsShared: true, WritesPerDevice: 1, Aim: "4x"),
+            new("shared writes", IsShared: true, sharedWrites, Aim: "1.5x"),
         ];
         Round[] rounds = [.. own, .. shared];
 
         bool hasHocuspocus = await options.InstallHocuspocusAsync();
         foreach (int size in options.Sizes(devices))
         {
-            var ours = await MeasureAsync(new HhsCompany(size, jobsPerDevice: 1, options), rounds);
-            var theirs = hasHocuspocus ? await MeasureAsync(new HocuspocusCompany(size, jobsPerDevice: 1), rounds) : null;
+            var ours = await MeasureAsync(new HhsCompany(size, jobsPerDevice: 1, options), size, rounds);
+            var theirs = hasHocuspocus ? await MeasureAsync(new HocuspocusCompany(size, jobsPerDevice: 1), size, rounds) : null;
             var report = new Report(output, $"{size} devices");
             foreach (var (index, round) in rounds.Index())
             {
@@ -37,20 +37,21 @@ internal static class SustainedWritesScenario
         }
     }
 
-    private static async Task<List<Cost>> MeasureAsync(ICompany company, Round[] rounds)
+    private static async Task<List<Cost>> MeasureAsync(ICompany company, int devices, Round[] rounds)
     {
         await using (company)
         {
             await company.PrepareAsync();
             await company.FirstSyncAsync();
             List<Cost> costs = [];
-            foreach (var round in rounds) costs.Add(await Cost.MeasureAsync(company.Server, () => round.RunAsync(company)));
+            foreach (var round in rounds) costs.Add(await Cost.MeasureAsync(company.Server, () => round.RunAsync(company, devices)));
             return costs;
         }
     }
 
     private sealed record Round(string Name, bool IsShared, int WritesPerDevice, string Aim)
     {
-        public Task RunAsync(ICompany company) => IsShared ? company.WriteSharedAsync(WritesPerDevice) : company.WriteOwnAsync(WritesPerDevice);
+        public Task RunAsync(ICompany company, int devices) =>
+            IsShared ? company.WriteSharedAsync(devices, WritesPerDevice) : company.WriteOwnAsync(devices, WritesPerDevice);
     }
 }

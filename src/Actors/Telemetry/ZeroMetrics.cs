@@ -11,6 +11,7 @@ internal static class ZeroMetrics
     /// <summary>Initializes a node's metrics. Call it before the store is opened. Only listeners that are already attached get the values.</summary>
     public static void OfCore()
     {
+        ActorMetrics.Zero();
         JournalMetrics.Zero();
         SyncMetrics.Zero();
         TransportMetrics.Zero();

@@ -429,10 +429,12 @@ public sealed class SqliteJournal : IPersistentJournal, IDatabaseJournal, IRepla
         BeginWriting();
         // A call that changes nothing needs no flush, and must not fail on a full disk.
         if (changes.All(change => _settings.HasValue(_connections.Writer, change.Key, change.Value))) return;
+        long began = Stopwatch.GetTimestamp();
         Write(() => _connections.Commit(() =>
         {
             foreach (var (name, value) in changes) PutSettingRow(name, value);
         }));
+        JournalMetrics.Committed(entries: 0, bytes: 0, Stopwatch.GetElapsedTime(began));
         EndWriting();
     }
 

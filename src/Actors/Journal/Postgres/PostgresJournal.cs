@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Telemetry;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -315,7 +317,10 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public void PutSettings(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> changes)
     {
-        if (changes.Count > 0) Read(connection => SettingRows.Put(connection, changes));
+        if (changes.Count == 0) return;
+        long began = Stopwatch.GetTimestamp();
+        Read(connection => SettingRows.Put(connection, changes));
+        JournalMetrics.Committed(entries: 0, bytes: 0, Stopwatch.GetElapsedTime(began));
     }
 
     /// <inheritdoc/>
