@@ -28,6 +28,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly string _topic;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
+    private readonly DeferredJoins _deferredJoins = new();
     private readonly ProgressWaiters _waiters;
     // Peer messages that arrived while the object is being passivated. They are handed to the passivation actor.
     private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _lateMessages = [];
@@ -233,6 +234,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void Process(PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
     {
+        if (!_handOver.IsPending(_topic, peer) && _deferredJoins.Take(peer, Now) is { } join) Advance(join);
         foreach (var message in messages) Advance(new SyncInput.MessageArrived(peer, message, Now));
     }
 
@@ -240,8 +242,11 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
-            Advance(_peers.Add(joined, Now));
-            if (joined.Before is null || !joined.Before.Equals(_setup.Passivation)) return;
+            var join = _peers.Add(joined, Now);
+            bool isHandedOver = _setup.Passivation.Equals(joined.Before);
+            if (isHandedOver && joined.IsLogin) _deferredJoins.Add(join);
+            else Advance(join);
+            if (!isHandedOver) return;
             Process(joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             ScheduleHandOverTick();
         });
@@ -249,6 +254,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             _peers.Remove(left.Peer);
             _handOver.TakeMessages(left.Topic, left.Peer);
+            _deferredJoins.Take(left.Peer, Now);
             if (left.Next is { } next && next.Equals(_setup.Passivation)) next.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, []), Self);
             if (_partialPeers.Remove(left.Peer)) Context.Parent.Tell(new PartLeft(left.Peer));
             Advance(new SyncInput.PeerLeft(left.Peer, Now));
@@ -273,6 +279,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         // After a timeout, the peer's later messages must not be held again, because its session will not join a second time.
         bool hasTimedOut = _peers.All.Contains(handed.Peer) && !_handOver.IsPending(_topic, handed.Peer);
+        if (handed.AgreedHeads is { } heads) _deferredJoins.SetAgreedHeads(handed.Peer, heads);
         Process(handed.Peer, hasTimedOut ? handed.Messages : _handOver.OnHandedOver(handed, Now));
         ScheduleHandOverTick();
     }

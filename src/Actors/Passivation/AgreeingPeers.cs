@@ -38,10 +38,9 @@ internal sealed class AgreeingPeers
 
     /// <summary>
     /// Forgets a peer that has left the passivation actor. A newly activated object needs the peer's frontier.
-    /// So if the object was activated and the peer was in sync, this returns a recreated frontier announcement. Otherwise it returns no message.
+    /// So if the object was activated and the peer was in sync, this returns their common frontier. Otherwise it returns null.
     /// </summary>
-    public ReadOnlyMemory<byte>[] OnPeerLeft(ContentHash id, PeerId peer) =>
-        !Remove(id, peer) && _activatedFrontiers.TryGetValue(id, out var frontier) ? [EncodeFrontier(id, frontier)] : [];
+    public Position? OnPeerLeft(ContentHash id, PeerId peer) => Remove(id, peer) ? null : _activatedFrontiers.GetValueOrDefault(id);
 
     /// <summary>Forgets the recorded frontier of an object that was passivated again or removed.</summary>
     public void Forget(ContentHash id) => _activatedFrontiers.Remove(id);

@@ -246,8 +246,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         var late = _handOver.TakeMessages(left.Topic, left.Peer);
         var held = _held.Take(id, left.Peer);
         var agreed = _agreeing.OnPeerLeft(id, left.Peer);
+        ReadOnlyMemory<byte>[] announced = agreed is null ? [] : [AgreeingPeers.EncodeFrontier(id, agreed)];
         if (left.Next is not null) _budget.MarkDelivered(id, left.Peer);
-        left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. agreed, .. late, .. held]), Self);
+        left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. announced, .. late, .. held]) { AgreedHeads = agreed }, Self);
         ForgetIfUnused(id);
     }
 

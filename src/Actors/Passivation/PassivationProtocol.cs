@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 
@@ -36,5 +37,9 @@ internal static class PassivationProtocol
     internal sealed record Wake(ContentHash Id, WakeCause Cause);
 
     /// <summary>Carries a peer's unprocessed messages from an object's previous actor to the actor that takes over the syncing.</summary>
-    internal sealed record HandedOver(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages);
+    internal sealed record HandedOver(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)
+    {
+        /// <summary>The frontier of the passivated object, if the peer has announced the same. The first message is then that announcement.</summary>
+        public Position? AgreedHeads { get; init; }
+    }
 }

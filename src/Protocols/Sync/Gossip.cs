@@ -24,6 +24,17 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
     }
 
+    /// <summary>Adds a device that has the log up to earlier heads of it, without an announcement. Returns false if the device must join as usual.</summary>
+    public bool TryResume(SyncPeer device, Position heads)
+    {
+        if (context.ReplicaFor(device) != context.Replica || !heads.All(context.Replica.Contains)) return false;
+        RecordFrontier(device, heads);
+        (device.LastSent, device.LastSentAt, device.SentHeads) = (heads, context.Now, heads);
+        device.SentCount = device.LastSentCount = NewestIndexOf(heads) + 1;
+        context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
+        return true;
+    }
+
     /// <summary>Records a frontier that a peer has announced, and replies with the local frontier if necessary.</summary>
     /// <param name="peer">The sender.</param>
     /// <param name="announced">The peer's frontier.</param>

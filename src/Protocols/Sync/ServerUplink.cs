@@ -7,6 +7,7 @@ namespace Hhs.Protocols.Sync;
 /// The device pushes its own entries at once, and never sends the server's entries back.
 /// In a run of writes that do not wait for the server, it joins the pushes, because each costs both sides a message, a receipt and a commit.
 /// The server needs a confirmation only to report the device's progress, and between the stages of a long history. So one covers many changes.
+/// While changes keep arriving, a confirmation would be outdated at once, so the device waits for a pause.
 /// Source: docs/internals/sync.md#with-a-login.
 /// </remarks>
 internal sealed class ServerUplink(SyncContext context, Gossip gossip)
@@ -15,7 +16,8 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
     private Position _heads = Position.Empty;   // The local heads before the entries that are being added.
     private int _count;   // The length of the log at those heads.
     private int _runLength;   // The number of consecutive commits of own entries that have not waited for the server.
-    private TimeSpan _nextConfirmationAt = TimeSpan.MinValue, _nextPushAt = TimeSpan.MinValue;
+    private TimeSpan _nextPushAt = TimeSpan.MinValue;
+    private TimeSpan? _confirmedAt, _confirmationDueAt;
 
     public void Add(SyncPeer server)
     {
@@ -54,7 +56,13 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
 
     public void SendConfirmations()
     {
-        _nextConfirmationAt = context.Now + ConfirmationInterval;
+        if (_confirmationDueAt is not { } dueAt) return;
+        if (context.Now < dueAt)
+        {
+            context.ScheduleTimer(ConfirmationTimer, dueAt);
+            return;
+        }
+        (_confirmedAt, _confirmationDueAt) = (context.Now, null);
         foreach (var server in _servers)
         {
             if (!server.IsPushDue) gossip.AnnounceIfChanged(server);
@@ -85,16 +93,30 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
             gossip.AnnounceIfChanged(server);
             return;
         }
-        var soonest = context.Now + Gossip.ReceiptDelay;
-        context.ScheduleTimer(new(SyncTimerKind.Receipt), soonest > _nextConfirmationAt ? soonest : _nextConfirmationAt);
+        _confirmationDueAt = NextConfirmationTime();
+        context.ScheduleTimer(ConfirmationTimer, _confirmationDueAt.Value);
+    }
+
+    private TimeSpan NextConfirmationTime()
+    {
+        var latest = _confirmedAt + ConfirmationIntervalMax;
+        // The first change after a quiet time is confirmed soon.
+        if (latest is null || context.Now >= latest) return _confirmationDueAt ?? context.Now + Gossip.ReceiptDelay;
+        var afterPause = context.Now + ConfirmationPause;
+        return afterPause < latest ? afterPause : latest.Value;
     }
 
     // The server announces the next stage of a long history only after the confirmation.
     private bool HasFinishedStage(SyncPeer server) =>
         context.Replica.Count - server.LastSentCount >= context.Settings.NativeStageEntries / 32 && server.Announced?.All(context.Replica.Contains) == true;
 
-    /// <summary>The shortest time between two confirmations of small changes.</summary>
-    public static readonly TimeSpan ConfirmationInterval = TimeSpan.FromSeconds(2);
+    /// <summary>The time without changes after which a stream of them is confirmed.</summary>
+    public static readonly TimeSpan ConfirmationPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>The longest time between two confirmations in a stream of changes.</summary>
+    public static readonly TimeSpan ConfirmationIntervalMax = TimeSpan.FromSeconds(30);
+
+    private static readonly SyncTimer ConfirmationTimer = new(SyncTimerKind.Receipt);
 
     // The few writes of one action go out at once, because the user may close the app next.
     private const int RunLengthMin = 4;

@@ -69,6 +69,9 @@ namespace Hhs.Protocols.Sync;
         /// <summary>The heads that a logged-in device has named in its join, or null. They spare it the stages of a history that it has.</summary>
         internal Position? Heads { get; init; }
 
+        /// <summary>The heads that a logged-in device and the object both had, and had told each other, before the object was loaded; or null.</summary>
+        internal Position? AgreedHeads { get; init; }
+
         /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }
 

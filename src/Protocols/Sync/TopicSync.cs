@@ -28,7 +28,7 @@ namespace Hhs.Protocols.Sync;
 /// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
 /// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
 /// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
-/// With a login, a server uses <see cref="DeviceFanOut"/> and <see cref="DeviceTurns"/>, and a device uses <see cref="ServerUplink"/>.
+/// With a login, a server uses <see cref="DeviceFanOut"/>, <see cref="DeviceTurns"/> and <see cref="EarlyWrites"/>, and a device uses <see cref="ServerUplink"/>.
 /// </para>
 /// <para>Source: docs/protocol/sync-messages.md, docs/internals/sync.md.</para>
 /// </remarks>
@@ -46,6 +46,7 @@ namespace Hhs.Protocols.Sync;
     private readonly Plumtree _tree;
     private readonly DeviceFanOut _fanOut;
     private readonly DeviceTurns _turns;
+    private readonly EarlyWrites _earlyWrites;
     private readonly ServerUplink _uplink;
     private readonly HashSet<SyncPeer> _postponed = [];   // The peers with a postponed announcement.
     private bool _isRetryDue;
@@ -75,6 +76,7 @@ namespace Hhs.Protocols.Sync;
         _recovery = new(_context, _gossip, _responder);
         _fanOut = new(_context, _gossip);
         _turns = new(_context, _pending, _fetcher);
+        _earlyWrites = new(_context, _pending);
         _uplink = new(_context, _gossip);
         _slots = new(_context, OnActivated, OnDeactivated);
     }
@@ -156,7 +158,10 @@ namespace Hhs.Protocols.Sync;
                 break;
             case SyncInput.PeerJoined i: _slots.Join(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
-            case SyncInput.RetryDeferred: RetryDeferred(); break;
+            case SyncInput.RetryDeferred:
+                foreach (var (from, entries) in _earlyWrites.TakeOffers()) Offer(from, entries);
+                RetryDeferred();
+                break;
             case SyncInput.TimerFired i: OnTimer(i.Timer); break;
             default: throw new UnreachableException(input.GetType().Name);
         }
@@ -239,9 +244,22 @@ namespace Hhs.Protocols.Sync;
 
     private void OnDeferred(SyncInput.EntryDeferred input)
     {
-        _pending.Defer(input.Entry, input.Now);
+        if (!_earlyWrites.TryKeep(input.Entry)) Defer(input.Entry);
+    }
+
+    private void Defer(ContentHash entry)
+    {
+        _pending.Defer(entry, _context.Now);
         _turns.Recheck();
         _fetcher.ResumeIfPossible();
+    }
+
+    // The other object may have grown while the entry could not be offered, for example because its device had left. So it is retried once.
+    private void DeferExpiredWrites()
+    {
+        var expired = _earlyWrites.TakeExpired();
+        expired.ForEach(Defer);
+        _isRetryDue |= expired.Count > 0;
     }
 
     // Handles an entry that failed validation. The sender gets no penalty points, because it may only forward entries that it cannot
@@ -342,7 +360,8 @@ namespace Hhs.Protocols.Sync;
         if (peer.IsDevice) _fanOut.Add(peer);
         else if (peer.Role == PeerRole.Server) _uplink.Add(peer);
         if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.ReplicaFor(peer));
-        _gossip.OnPeerJoined(peer);
+        if (peer.IsDevice && joined.AgreedHeads is { } agreed && _gossip.TryResume(peer, agreed)) _fanOut.OnResumed(peer);
+        else _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);
     }
 
@@ -377,6 +396,7 @@ namespace Hhs.Protocols.Sync;
                 _uplink.SendDuePushes();
                 break;
             case SyncTimerKind.Fetch:
+                DeferExpiredWrites();
                 RetryDeclined();
                 _fetcher.CheckTimeouts();
                 _turns.Recheck();

@@ -46,6 +46,6 @@ public sealed class PassivatedSyncStateTests
         foreach (var peer in (PeerId[])[same, ahead]) peers.MarkAgreeing(id, peer);
         peers.MarkUnknown(id, ahead);
         peers.OnActivated(id, Position.Of(id));
-        Assert.Equal((0, 1, 0), (peers.OnPeerLeft(id, silent).Length, peers.OnPeerLeft(id, same).Length, peers.OnPeerLeft(id, ahead).Length));
+        Assert.Equal((null, Position.Of(id), null), (peers.OnPeerLeft(id, silent), peers.OnPeerLeft(id, same), peers.OnPeerLeft(id, ahead)));
     }
 }

@@ -45,6 +45,10 @@ internal sealed class Star
         return devices;
     }
 
+    /// <summary>Moves a device that is in sync to the server's machine anew, as loading the object does. The device notices nothing.</summary>
+    public void HandOver(Device device) =>
+        Server.Do(new SyncInput.PeerJoined(device.Id, PeerKind.Native, Server.Now) { TakesEntries = true, Role = PeerRole.Device, AgreedHeads = device.Heads });
+
     /// <summary>Delivers messages and stores entries until nothing is left. No time passes.</summary>
     public void Deliver()
     {

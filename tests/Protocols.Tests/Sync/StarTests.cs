@@ -119,12 +119,59 @@ public class StarTests
         for (int i = 0; i < 40; i++)
         {
             star.Server.Write($"change {i}");
-            star.Pass(ServerUplink.ConfirmationInterval / 20);
+            star.Pass(ServerUplink.ConfirmationPause / 20);
         }
-        star.Pass(ServerUplink.ConfirmationInterval);
+        star.Pass(ServerUplink.ConfirmationPause);
 
         Assert.InRange(reader.Up.Messages.Count, 1, 4);
         Assert.NotNull(star.Server.Sync.AgreedWith(reader.Id));
+    }
+
+    [Fact]
+    public void A_reader_confirms_an_endless_stream_of_changes_a_few_times_a_minute()
+    {
+        var star = new Star();
+        var reader = star.Join(1)[0];
+
+        for (int second = 0; second < 70; second++)
+        {
+            star.Server.Write($"change {second}");
+            star.Pass(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.InRange(reader.Up.Messages.Count, 3, 5);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Devices_that_are_handed_over_get_the_next_write_in_one_shared_push(bool isWriteFirst)
+    {
+        var star = new Star();
+        var devices = star.Join(20);
+        foreach (var device in devices) star.Server.Leave(device.Id);
+
+        if (isWriteFirst) star.Server.Write("news");
+        foreach (var device in devices) star.HandOver(device);
+        if (!isWriteFirst) star.Server.Write("news");
+        star.Pass(TimeSpan.FromMilliseconds(50));
+
+        AssertAllHaveTheServersHeads(star);
+        Assert.Single(devices.Select(device => Assert.Single(device.Down.Messages)).Distinct());
+        Assert.All(devices, device => Assert.Empty(device.Up.Messages));
+    }
+
+    [Fact]
+    public void A_device_that_is_handed_over_with_heads_that_the_server_has_lost_is_told_the_servers_heads()
+    {
+        var star = new Star();
+        var device = star.Join(1)[0];
+        star.Server.Leave(device.Id);
+        device.Host.Replica.Write("lost");
+
+        star.HandOver(device);
+
+        Assert.Single(device.Down.Messages);
     }
 
     [Fact]

@@ -1,0 +1,86 @@
+using Hhs.Model.Dag;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Protocols.Tests.Sync;
+
+/// <summary>A device's writes reach the server's object before their grant has reached its permissions.</summary>
+public class EarlyWriteTests
+{
+    private readonly Star _star = new();
+    private readonly Star.Device _device;
+    private readonly Func<Entry, SyncInput?>? _store;
+
+    public EarlyWriteTests()
+    {
+        _device = _star.Join(1)[0];
+        _store = _star.Server.Judge;
+    }
+
+    [Theory]
+    [InlineData(2, 0.5, false)]
+    [InlineData(16, 0.5, false)]
+    [InlineData(17, 0.5, true)]
+    [InlineData(2, 1.5, true)]
+    public void A_few_writes_that_wait_briefly_for_their_grant_are_not_downloaded_again(int writes, double seconds, bool isDownloadedAgain)
+    {
+        WriteWithoutGrant(writes);
+        _star.Pass(TimeSpan.FromSeconds(seconds));
+
+        StoreGrant();
+
+        Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
+        Assert.Equal(isDownloadedAgain, _device.Down.RequestCount > 0);
+        Assert.True(_star.Server.Sync.IsIdle);
+    }
+
+    [Fact]
+    public void The_grants_of_other_devices_do_not_prolong_the_wait()
+    {
+        WriteWithoutGrant(2);
+
+        for (int i = 0; i < 6; i++)
+        {
+            _star.Server.Do(new SyncInput.RetryDeferred(_star.Server.Now));
+            _star.Pass(TimeSpan.FromMilliseconds(200));
+        }
+
+        Assert.Equal(0, _star.Server.Sync.PendingPayloadBytes);
+    }
+
+    [Fact]
+    public void An_entry_whose_device_has_left_is_still_stored_after_its_grant()
+    {
+        WriteWithoutGrant(1);
+        _star.Server.Leave(_device.Id);
+
+        StoreGrant();
+        _star.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
+    }
+
+    // The object reports only the first entry, because the others lack their predecessor.
+    private void WriteWithoutGrant(int count)
+    {
+        List<Entry> offered = [];
+        _star.Server.Judge = entry =>
+        {
+            offered.Add(entry);
+            return null;
+        };
+        Header[] headers = [.. Enumerable.Range(0, count).Select(number => _device.Host.Replica.Write($"write {number}"))];
+        _device.Host.Do(new SyncInput.EntriesAdmitted([.. headers.Select(header => header.Hash)], _device.Host.Now));
+        _star.Deliver();
+        Assert.Equal(count, offered.Count);
+        _star.Server.Judge = entry => entry.Hash == headers[0].Hash ? new SyncInput.EntryDeferred(entry.Hash, _star.Server.Now) : null;
+        _star.Server.Do(new SyncInput.EntryDeferred(headers[0].Hash, _star.Server.Now));
+        _device.ClearMessages();
+    }
+
+    private void StoreGrant()
+    {
+        _star.Server.Judge = _store;
+        _star.Server.Do(new SyncInput.RetryDeferred(_star.Server.Now));
+        _star.Pass(TimeSpan.FromMilliseconds(200));
+    }
+}
