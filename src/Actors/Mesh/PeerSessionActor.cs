@@ -85,6 +85,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private bool IsLogin => _connection is ILoginConnection;
+
+    // Waiting messages may add frames to the bundle.
+    private static bool HasMoreMessages => ((ActorCell)Context).HasMessages;
+
     protected override void PreStart()
     {
         _connection.Start(Self);
@@ -144,14 +149,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
 
     private void ReceiveTopics()
     {
-        Receive<MeshProtocol.SendOnTopic>(send =>
-        {
-            // The sending actor counts its unsent bytes, and waits for TopicDrained before it sends more.
-            // So report a discarded message as drained too, or the sender would wait forever.
-            bool isSent = _subscriptions?.MaySend(send.TopicText, send.Message.Span) != false && _session.TrySend(send.TopicText, send.Message.Span, Sender);
-            if (!isSent) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
-            else (_connection as ILoginConnection)?.OnSending(send.TopicText, send.Message);
-        });
+        Receive<MeshProtocol.SendOnTopic>(OnSendOnTopic);
         Receive<MeshProtocol.Offer>(offer =>
         {
             // Before the handshake is complete, _peerTopics is null and the peer syncs no topic, so there is nothing to report.
@@ -188,6 +186,23 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             HandOver(changed.Topic);
             _session.OnTopicsChanged([changed.Topic], Now);
         });
+    }
+
+    private void OnSendOnTopic(MeshProtocol.SendOnTopic send)
+    {
+        var (topic, message) = (send.TopicText, send.Message);
+        bool maySend = _subscriptions?.MaySend(topic, message.Span) != false;
+        // A grant waits for its write, so that each device gets one message for both.
+        bool mayWait = _subscriptions?.PushesPermissions(topic, message) == true;
+        if (!maySend || !_session.TrySend(topic, message.Span, Sender, mayWait))
+        {
+            // The sending actor counts its unsent bytes, and waits for TopicDrained before it sends more.
+            // So report a discarded message as drained too, or the sender would wait forever.
+            Sender.Tell(new MeshProtocol.TopicDrained(_peerId, message.Length));
+            return;
+        }
+        (_connection as ILoginConnection)?.OnSending(topic, message);
+        if (mayWait && !Timers.IsTimerActive(nameof(GrantDelay))) Timers.StartSingleTimer(nameof(GrantDelay), new SessionEffect.ScheduleFlush(), GrantDelay);
     }
 
     // The session is itself the sender of the logs that it reads from the store, so it is told when they have been sent.
@@ -283,7 +298,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.NoRoom(var topic, var limit): OnRelayFull(ContentHash.Parse(topic), limit); break;
             case SessionEffect.Presence received: _presence.Forward(received); break;
             case SessionEffect.ReadLogs(var topics): ReadLogs(topics); break;
-            case SessionEffect.ScheduleFlush: Self.Tell(effect); break;
+            case SessionEffect.ScheduleFlush when HasMoreMessages: Self.Tell(effect); break;
+            case SessionEffect.ScheduleFlush: _session.Flush(); break;
             case SessionEffect.Send send:
                 _unsent.Add(send.Frame.Length, send.MessageBytes, send.From as IActorRef);
                 foreach (var (messageBytes, from) in send.Bundled) _unsent.Add(frameBytes: 0, messageBytes, from as IActorRef);
@@ -373,11 +389,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
-            IsLogin = _connection is ILoginConnection,
+            IsLogin = IsLogin,
             PeerHeads = joined?.PeerHeads,
             SentHeads = joined?.SentHeads,
         });
-        NotifyWatchers(CreateTopicJoined(topic), carried.IsQuiet);
+        if (before is null || !IsLogin) NotifyWatchers(CreateTopicJoined(topic), carried.IsQuiet);
     }
 
     private MeshProtocol.TopicJoined CreateTopicJoined(string topic) => new(topic, _peerId, _session.Remote!.KeyId)
@@ -389,7 +405,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         if (!_joined.Remove(topic, out var left)) return;
         left.Channel.Tell(new MeshProtocol.PeerLeft(topic, _peerId, next), Self);
-        NotifyWatchers(new MeshProtocol.TopicLeft(topic, _peerId), left.IsQuiet);
+        // The watchers need not hear of a device's hand-over, which thousands can have at once.
+        if (next is null || !IsLogin) NotifyWatchers(new MeshProtocol.TopicLeft(topic, _peerId), left.IsQuiet);
         left.Credit.Abandon();
     }
 
@@ -417,4 +434,6 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     }
 
     private sealed record LogsRead(IReadOnlyList<(string Topic, EncodedLog? Log)> Logs);
+
+    private static readonly TimeSpan GrantDelay = TimeSpan.FromMilliseconds(50);
 }

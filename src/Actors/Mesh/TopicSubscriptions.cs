@@ -10,13 +10,17 @@ namespace Hhs.Actors.Mesh;
 internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
 {
     private readonly Dictionary<string, LoginTopics.Changed> _states = new(StringComparer.Ordinal);
-    private ImmutableHashSet<string> _allowed = [], _uploadOnly = [];
+    private ImmutableHashSet<string> _allowed = [], _uploadOnly = [], _permissions = [];
 
     /// <inheritdoc cref="AllowList.UploadOnly"/>
     public bool IsUploadOnly(string topic) => _uploadOnly.Contains(topic);
 
     /// <summary>Returns false for a sync message that would give the device data of a topic that it may only upload.</summary>
     public bool MaySend(string topic, ReadOnlySpan<byte> message) => !IsUploadOnly(topic) || IsRequest(message);
+
+    /// <summary>Returns true for a message that pushes new permissions. A change of their collection follows it: a first write, or a revocation.</summary>
+    public bool PushesPermissions(string topic, ReadOnlyMemory<byte> message) =>
+        EntriesMessage.IsAnnouncement(message.Span) && _permissions.Contains(topic) && EntriesMessage.HasEntries(message);
 
     /// <summary>Returns true for a sync message that only asks for data, or cancels such a request.</summary>
     public static bool IsRequest(ReadOnlySpan<byte> message)
@@ -34,7 +38,7 @@ internal sealed class TopicSubscriptions(LoginTopics topics, IActorRef session)
 
     public void SetAllowList(AllowList list)
     {
-        (_allowed, _uploadOnly) = (list.Topics, list.UploadOnly);
+        (_allowed, _uploadOnly, _permissions) = (list.Topics, list.UploadOnly, list.Permissions);
         foreach (string topic in list.Changed)
         {
             if (_allowed.Contains(topic)) Subscribe(topic);

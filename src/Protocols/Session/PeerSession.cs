@@ -229,13 +229,14 @@ internal sealed class PeerSession : SecureLink
     /// <param name="topic">The topic.</param>
     /// <param name="message">The message.</param>
     /// <param name="from">A token that is passed back in <see cref="SessionEffect.Send"/>.</param>
-    public bool TrySend(string topic, ReadOnlySpan<byte> message, object? from)
+    /// <param name="mayWait">Whether the message may wait in the bundle for the next one. The caller must then call <see cref="Flush"/> later.</param>
+    public bool TrySend(string topic, ReadOnlySpan<byte> message, object? from, bool mayWait = false)
     {
         if (Phase != SessionPhase.Open || !Topics.IsJoined(topic)) return false;
         byte[] frame = new byte[MuxCodec.DataLength(topic, message.Length) + SecureChannel.Overhead];
         MuxCodec.WriteData(topic, message, frame);
         if (Topics.OnSending(topic, message.Length)) Quiet.Send(topic, frame, message.Length, from, _now);
-        else SendOrBundle(frame, message.Length, from);
+        else SendOrBundle(frame, message.Length, from, mayWait);
         return true;
     }
 
@@ -300,7 +301,7 @@ internal sealed class PeerSession : SecureLink
         else ApplyPostponedPenalty(now);
     }
 
-    private void SendOrBundle(byte[] frame, int messageBytes, object? from)
+    private void SendOrBundle(byte[] frame, int messageBytes, object? from, bool mayWait = false)
     {
         if (!Abilities.TakesJoins)
         {
@@ -309,7 +310,7 @@ internal sealed class PeerSession : SecureLink
         }
         if (!_bundler.HasRoomFor(frame)) SendBundle();
         _bundler.Add(frame, messageBytes, from);
-        ScheduleFlush();
+        if (!mayWait) ScheduleFlush();
     }
 
     private void SendBundle()

@@ -24,6 +24,25 @@ public sealed class JoinTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_message_that_may_wait_leaves_with_the_next_one_or_at_a_flush(bool hasNext)
+    {
+        var pair = Connect([A, B], [A, B], Heads);
+        int before = FramesOf(pair.Listener);
+
+        pair.Listener.Session.TrySend(A, "grant"u8, from: null, mayWait: true);
+        pair.Settle();
+        Assert.Equal(before, FramesOf(pair.Listener));
+        if (hasNext) pair.Listener.Session.TrySend(B, "write"u8, from: null);
+        else pair.Listener.Session.Flush();
+        pair.Settle();
+
+        Assert.Equal(before + 1, FramesOf(pair.Listener));
+        Assert.Equal(hasNext ? [A, B] : [A], pair.Dialler.All<SessionEffect.Message>().Select(message => message.Topic));
+    }
+
+    [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
     public void A_peer_of_an_earlier_release_gets_no_bundles_and_no_joins(bool device, bool server)

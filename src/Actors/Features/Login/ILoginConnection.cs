@@ -37,6 +37,9 @@ internal sealed record AllowList(ImmutableHashSet<string> Topics, string[] Chang
 {
     /// <summary>The allowed objects of which the peer gets nothing but requests for its own entries. An object must leave the list to change sides.</summary>
     public ImmutableHashSet<string> UploadOnly { get; init; } = [];
+
+    /// <summary>The allowed objects that hold the permissions of a collection.</summary>
+    public ImmutableHashSet<string> Permissions { get; init; } = [];
 }
 
 /// <summary>Event: a user's access rights may have changed. Each node of a cluster publishes it on its event stream.</summary>

@@ -27,6 +27,7 @@ internal sealed class OpenCollections(DeviceLink link, WhileOpenCalls whileOpen)
     private readonly Dictionary<string, int> _nameCounts = new(StringComparer.Ordinal);   // By topic, because an object can have several names.
     private ImmutableSortedDictionary<string, OpenCollection> _byName = ImmutableSortedDictionary.Create<string, OpenCollection>(StringComparer.Ordinal);
     private ImmutableHashSet<string> _topics = [];
+    private ImmutableHashSet<string> _permissions = [];   // All of them are in _topics.
     private ImmutableHashSet<string> _uploads = [];   // None of them is in _topics.
 
     /// <summary>A snapshot of the open collections. It includes the names to which the device has no access.</summary>
@@ -43,6 +44,7 @@ internal sealed class OpenCollections(DeviceLink link, WhileOpenCalls whileOpen)
         string[] added = CountTopics(collections, 1);
         string[] removed = CountTopics(collections.Select(collection => ByName.GetValueOrDefault(collection.Request.Name)), -1);
         _byName = _byName.SetItems(collections.Select(collection => KeyValuePair.Create(collection.Request.Name, collection)));
+        _permissions = _permissions.Union(collections.SelectMany(collection => TopicsOf(collection).Skip(1)));
         Publish(_topics.Union(added).Except(removed), [.. added, .. removed]);
         foreach (var denied in collections.Where(collection => collection.Response.Access == Access.None)) LeaveWhileOpen(denied.Request.Name);
     }
@@ -113,7 +115,9 @@ internal sealed class OpenCollections(DeviceLink link, WhileOpenCalls whileOpen)
     {
         link.Loop.AssertCurrent();
         _topics = topics;
-        if (changed.Length > 0) link.Transport.Allow(new AllowList(topics.Union(_uploads), changed) { UploadOnly = _uploads });
+        if (changed.Length == 0) return;
+        _permissions = _permissions.Except(changed.Where(topic => !topics.Contains(topic)));
+        link.Transport.Allow(new AllowList(topics.Union(_uploads), changed) { UploadOnly = _uploads, Permissions = _permissions });
     }
 
     private static IEnumerable<string> TopicsOf(OpenCollection? collection) => collection?.Response.Objects.Select(id => id.ToString()) ?? [];
