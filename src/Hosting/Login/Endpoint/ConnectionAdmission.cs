@@ -4,7 +4,7 @@ namespace Hhs.Hosting;
 
 /// <summary>Limits the connections that are in their handshake and first opening, so that a rush does not starve the connected devices.</summary>
 /// <remarks>
-/// A connection waits for a place, in the order of arrival. So the server admits connections as fast as it finishes them.
+/// A connection waits for a place. So the server admits connections as fast as it finishes them. Their order is not promised, and nothing depends on it.
 /// One user gets at most a quarter of the places. Any thread may call this class. Source: docs/protocol/login.md#admission.
 /// </remarks>
 /// <param name="places">The number of connections that are admitted at a time.</param>
