@@ -14,7 +14,14 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed class TokenCipher(SecretKey server)
 {
+    private readonly Lock _markLock = new();
+
     private Keys MarkKeys => field ??= Derive("mark");
+
+    // Each receiver of a change gets a mark, and creating these two takes longer than using them. They need _markLock.
+    private AesGcm MarkCipher => field ??= new(MarkKeys.Cipher, TagBytes);
+
+    private IncrementalHash MarkMac => field ??= IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, MarkKeys.Nonce);
 
     private Keys DecisionKeys => field ??= Derive("decision");
 
@@ -36,9 +43,15 @@ internal sealed class TokenCipher(SecretKey server)
     // Released devices hold marks in this layout: the nonce, the tag and the ciphertext of AES-GCM, in Base64Url.
     public string Encrypt(StoreMark mark)
     {
-        byte[] message = mark.ToBytes(), token = NewToken(MarkKeys, message);
-        using var cipher = new AesGcm(MarkKeys.Cipher, TagBytes);
-        cipher.Encrypt(token.AsSpan(..NonceBytes), message, token.AsSpan(Overhead..), token.AsSpan(NonceBytes..Overhead));
+        byte[] message = mark.ToBytes(), token = new byte[Overhead + message.Length];
+        Span<byte> mac = stackalloc byte[HMACSHA256.HashSizeInBytes];
+        lock (_markLock)
+        {
+            MarkMac.AppendData(message);
+            MarkMac.GetHashAndReset(mac);
+            mac[..NonceBytes].CopyTo(token);
+            MarkCipher.Encrypt(token.AsSpan(..NonceBytes), message, token.AsSpan(Overhead..), token.AsSpan(NonceBytes..Overhead));
+        }
         return Base64Url.EncodeToString(token);
     }
 

@@ -45,6 +45,9 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>The batches that have come. <see cref="Heard"/> has their messages too.</summary>
     public ConcurrentQueue<LoginMessage.Batch> Batches { get; } = [];
 
+    /// <summary>The number of WebSocket messages that have come.</summary>
+    public int MessageCount { get; set; }
+
     /// <summary>Changes or drops (null) each login message from the server, after <see cref="Heard"/> has it.</summary>
     public Func<LoginMessage, LoginMessage?> Incoming { get; set; } = message => message;
 
@@ -205,6 +208,8 @@ internal sealed class UserDevice : IAsyncDisposable
 
     private sealed class Tapped(IFrameTransport socket, UserDevice device, TeamServer server) : IFrameTransport
     {
+        private readonly Queue<byte[]> _parts = [];
+
         public Task SendAsync(ReadOnlyMemory<byte> frame)
         {
             if (!LoginMessage.TryRead(frame.Span, out var message))
@@ -216,8 +221,7 @@ internal sealed class UserDevice : IAsyncDisposable
         {
             while (true)
             {
-                await device.MayRead;
-                byte[]? bytes = await socket.ReceiveAsync();
+                byte[]? bytes = await ReceivePartAsync();
                 if (device.Server != server) return null;   // it was dialling when it left
                 if (!LoginMessage.TryRead(bytes, out var message)) return bytes;
                 if (message is LoginMessage.Batch batch) device.Batches.Enqueue(batch);
@@ -226,6 +230,17 @@ internal sealed class UserDevice : IAsyncDisposable
         }
 
         public void Close(string why) => socket.Close(why);
+
+        private async Task<byte[]?> ReceivePartAsync()
+        {
+            await device.MayRead;
+            while (_parts.Count == 0 && await socket.ReceiveAsync() is { } bytes)
+            {
+                device.MessageCount++;
+                foreach (var part in LoginPacket.Split(bytes)) _parts.Enqueue(part.ToArray());
+            }
+            return _parts.TryDequeue(out byte[]? next) ? next : null;
+        }
 
         private LoginMessage? Hear(LoginMessage message)
         {

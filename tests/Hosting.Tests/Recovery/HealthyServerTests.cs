@@ -46,7 +46,7 @@ public sealed class HealthyServerTests
         };
         var socket = login.Sockets[0];
         await socket.Loop.CallAsync(() => socket.Marks.OnRequested(new("boards/a")));
-        await Task.WhenAll((await socket.PrepareFrameAsync([new("", default)])).MarkSent, refused.Task);
+        await Task.WhenAll((await socket.PrepareFrameAsync([new("", default)])).Mark, refused.Task);
 
         long later = login.Marks.OnActive(server.Node.KeyId);
         store.BeforeCommit = _ => { };

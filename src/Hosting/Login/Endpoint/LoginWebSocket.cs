@@ -112,11 +112,13 @@ internal sealed class LoginWebSocket : WebSocketConnection, ILoginConnection, IL
     protected override async ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel)
     {
         _queuedFrames.TryDequeue(out var carried);
-        var (markSent, receipts) = await _login.PrepareFrameAsync(carried!).ConfigureAwait(false);
-        await markSent.ConfigureAwait(false);
-        var messages = _login.Link.Version < LoginMessage.Batch.MinVersion ? receipts.Select(one => one.ToBytes()) : LoginMessageCodec.WriteBatches(receipts);
-        foreach (byte[] message in messages) await WriteAsync(message, cancel).ConfigureAwait(false);
-        await WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel).ConfigureAwait(false);
+        var (markTaken, receipts) = await _login.PrepareFrameAsync(carried!).ConfigureAwait(false);
+        int version = _login.Link.Version;
+        List<byte[]> messages = [];
+        if (await markTaken.ConfigureAwait(false) is { } mark) messages.Add(mark.ToBytes());
+        if (version < LoginMessage.Batch.MinVersion) messages.AddRange(receipts.Select(receipt => receipt.ToBytes()));
+        else if (receipts.Count > 0) messages.AddRange(LoginMessageCodec.WriteBatches(receipts));
+        foreach (byte[] message in LoginPacket.Write(messages, frame.Span, version)) await WriteAsync(message, cancel).ConfigureAwait(false);
     }
 
     private async ValueTask WriteAsync(byte[] message, CancellationToken cancel)

@@ -84,9 +84,18 @@ internal sealed class LoginSocket
     public SavedWritesUpload Upload { get; }
 
     /// <summary>The delay of the first regular check. It differs between users, so that devices that connect at once are not checked at once.</summary>
-    public TimeSpan FirstCheckDelay => _server.Host.Options.CheckEvery is var interval && interval > TimeSpan.Zero
-        ? interval * (1 - (Link.User.ToBytes()[0] / 512.0))
-        : interval;
+    /// <remarks>The checks fall on sixty moments of the interval, because waking a thread for each would cost more than the check itself.</remarks>
+    public TimeSpan FirstCheckDelay
+    {
+        get
+        {
+            var interval = _server.Host.Options.CheckEvery;
+            if (interval <= TimeSpan.Zero) return interval;
+            var delay = interval * (1 - (Link.User.ToBytes()[0] / 512.0));
+            long step = Math.Max(1, interval.Ticks / 60);
+            return delay - TimeSpan.FromTicks((_server.Host.Elapsed + delay).Ticks % step);
+        }
+    }
 
     /// <summary>Adds this socket to the server, and greets the device. Call it before the sync session starts.</summary>
     public Task WelcomeAsync() => Loop.EnterAsync(() =>
@@ -117,11 +126,11 @@ internal sealed class LoginSocket
         Marks.OnSyncMessage(message);
     });
 
-    /// <summary>Takes the sync messages of the next frame. Write the frame after the mark has been sent, and directly after the receipts.</summary>
-    public Task<(Task MarkSent, List<LoginMessage.Receipt> Receipts)> PrepareFrameAsync(SyncMessage[] messages) => Loop.CallAsync(() =>
+    /// <summary>Takes the sync messages of the next frame. Write the mark, if there is one, then the receipts, and directly after them the frame.</summary>
+    public Task<(Task<LoginMessage.StoreMark?> Mark, List<LoginMessage.Receipt> Receipts)> PrepareFrameAsync(SyncMessage[] messages) => Loop.CallAsync(() =>
     {
-        foreach (var message in messages) Marks.OnSyncMessage(message.Bytes);
-        return (Loop.Detach(Marks.SendIfDueAsync()), Receipts.IssueFor(messages));
+        foreach (var message in messages) Marks.OnSending(message.Bytes);
+        return (Loop.Detach(Marks.TakeIfDueAsync()), Receipts.IssueFor(messages));
     });
 
     /// <summary>Returns true if a file may be synced with the device. Only the sync session calls it. It cannot wait, so it reads snapshots.</summary>

@@ -55,6 +55,9 @@ internal sealed partial class SocketLoop(ILoginHost host, Action<string> close)
         return detached.Task;
     }
 
+    /// <inheritdoc cref="Detach(Task)"/>
+    public Task<T> Detach<T>(Task<T> task) => task.IsCompleted ? task : DetachWithResultAsync(task);
+
     public void AssertCurrent() => Assert(IsCurrent, "its state is used outside its loop");
 
     /// <summary>Checks an invariant. A violation is also logged, because no caller may be waiting for this work.</summary>
@@ -64,6 +67,12 @@ internal sealed partial class SocketLoop(ILoginHost host, Action<string> close)
         var failure = new UnreachableException(violation);
         Fail(failure);
         throw failure;
+    }
+
+    private async Task<T> DetachWithResultAsync<T>(Task<T> task)
+    {
+        await Detach((Task)task).ConfigureAwait(false);
+        return await task.ConfigureAwait(false);
     }
 
     private TTask Dispatch<TTask>(TTask call) where TTask : Task

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Hhs.Actors.Journal;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Bounds;
@@ -17,6 +19,7 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
     private readonly MarkLines _lines = new(host.Journal);
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(Burst, Interval);
     private readonly List<(AwaitedDevice Device, DateTimeOffset Time)> _active = [];   // The latest comes last.
+    private readonly ConditionalWeakTable<byte[], StrongBox<long>> _numbersByPush = [];
     private volatile Issued? _newest;
     private long _begun;
 
@@ -40,11 +43,23 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
         }
     }
 
+    /// <summary>Returns the number of a mark that covers a pushed change. The sockets that share the message's memory get the same number.</summary>
+    /// <remarks>A message has only stored entries. So a store that lacks them also lacks each mark that was begun after the message was made.</remarks>
+    public long NumberCovering(ReadOnlyMemory<byte> push)
+    {
+        long next = Interlocked.Read(ref _begun) + 1;
+        if (!MemoryMarshal.TryGetArray(push, out var bytes)) return next;
+        return _numbersByPush.GetOrAdd(bytes.Array!, static (_, number) => new(number), next).Value;
+    }
+
+    /// <summary>Returns true if the mark with this number, or a later one, is stored.</summary>
+    public bool HasReached(long number) => _newest?.Number >= number;
+
     /// <summary>Makes sure that the mark with this number, or a later one, is stored. Returns false if the rate limit or the store prevents that.</summary>
     public async Task<bool> TryReachAsync(long number)
     {
         if (MayAdvanceTo(number)) await _commits.RunAsync(() => Advance(number)).ConfigureAwait(false);
-        return _newest?.Number >= number;
+        return HasReached(number);
     }
 
     /// <summary>Stores this line's first mark, if it has none yet. After a crash, that mark shows that this instance may have approved writes.</summary>

@@ -24,9 +24,10 @@ internal sealed record StoreMark(string Line, DateTimeOffset Time, IReadOnlyList
 
     public byte[] ToBytes()
     {
-        var devices = Devices.Select(device => device.HasLeft ? $" -{device.Id}" : $" {device.Id}");
-        string visit = Visit is null ? "" : $" {VisitPrefix}{Visit.Time.UtcTicks}@{Visit.Address}";
-        return Encoding.UTF8.GetBytes($"{Line} {Time.UtcTicks}{string.Concat(devices)}{visit}");
+        var text = new StringBuilder(UsualLength).Append(Line).Append(' ').Append(Time.UtcTicks);
+        foreach (var device in Devices) text.Append(device.HasLeft ? " -" : " ").Append(device.Id);
+        if (Visit is not null) text.Append(' ').Append(VisitPrefix).Append(Visit.Time.UtcTicks).Append('@').Append(Visit.Address);
+        return Encoding.UTF8.GetBytes(text.ToString());
     }
 
     private static DeviceVisit ParseVisit(string text)
@@ -34,6 +35,8 @@ internal sealed record StoreMark(string Line, DateTimeOffset Time, IReadOnlyList
         string[] parts = text[VisitPrefix.Length..].Split('@', 2);
         return new(parts[1], RecoveryState.ParseTime(parts[0]));
     }
+
+    private const int UsualLength = 512;
 
     // An earlier release takes the visit for a device that has left, and so still accepts the mark.
     private const string VisitPrefix = "-@";

@@ -322,7 +322,7 @@ internal abstract record LoginMessage
     public const int FirstVersion = 1;
 
     /// <summary>The protocol version of this release. docs/protocol/login.md says what each version has added.</summary>
-    public const int CurrentVersion = 5;
+    public const int CurrentVersion = 6;
 
     /// <summary>The first protocol version with the messages of docs/protocol/recovery.md.</summary>
     public const int RecoveryVersion = 5;

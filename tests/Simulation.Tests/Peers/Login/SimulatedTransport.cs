@@ -120,9 +120,14 @@ internal sealed class SimulatedTransport : ILoginTransport
         if (!_hasEnded && !_allowed.UploadOnly.Contains(topic)) _world.Rights.OnSyncing(this, topic);
         var prepared = Socket.PrepareFrameAsync([new(topic, message)]);
         if (!prepared.IsCompleted) throw new InvalidOperationException("with one thread, a socket's loop is always free");
-        var (markSent, receipts) = prepared.GetAwaiter().GetResult();
-        Server.Observe(markSent);
+        var (mark, receipts) = prepared.GetAwaiter().GetResult();
+        Server.Observe(SendMarkAsync(mark));
         foreach (var receipt in receipts) _frames.Send(receipt);
+    }
+
+    private async Task SendMarkAsync(Task<LoginMessage.StoreMark?> taken)
+    {
+        if (await taken.ConfigureAwait(false) is { } mark) await TrySendAsync(mark).ConfigureAwait(false);
     }
 
     private async Task CheckRegularlyAsync()

@@ -25,9 +25,12 @@ internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, Logi
     {
         while (await socket.ReceiveAsync().ConfigureAwait(false) is { } bytes)
         {
-            if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
-            // Unknown messages are ignored, because a newer server may send them.
-            if (LoginMessage.TryRead(bytes, out var message)) await onMessage(this, message).ConfigureAwait(false);
+            foreach (var part in LoginPacket.Split(bytes))
+            {
+                if (part.Span is [LoginMessage.FrameMark, ..]) return part[1..].ToArray();
+                // Unknown messages are ignored, because a newer server may send them.
+                if (LoginMessage.TryRead(part.Span, out var message)) await onMessage(this, message).ConfigureAwait(false);
+            }
         }
         return null;
     }
