@@ -7,6 +7,7 @@ namespace Hhs.CompanyApp;
 /// <remarks>
 /// Each page times itself from its navigation, because a script that the benchmark injects would start late.
 /// The promise <c>visit</c> has the times and the titles. With <c>items=N</c> in its address, a page first downloads that many items.
+/// With <c>write</c>, its second time includes a change of the first item.
 /// </remarks>
 internal static class Pages
 {
@@ -46,7 +47,13 @@ internal static class Pages
 
         async function findOnce(map, query) {
           const list = await map.find(query), shown = performance.now();
-          return { shown, current: shown, titles: titlesOf(list.values()) };
+          if (address.has('write')) await changeFirst(map, list);
+          return { shown, current: performance.now(), titles: titlesOf(list.values()) };
+        }
+
+        function changeFirst(map, list) {
+          const [key] = list.keys(), status = `visited at ${Date.now()}`;
+          return key ? map.update(key, { status }) : map.add({ title: 'first', status });
         }
 
         function follow(view) {

@@ -13,7 +13,7 @@ internal static class FirstSyncScenario
         foreach (int size in options.Sizes(writes))
         {
             int itemsPerWriter = Math.Max(1, size / Writers / 2);
-            var map = new MeasuredMap($"shared/board-{size}", itemsPerWriter * Writers, AppAim: "3x", PageAim: "4x");
+            var map = new MeasuredMap($"shared/board-{size}", itemsPerWriter * Writers, AppAim: "3x", PageAim: "4x", IsWritable: true);
             var report = new Report(output, $"{2 * map.Items} signed writes");
             using var server = new CompanyServer(options);
             await StartFilledAsync(server, map, () => WriteOnDevicesAsync(server, map.Name, itemsPerWriter));
@@ -26,7 +26,7 @@ internal static class FirstSyncScenario
     {
         foreach (int size in options.Sizes(items))
         {
-            var map = new MeasuredMap($"catalogue/all-{size}", size, AppAim: "1.5x", PageAim: "1x");
+            var map = new MeasuredMap($"catalogue/all-{size}", size, AppAim: "1.5x", PageAim: "1x", IsWritable: false);
             using var server = new CompanyServer(options);
             await StartFilledAsync(server, map, () => server.CallAsync($"fill/{map.Name}/{size}"));
             await CompareAsync(new(output, $"a catalogue of {size}"), server, map, starts, options, withSmallMap: true);
@@ -55,6 +55,7 @@ internal static class FirstSyncScenario
         await using var browser = await CompanyBrowser.LaunchAsync(server);
         var pages = new PageStarts(report, server, browser, map, starts);
         var baseline = await pages.CompareOnlineAsync(apps.StoreMegabytes);
+        await pages.CompareEmptyPageAsync(baseline);
         if (withSmallMap) await pages.CompareSmallMapAsync();
         await pages.CompareOfflineAsync(baseline);
     }
@@ -95,4 +96,4 @@ internal static class FirstSyncScenario
 }
 
 /// <summary>A filled map of the server, with the aims for its first sync.</summary>
-internal sealed record MeasuredMap(string Name, int Items, string AppAim, string PageAim);
+internal sealed record MeasuredMap(string Name, int Items, string AppAim, string PageAim, bool IsWritable);

@@ -25,6 +25,28 @@ internal sealed class PageStarts(Report report, CompanyServer server, CompanyBro
         return baseline;
     }
 
+    /// <summary>Measures a query without a stored result, and a write after it, against a browser with an empty store.</summary>
+    /// <param name="baseline">The next start of the plain page, which has the right list.</param>
+    public async Task CompareEmptyPageAsync(Visit baseline)
+    {
+        const string Empty = "an empty page";
+        string fullPage = $"hhs.html?map={map.Name}&no-view", emptyPage = $"hhs.html?map=shared/empty-{Guid.NewGuid():N}&no-view";
+        await using var empty = await CompanyBrowser.LaunchAsync(server);
+        await empty.VisitAsync(emptyPage);
+
+        var (ours, theirs) = await Visit.AlternateAsync(starts, () => browser.VisitAsync(fullPage), () => empty.VisitAsync(emptyPage));
+        ours.RequireSameList(baseline);
+        report.Row("page, a new query, ms", ours.Current, "1.5x", Empty, theirs.Current);
+        if (!map.IsWritable) return;
+
+        // These visits also get the right to write, and give the empty page an item to change.
+        (fullPage, emptyPage) = ($"{fullPage}&write", $"{emptyPage}&write");
+        await browser.VisitAsync(fullPage);
+        await empty.VisitAsync(emptyPage);
+        (ours, theirs) = await Visit.AlternateAsync(starts, () => browser.VisitAsync(fullPage), () => empty.VisitAsync(emptyPage));
+        report.Row("page, a new query and a write, ms", ours.Current, "1.5x", Empty, theirs.Current);
+    }
+
     /// <summary>Measures the runtime's answer for a small map beside the large one, against a browser that has only the small map.</summary>
     public async Task CompareSmallMapAsync()
     {

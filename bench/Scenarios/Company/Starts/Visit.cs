@@ -17,12 +17,19 @@ internal sealed record Visit(double Shown, double Current, string[] Titles, doub
     /// <summary>Lets two sides take turns, and returns their medians. Both must show the same list.</summary>
     public static async Task<(Visit Ours, Visit Baseline)> CompareAsync(int rounds, Func<Task<Visit>> ours, Func<Task<Visit>> baseline)
     {
+        var medians = await AlternateAsync(rounds, ours, baseline);
+        medians.Ours.RequireSameList(medians.Baseline);
+        return medians;
+    }
+
+    /// <summary>Lets two sides take turns, and returns their medians.</summary>
+    public static async Task<(Visit Ours, Visit Baseline)> AlternateAsync(int rounds, Func<Task<Visit>> ours, Func<Task<Visit>> baseline)
+    {
         List<Visit> ourVisits = [], baselineVisits = [];
         for (int round = 0; round < rounds; round++)
         {
             ourVisits.Add(await ours());
             baselineVisits.Add(await baseline());
-            ourVisits[round].RequireSameList(baselineVisits[round]);
         }
         return (MedianOf(ourVisits), MedianOf(baselineVisits));
     }
@@ -35,6 +42,7 @@ internal sealed record Visit(double Shown, double Current, string[] Titles, doub
 
     private static Visit MedianOf(List<Visit> visits)
     {
+        foreach (var visit in visits) visit.RequireSameList(visits[^1]);
         return new(Median(visit => visit.Shown), Median(visit => visit.Current), visits[^1].Titles, Median(visit => visit.PeakMiB));
 
         double Median(Func<Visit, double> figure) => visits.Select(figure).Order().ElementAt(visits.Count / 2);
