@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Model.Dag;
 
 /// <summary>Splits a growing graph into chains, in which each entry is an ancestor of the next. Every entry is in exactly one chain.</summary>
@@ -23,6 +25,7 @@ internal sealed class ChainDecomposition
     public int Count { get; private set; }
 
     /// <summary>Returns the number of entries in the chain.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int LengthOf(int chain) => _chains[chain].Entries.Count;
 
     /// <summary>Returns the number of the entry at a position in the chain.</summary>
@@ -55,6 +58,7 @@ internal sealed class ChainDecomposition
     }
 
     /// <summary>Appends an entry to a chain, and returns the entry's position in the chain.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Append(int chain, int entry, bool isJunction)
     {
         ref var target = ref _chains[chain];

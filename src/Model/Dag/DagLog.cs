@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Model.Packing;
 
@@ -39,7 +40,7 @@ public sealed class DagLog
     private readonly EntryClocks _clocks = new();
     private readonly ClockMergeCache _merges = new();
     private readonly ChainDecomposition _chains = new();
-    private readonly TagIndex _tags = new();
+    private readonly TagIndex _tags;
     private RunLengthList _chainOf, _positionOf;
 
     // The predecessors of each entry. For an entry with exactly one predecessor, the value is that predecessor's number.
@@ -64,7 +65,7 @@ public sealed class DagLog
     private int _baseEntry = -1;
 
     /// <summary>Creates an empty log.</summary>
-    public DagLog() => _hashes = new();
+    public DagLog() => (_hashes, _tags) = (new(), new(ChainPositionOf));
 
     /// <summary>Restores a log from a store, which has already checked the data's integrity. Tags are indexed later, when queries need them.</summary>
     /// <param name="start">The stored entries, starting with the first entry.</param>
@@ -74,30 +75,31 @@ public sealed class DagLog
     internal DagLog(StoredLogData start, Func<ContentHash, Position, ContentHash> payloadHashOf)
     {
         _restoredCount = start.Count;
+        _tags = new(ChainPositionOf);
         _hashes = new(start.Hashes, _restoredCount);
         if (_restoredCount == 0) return;
         _payloadHashOf = payloadHashOf;
         _prev.Reserve(start.Hashes.Length);
         bool[] hasSuccessor = new bool[_restoredCount];
-        var prev = new List<int>();
+        var prev = default(IntList);
         int entry = 0;
         foreach (var block in start.Blocks)
         {
             var numbers = block.Prev.Span;
-            for (int end = entry + block.Count; entry < end;)
+            for (int at = 0, end = entry + block.Count; entry < end;)
             {
-                int run = entry == 0 ? 0 : Math.Min(RunLength(numbers), end - entry);
+                int run = entry == 0 ? 0 : Math.Min(RunLength(numbers[at..]), end - entry);
                 if (run > 0)
                 {
                     PlaceRun(entry, run);
                     hasSuccessor.AsSpan(entry - 1, run).Fill(true);
-                    numbers = numbers[(2 * run)..];
+                    at += 2 * run;
                     entry += run;
                     continue;
                 }
-                if (!TryReadPrev(ref numbers, entry, prev))
+                if (!TryReadPrev(numbers, ref at, entry, ref prev))
                     throw new InvalidDataException("the object's index is unreadable, so the store is damaged");
-                var before = CollectionsMarshal.AsSpan(prev);
+                var before = prev.Span;
                 Place(entry++, before);
                 foreach (int p in before) hasSuccessor[p] = true;
             }
@@ -166,16 +168,6 @@ public sealed class DagLog
     /// </summary>
     public IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
-    /// <summary>
-    /// Finds the tags with the given key that occur only once in the log. Such a tag needs no search for its latest entry.
-    /// Returns each tag's value and entry. Skips entries that are outside <paramref name="from"/> or fail the predicate.
-    /// </summary>
-    internal IEnumerable<(string Value, int Entry)> SingleEntryTags(string key, DagVersion from, Func<int, bool>? predicate) =>
-        Index.SingleEntryTagsUnder(key)
-            .Where(tag => tag.Position < from.Clock.Get(tag.Chain)
-                && predicate?.Invoke(Chains.EntryAt(tag.Chain, tag.Position)) != false)
-            .Select(tag => (tag.Value, Chains.EntryAt(tag.Chain, tag.Position)));
-
     /// <summary>Appends an entry and returns its number.</summary>
     /// <exception cref="ArgumentException">The entry is in the log already, or a predecessor is not.</exception>
     public int Append(Header header, IReadOnlyList<Tag> tags)
@@ -198,8 +190,8 @@ public sealed class DagLog
         // Refuse a duplicate. Appending the entry again would wrongly make it one of the log's heads (its entries without successors).
         if (!isNew) throw new ArgumentException($"entry {header.Hash.Short} is in the log already", nameof(header));
         _payloadHashes.Add(header.PayloadHash);
-        int chain = Place(entry, prev);
-        if (_unindexed is null) _tags.Add(tags, chain, _positionOf[entry]);
+        Place(entry, prev);
+        if (_unindexed is null) _tags.Add(tags);
         else _unindexed.Add(tags);
 
         _tips.Add(entry, prev);
@@ -289,6 +281,7 @@ public sealed class DagLog
     }
 
     /// <summary>Returns true if <paramref name="entry"/> is <paramref name="later"/> or one of its ancestors.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Precedes(int entry, int later) =>
         _chainOf[entry] == _chainOf[later] ? entry <= later : _clocks[later].Get(_chainOf[entry]) > _positionOf[entry];
 
@@ -396,6 +389,16 @@ public sealed class DagLog
     /// </remarks>
     public IReadOnlyList<int> Cover(DagVersion from, TagFilter filter, Func<int, bool>? predicate = null) =>
         CoverQuery.Run(this, from, DagVersion.Empty, filter, predicate);
+
+    /// <summary>
+    /// A shortcut for <see cref="Cover"/> of one tag, given by its number in <see cref="Index"/>.
+    /// Returns the cover's only entry, or -1 if the caller must search.
+    /// </summary>
+    internal int FindSoleLatest(int tag, DagVersion from, Func<int, bool>? predicate)
+    {
+        int latest = _tags.FindSoleLatest(tag, this);
+        return latest >= 0 && Includes(from.Clock, latest) && (predicate is null || predicate(latest)) ? latest : -1;
+    }
 
     /// <summary>
     /// Returns the latest entries in the history of <paramref name="from"/> that match the filter and the predicate, and are concurrent
@@ -523,6 +526,7 @@ public sealed class DagLog
 
     internal int PositionInChain(int entry) => _positionOf[entry];
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal bool Includes(HistoryClock clock, int entry) => clock.Get(_chainOf[entry]) > _positionOf[entry];
 
     /// <summary>Returns the entry's vector clock as it is stored. Its count for the entry's own chain can be too low.</summary>
@@ -588,58 +592,83 @@ public sealed class DagLog
     private static long SizeOf(HistoryClock clock) => HistoryClock.Differences(HistoryClock.Empty, clock).Sum(part => (long)part.Right);
 
     // Records a new entry's predecessors and vector clock, and appends the entry to a chain (a sequence in which each entry is an ancestor
-    // of the next). Returns the chain's number.
-    private int Place(int entry, ReadOnlySpan<int> prev)
+    // of the next).
+    private void Place(int entry, ReadOnlySpan<int> prev)
     {
+        if (prev.Length == 1) PlaceAfter(entry, prev[0]);
+        else PlaceMerge(entry, prev);
+    }
+
+    private void PlaceAfter(int entry, int prev)
+    {
+        _prev.Add(prev);
+        if (IsChainEnd(prev))
+        {
+            _clocks.AddShared(prev);
+            Append(_chainOf[prev], entry, isJunction: false);
+            return;
+        }
+        var ancestors = ClockOf(prev);
+        _clocks.Add(ancestors);
+        Append(_chains.ChooseChain(ancestors), entry, isJunction: true);
+    }
+
+    private void PlaceMerge(int entry, ReadOnlySpan<int> prev)
+    {
+        _prev.Add(~_prevPool.Count);
+        _prevPool.Add(prev.Length);
         int chain = -1;
         foreach (int p in prev)
         {
-            if (IsChainEnd(p) && (chain < 0 || _chainOf[p] < chain)) chain = _chainOf[p];
+            _prevPool.Add(p);
+            if ((chain < 0 || _chainOf[p] < chain) && IsChainEnd(p)) chain = _chainOf[p];
         }
-
-        HistoryClock ancestors;
-        bool isJunction = true;
-        if (prev.Length == 1)
+        foreach (int p in prev)
         {
-            _prev.Add(prev[0]);
-            isJunction = chain < 0;
-            if (!isJunction)
-            {
-                _clocks.AddShared(prev[0]);
-                return Append(chain, entry, isJunction: false);
-            }
-            ancestors = ClockOf(prev[0]);
+            if (_chainOf[p] != chain && IsChainEnd(p)) _chains.MarkIdle(_chainOf[p]);
         }
-        else
-        {
-            _prev.Add(~_prevPool.Count);
-            _prevPool.Add(prev.Length);
-            ancestors = HistoryClock.Empty;
-            foreach (int p in prev) ancestors = HistoryClock.Max(ancestors, _clocks[p], _merges);
-            foreach (int p in prev)
-            {
-                _prevPool.Add(p);
-                ancestors = ancestors.With(_chainOf[p], _positionOf[p] + 1);
-                if (chain >= 0 && _chainOf[p] != chain && IsChainEnd(p)) _chains.MarkIdle(_chainOf[p]);
-            }
-        }
-
-        if (chain < 0) chain = _chains.ChooseChain(ancestors);
+        var ancestors = _chains.Count <= HistoryClock.Slots ? MergeSmallClocks(prev) : MergeClocks(prev);
         _clocks.Add(ancestors);
-        return Append(chain, entry, isJunction);
+        Append(chain < 0 ? _chains.ChooseChain(ancestors) : chain, entry, isJunction: true);
     }
 
-    private int Append(int chain, int entry, bool isJunction)
+    // A clock of few chains is one array, so it has no parts to share. Filling one array saves the clocks in between.
+    private HistoryClock MergeSmallClocks(ReadOnlySpan<int> prev)
+    {
+        int[] counts = new int[_chains.Count];
+        foreach (int p in prev)
+        {
+            _clocks[p].Raise(counts);
+            int chain = _chainOf[p], count = _positionOf[p] + 1;
+            if (counts[chain] < count) counts[chain] = count;
+        }
+        return HistoryClock.OfLeaf(counts);
+    }
+
+    private HistoryClock MergeClocks(ReadOnlySpan<int> prev)
+    {
+        var ancestors = HistoryClock.Empty;
+        foreach (int p in prev) ancestors = HistoryClock.Max(ancestors, _clocks[p], _merges);
+        foreach (int p in prev) ancestors = ancestors.With(_chainOf[p], _positionOf[p] + 1);
+        return ancestors;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Append(int chain, int entry, bool isJunction)
     {
         _chainOf.Add(chain);
         _positionOf.Add(_chains.Append(chain, entry, isJunction));
-        return chain;
     }
 
     // Returns the vector clock of the whole log. The clock is updated only when it is read, so that appending many entries does not create
     // a new clock for each of them.
     private HistoryClock ClockOfAll()
     {
+        if (Count - _clockedCount > _chains.Count)
+        {
+            for (int chain = 0; chain < _chains.Count; chain++) _clockOfAll = _clockOfAll.With(chain, _chains.LengthOf(chain));
+            _clockedCount = Count;
+        }
         for (; _clockedCount < Count; _clockedCount++)
         {
             if (IsChainEnd(_clockedCount)) _clockOfAll = _clockOfAll.With(_chainOf[_clockedCount], _positionOf[_clockedCount] + 1);
@@ -647,12 +676,16 @@ public sealed class DagLog
         return _clockOfAll;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsChainEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
 
     // `numbers` encodes the predecessors of consecutive entries. Returns how many of the first entries simply follow the previous entry.
     // Each such entry is encoded as the two bytes 1, 1: one predecessor, at distance one.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int RunLength(ReadOnlySpan<byte> numbers)
     {
+        // Placing a short run entry by entry is faster. Concurrent writers leave many of them.
+        if (numbers is not [1, 1, 1, 1, 1, 1, 1, 1, ..]) return 0;
         int other = numbers.IndexOfAnyExcept((byte)1);
         return (other < 0 ? numbers.Length : other) / 2;
     }
@@ -669,14 +702,15 @@ public sealed class DagLog
         _chains.AppendRun(chain, first, count);
     }
 
-    private static bool TryReadPrev(ref ReadOnlySpan<byte> from, int entry, List<int> prev)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool TryReadPrev(ReadOnlySpan<byte> from, ref int at, int entry, ref IntList prev)
     {
-        prev.Clear();
-        if (!Varint.TryTake(ref from, out int count)) return false;
+        prev.Truncate(0);
+        if (!Varint.TryRead(from, ref at, out long count)) return false;
         for (; count > 0; count--)
         {
-            if (!Varint.TryTake(ref from, out int distance) || distance < 1 || distance > entry) return false;
-            prev.Add(entry - distance);
+            if (!Varint.TryRead(from, ref at, out long distance) || distance < 1 || distance > entry) return false;
+            prev.Add(entry - (int)distance);
         }
         return true;
     }
@@ -696,7 +730,7 @@ public sealed class DagLog
 
     private void BuildTagIndex()
     {
-        _unindexed!.AddTo(_tags, ChainPositionOf);
+        _unindexed!.AddTo(_tags);
         _unindexed = null;
     }
 }

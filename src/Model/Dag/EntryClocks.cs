@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Model.Dag;
 
 /// <summary>
@@ -19,6 +21,7 @@ internal sealed class EntryClocks
     }
 
     /// <summary>Makes the next entry share the clock of the given earlier entry.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AddShared(int entry) => _indexOfEntry.Add(_indexOfEntry[entry]);
 
     /// <summary>Makes the next <paramref name="count"/> entries share the clock of the given earlier entry.</summary>

@@ -26,6 +26,7 @@ public sealed class HistoryClock
     public static readonly HistoryClock Empty = new(Array.Empty<int>(), 0);
 
     /// <summary>Returns how many entries of the chain the history contains, or 0 if it contains none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Get(int chain)
     {
         int shift = _height * SlotBits;
@@ -89,6 +90,9 @@ public sealed class HistoryClock
         return new(Build(counts, height), height);
     }
 
+    /// <summary>Returns the clock with these counts, and takes ownership of the array. Its length must not exceed <see cref="Slots"/>.</summary>
+    internal static HistoryClock OfLeaf(int[] counts) => new(counts, 0);
+
     /// <summary>Raises each count to that of this clock. The span needs an item for each chain.</summary>
     internal void Raise(Span<int> counts) => Raise(_root, _height, counts);
 
@@ -140,7 +144,7 @@ public sealed class HistoryClock
         if (height == 0)
         {
             int[] leaf = (int[])node;
-            for (int i = 0; i < leaf.Length; i++) counts[i] = Math.Max(counts[i], leaf[i]);
+            for (int i = 0; i < leaf.Length; i++) if (counts[i] < leaf[i]) counts[i] = leaf[i];
             return;
         }
         var children = (object?[])node;
@@ -251,7 +255,7 @@ public sealed class HistoryClock
 
     private const int ArrayHeaderBytes = 24;
     private const int SlotBits = 4;
-    private const int Slots = 1 << SlotBits;
+    internal const int Slots = 1 << SlotBits;
     private const int SlotMask = Slots - 1;
 }
 

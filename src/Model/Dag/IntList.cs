@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Model.Dag;
 
 /// <summary>A growable list of integers. It is a struct to save memory, because a log holds very many short lists.</summary>
@@ -17,12 +19,15 @@ internal struct IntList
     /// </summary>
     public readonly ReadOnlySpan<int> Slice(int start, int length) => _items.AsSpan(start, length);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(int value)
     {
-        if (_items is null) _items = new int[2];
-        else if (Count == _items.Length) Array.Resize(ref _items, NextCapacity(Count));
-        _items[Count++] = value;
+        if (_items is null || Count == _items.Length) Grow();
+        _items![Count++] = value;
     }
+
+    /// <summary>Removes all values after the first <paramref name="count"/>.</summary>
+    public void Truncate(int count) => Count = count;
 
     /// <summary>Adds <paramref name="count"/> consecutive integers, starting with <paramref name="first"/>.</summary>
     public void AddRun(int first, int count)
@@ -62,6 +67,8 @@ internal struct IntList
         }
         return low;
     }
+
+    private void Grow() => Array.Resize(ref _items, Count == 0 ? 2 : NextCapacity(Count));
 
     private const int SlowGrowthThreshold = 1 << 18;
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Model.Dag;
 
 /// <summary>A compressed list of integers. A regular block of values, such as 7, 7, 7 or 4, 5, 6, is stored as just its start and step.</summary>
@@ -12,12 +14,22 @@ internal struct RunLengthList
     {
         public int[]? Items;   // Null while the values are First, First + Step, First + 2 * Step and so on.
         public int First, Step;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly bool TrySet(int at, int value)
+        {
+            if (Items is not { } items) return value == unchecked(First + (Step * at));
+            if (at == items.Length) return false;
+            items[at] = value;
+            return true;
+        }
     }
 
     public int Count { get; private set; }
 
     public readonly int this[int index]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             ref readonly var part = ref _parts![index >> PartBits];
@@ -26,28 +38,12 @@ internal struct RunLengthList
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(int value)
     {
         int at = Count & (PartLength - 1);
-        if (at == 0)
-        {
-            AddPart(value, 0);
-            Count++;
-            return;
-        }
-        ref var part = ref _parts![Count++ >> PartBits];
-        if (part.Items is null)
-        {
-            if (at == 1) part.Step = unchecked(value - part.First);
-            if (value == unchecked(part.First + (part.Step * at))) return;
-            part.Items = new int[Math.Min(PartLength, at * 2)];
-            for (int i = 0; i < at; i++) part.Items[i] = part.First + (part.Step * i);
-        }
-        else if (at == part.Items.Length)
-        {
-            Array.Resize(ref part.Items, Math.Min(PartLength, at * 2));
-        }
-        part.Items[at] = value;
+        if (at < 2 || !_parts![Count >> PartBits].TrySet(at, value)) AddSlowly(at, value);
+        else Count++;
     }
 
     /// <summary>Adds <paramref name="count"/> values that start at <paramref name="first"/> and rise by <paramref name="step"/>.</summary>
@@ -68,6 +64,30 @@ internal struct RunLengthList
                 i++;
             }
         }
+    }
+
+    // Handles the first two values of a part, which define it, and the values that need a new array.
+    private void AddSlowly(int at, int value)
+    {
+        if (at == 0)
+        {
+            AddPart(value, 0);
+            Count++;
+            return;
+        }
+        ref var part = ref _parts![Count++ >> PartBits];
+        if (part.Items is null)
+        {
+            if (at == 1) part.Step = unchecked(value - part.First);
+            if (value == unchecked(part.First + (part.Step * at))) return;
+            part.Items = new int[Math.Min(PartLength, at * 2)];
+            for (int i = 0; i < at; i++) part.Items[i] = part.First + (part.Step * i);
+        }
+        else if (at == part.Items.Length)
+        {
+            Array.Resize(ref part.Items, Math.Min(PartLength, at * 2));
+        }
+        part.Items[at] = value;
     }
 
     private void AddPart(int first, int step)

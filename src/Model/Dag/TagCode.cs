@@ -102,7 +102,7 @@ namespace Hhs.Model.Dag;
         return true;
     }
 
-    private const byte HashMarker = 0xFF;
+    internal const byte HashMarker = 0xFF;
 
     /// <summary>Interns tag keys during decoding. Even a log with a million entries has only a few distinct keys.</summary>
     public sealed class KeyPool

@@ -1,4 +1,5 @@
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
+using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
@@ -8,35 +9,28 @@ namespace Hhs.Model.Dag;
 /// So one binary search per chain finds the latest entry with that tag in a history.
 /// A set with a million elements has a million tags, so each tag must take little memory.
 /// Most tags are on only one entry, such as the tag of an element that was added once, and are stored without a list.
+/// The lists by chain are built when a search first needs them, because most starts of an app need only a few.
 /// </remarks>
-internal sealed class TagIndex
+/// <param name="locate">Returns an entry's chain, and its position in the chain.</param>
+internal sealed class TagIndex(Func<int, (int Chain, int Position)> locate)
 {
     private readonly TagTable _tags = new();
+    private readonly TagEntries _entries = new(locate);
     private IntList[] _tagsOfKey = new IntList[4];
-    // These lists tell where each tag occurs. If a tag is on only one entry, they hold that entry's chain and its position in the chain.
-    // If a tag is on several entries, _chainOfTag holds a negative number n, and _lists[~n] lists the entries.
-    private IntList _chainOfTag, _positionOfTag;
-    private readonly List<Postings> _lists = [];
-    private Postings[] _byKey = new Postings[4];
+    private Postings[] _byKey = [];
+    private int _keyedCount;   // The number of entries that _byKey includes.
 
     // The tags of each entry. For an entry with exactly one tag, the value is that tag's number.
     // Otherwise the value is the bitwise complement of an offset into _pool, which holds a count and then the tag numbers.
     private IntList _tagsOfEntry;
     private IntList _pool;
-    private readonly List<int> _posted = [];   // A reused buffer for the tag numbers of the entry that is being added.
 
     /// <summary>Indexes the tags of the next entry in arrival order.</summary>
-    public void Add(IReadOnlyList<Tag> list, int chain, int position)
+    public void Add(IReadOnlyList<Tag> list)
     {
-        Tag[] tags = list as Tag[] ?? [.. list];
-        if (tags.Length == 1)
-        {
-            _tagsOfEntry.Add(AddPosting(tags[0], chain, position));
-            return;
-        }
-        _tagsOfEntry.Add(~_pool.Count);
-        _pool.Add(tags.Length);
-        foreach (var tag in tags) _pool.Add(AddPosting(tag, chain, position));
+        int start = BeginEntry();
+        foreach (var tag in list as Tag[] ?? [.. list]) AddToEntry(_tags.Add(tag, out _, out _));
+        EndEntry(start);
     }
 
     /// <summary>
@@ -45,29 +39,29 @@ internal sealed class TagIndex
     /// </summary>
     public void Reserve(double share, int entries)
     {
-        int tags = Extrapolate(_tags.Count);
         _tags.Reserve(Extrapolate);
-        _chainOfTag.Reserve(tags);
-        _positionOfTag.Reserve(tags);
+        _entries.Reserve(Extrapolate(_tags.Count));
         _tagsOfEntry.Reserve(entries);
 
         int Extrapolate(int count) => (int)Math.Min(count / share * 65 / 64, Array.MaxLength / 2);
     }
 
-    /// <summary>Indexes the next entry's tags, given in the encoding of <see cref="TagCode"/>. Returns false if the bytes are corrupt.</summary>
-    public bool TryAdd(ReadOnlySpan<byte> tags, TagCode.KeyPool keys, int chain, int position)
+    /// <summary>Indexes the next entries, given as <see cref="LogBlock.Tags"/>. Returns false if the bytes are corrupt.</summary>
+    public bool TryAdd(ReadOnlySpan<byte> block, TagCode.KeyPool keys)
     {
-        _posted.Clear();
-        while (TagCode.TryReadTag(ref tags, keys, out var tag)) _posted.Add(AddPosting(tag, chain, position));
-        if (tags.Length > 0) return false;
-        if (_posted.Count == 1)
+        var reader = new StoredTagReader(block, _tags, keys);
+        for (int at = 0; at < block.Length;)
         {
-            _tagsOfEntry.Add(_posted[0]);
-            return true;
+            if (!Varint.TryRead(block, ref at, out long length) || length > block.Length - at) return false;
+            int start = BeginEntry();
+            for (int end = at + (int)length; at < end;)
+            {
+                int tag = reader.Read(ref at, end);
+                if (tag < 0) return false;
+                AddToEntry(tag);
+            }
+            EndEntry(start);
         }
-        _tagsOfEntry.Add(~_pool.Count);
-        _pool.Add(_posted.Count);
-        foreach (int tag in _posted) _pool.Add(tag);
         return true;
     }
 
@@ -100,24 +94,17 @@ internal sealed class TagIndex
         for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return _tags[_tagsOfKey[number][i]];
     }
 
-    /// <summary>
-    /// Returns the values of those tags with the given key that occur on exactly one log entry.
-    /// Each value comes with that entry's location: its chain (a linear sequence of entries) and its position in the chain.
-    /// </summary>
-    public IEnumerable<(string Value, int Chain, int Position)> SingleEntryTagsUnder(string key)
-    {
-        if (!_tags.TryFindKey(key, out int number)) yield break;
-        for (int i = 0; i < _tagsOfKey[number].Count; i++)
-            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (_tags[tag].Value, _chainOfTag[tag], _positionOfTag[tag]);
-    }
+    /// <summary>Returns the numbers of the tags in <see cref="TagsUnder"/>. A tag's number never changes.</summary>
+    public ReadOnlySpan<int> NumbersUnder(string key) => _tags.TryFindKey(key, out int number) ? _tagsOfKey[number].Span : [];
 
-    /// <summary>Returns the values of those tags with the given key that occur on several log entries.</summary>
-    public IEnumerable<string> RepeatedTagsUnder(string key)
-    {
-        if (!_tags.TryFindKey(key, out int number)) yield break;
-        for (int i = 0; i < _tagsOfKey[number].Count; i++)
-            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] < 0) yield return _tags[tag].Value;
-    }
+    /// <summary>Returns a tag's number, or -1 if no entry has the tag.</summary>
+    public int NumberOf(Tag tag) => _tags.TryFind(tag, out int number) ? number : -1;
+
+    /// <inheritdoc cref="TagTable.ValueOf"/>
+    public string ValueOf(int tag) => _tags.ValueOf(tag);
+
+    /// <inheritdoc cref="TagEntries.FindSoleLatest"/>
+    public int FindSoleLatest(int tag, DagLog log) => _entries.FindSoleLatest(tag, log);
 
     /// <summary>
     /// Finds, for each tag and tag key in the filter, the list of entries that have it. The lists are sorted by length.
@@ -130,51 +117,57 @@ internal sealed class TagIndex
         foreach (var tag in filter.Tags)
         {
             if (!_tags.TryFind(tag, out int number)) return false;
-            terms[at++] = PostingsOf(number);
+            terms[at++] = _entries.PostingsOf(number);
         }
         foreach (string key in filter.Keys)
         {
             if (!_tags.TryFindKey(key, out int number)) return false;
+            CatchUpKeys();
             terms[at++] = _byKey[number];
         }
         if (terms.Length > 1) Array.Sort(terms, static (x, y) => x.Count.CompareTo(y.Count));
         return true;
     }
 
-    private int AddPosting(Tag tag, int chain, int position)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int BeginEntry()
     {
-        int number = _tags.Add(tag, out int key, out bool isNew);
-        if (key == _byKey.Length)
-        {
-            Array.Resize(ref _byKey, key * 2);
-            Array.Resize(ref _tagsOfKey, key * 2);
-        }
-        if (isNew)
-        {
-            _tagsOfKey[key].Add(number);
-            _chainOfTag.Add(chain);
-            _positionOfTag.Add(position);
-        }
-        else if (_chainOfTag[number] < 0)
-        {
-            CollectionsMarshal.AsSpan(_lists)[~_chainOfTag[number]].Add(chain, position);
-        }
-        else if (_chainOfTag[number] != chain || _positionOfTag[number] != position)
-        {
-            var postings = PostingsOf(number);
-            postings.Add(chain, position);
-            _chainOfTag.Set(number, ~_lists.Count);
-            _lists.Add(postings);
-        }
-        _byKey[key].Add(chain, position);
-        return number;
+        _pool.Add(0);
+        return _pool.Count - 1;
     }
 
-    private Postings PostingsOf(int tag)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddToEntry(int tag)
     {
-        if (_chainOfTag[tag] < 0) return _lists[~_chainOfTag[tag]];
-        var only = default(Postings);
-        only.Add(_chainOfTag[tag], _positionOfTag[tag]);
-        return only;
+        _pool.Add(tag);
+        if (tag < _entries.Count)
+        {
+            _entries.Add(tag, _tagsOfEntry.Count);
+            return;
+        }
+        _entries.AddTag(_tagsOfEntry.Count);
+        int key = _tags.KeyOf(tag);
+        if (key == _tagsOfKey.Length) Array.Resize(ref _tagsOfKey, key * 2);
+        _tagsOfKey[key].Add(tag);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void EndEntry(int start)
+    {
+        int count = _pool.Count - start - 1;
+        _tagsOfEntry.Add(count == 1 ? _pool[start + 1] : ~start);
+        if (count == 1) _pool.Truncate(start);
+        else _pool.Set(start, count);
+    }
+
+    private void CatchUpKeys()
+    {
+        if (_byKey.Length < _tagsOfKey.Length) Array.Resize(ref _byKey, _tagsOfKey.Length);
+        for (; _keyedCount < _tagsOfEntry.Count; _keyedCount++)
+        {
+            var (chain, position) = locate(_keyedCount);
+            int code = _tagsOfEntry[_keyedCount], count = code >= 0 ? 1 : _pool[~code];
+            for (int i = 1; i <= count; i++) _byKey[_tags.KeyOf(code >= 0 ? code : _pool[~code + i])].Add(chain, position);
+        }
     }
 }

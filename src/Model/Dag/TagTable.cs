@@ -1,20 +1,16 @@
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
 /// <summary>Numbers the distinct tags of a log, and their keys, in order of first appearance.</summary>
-/// <remarks>
-/// Texts are in dictionaries, whose hash function for strings is fast, and is replaced by a seeded one if a peer forces collisions.
-/// Hashes are in an <see cref="InternTable{T}"/>, which takes less memory.
-/// </remarks>
 internal sealed class TagTable
 {
     private readonly Dictionary<string, TagKey> _keysByName = [];
     private readonly List<TagKey> _keys = [];
     private readonly InternTable<HashTag> _hashes = new();
-    private readonly List<string> _texts = [];
+    private readonly TextTags _texts = new();
     // A tag's place is its number in _hashes, or the bitwise complement of its index in _texts.
-    private RunLengthList _placeOfTag, _keyOfTag, _tagOfHash;
+    private RunLengthList _placeOfTag, _keyOfTag, _tagOfHash, _tagOfText;
     private TagKey? _lastKey;
 
     public int Count => _placeOfTag.Count;
@@ -27,6 +23,18 @@ internal sealed class TagTable
             string key = _keys[_keyOfTag[number]].Name;
             return place >= 0 ? new(key, _hashes[place].Hash) : new(key, _texts[~place]);
         }
+    }
+
+    /// <summary>Returns the number of a tag's key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int KeyOf(int number) => _keyOfTag[number];
+
+    /// <summary>Returns a tag's <see cref="Tag.Value"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public string ValueOf(int number)
+    {
+        int place = _placeOfTag[number];
+        return place >= 0 ? _hashes[place].Hash.ToString() : _texts[~place];
     }
 
     public bool HasKeyPrefix(int number, string prefix)
@@ -45,22 +53,31 @@ internal sealed class TagTable
         if (tag.Text is not { } text)
         {
             int place = _hashes.Add(new(tag.ValueAsHash!.Value, key.Number), out isNew);
-            if (isNew) _tagOfHash.Add(Append(place, key));
+            if (isNew) _tagOfHash.Add(Append(place, key.Number));
             return _tagOfHash[place];
         }
-        ref int number = ref CollectionsMarshal.GetValueRefOrAddDefault(key.Texts ??= [], text, out bool exists);
-        isNew = !exists;
-        if (exists) return number;
-        number = Append(~_texts.Count, key);
-        _texts.Add(text);
+        int count = Count, number = AddText(key.Number, text, text);
+        isNew = number == count;
         return number;
+    }
+
+    /// <summary>Like <see cref="Add"/>, for a known key and a text that does not spell a hash. <paramref name="whole"/> is that text, or null.</summary>
+    public int AddText(int keyNumber, ReadOnlySpan<char> text, string? whole = null)
+    {
+        int place = _texts.Add(keyNumber, text, whole);
+        if (place == _tagOfText.Count) _tagOfText.Add(Append(~place, keyNumber));
+        return _tagOfText[place];
     }
 
     public bool TryFind(Tag tag, out int number)
     {
         number = -1;
         if (FindKey(tag.Key) is not { } key) return false;
-        if (tag.Text is { } text) return key.Texts is not null && key.Texts.TryGetValue(text, out number);
+        if (tag.Text is { } text)
+        {
+            if (_texts.Find(key.Number, text) is >= 0 and var found) number = _tagOfText[found];
+            return number >= 0;
+        }
         if (!_hashes.TryFind(new(tag.ValueAsHash!.Value, key.Number), out int place)) return false;
         number = _tagOfHash[place];
         return true;
@@ -76,17 +93,14 @@ internal sealed class TagTable
     public void Reserve(Func<int, int> extrapolate)
     {
         _hashes.Reserve(extrapolate(_hashes.Count));
-        _texts.EnsureCapacity(extrapolate(_texts.Count));
-        foreach (var key in _keys)
-        {
-            if (key.Texts is { Count: >= ReservedTextsMin } texts) texts.EnsureCapacity(extrapolate(texts.Count));
-        }
+        _texts.Reserve(extrapolate(_texts.Count));
     }
 
-    private int Append(int place, TagKey key)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Append(int place, int keyNumber)
     {
         _placeOfTag.Add(place);
-        _keyOfTag.Add(key.Number);
+        _keyOfTag.Add(keyNumber);
         return Count - 1;
     }
 
@@ -104,11 +118,7 @@ internal sealed class TagTable
         return key;
     }
 
-    private sealed record TagKey(string Name, int Number)
-    {
-        /// <summary>Maps the texts under this key to the numbers of their tags.</summary>
-        public Dictionary<string, int>? Texts { get; set; }
-    }
+    private sealed record TagKey(string Name, int Number);
 
     internal readonly record struct HashTag(ContentHash Hash, int Key)
     {
@@ -117,7 +127,4 @@ internal sealed class TagTable
         // Keys have consecutive numbers. With XOR, one hash under many keys would fill a run of slots, and other tags would probe through it.
         public override int GetHashCode() => HashCode.Combine(Hash.GetHashCode(), Key);
     }
-
-    // A key with fewer texts probably belongs to a nested object, and will not grow with the log.
-    private const int ReservedTextsMin = 1024;
 }

@@ -85,28 +85,18 @@ internal sealed class UnindexedTags
 
     /// <summary>Adds the tags of all entries to the index.</summary>
     /// <param name="to">An empty index.</param>
-    /// <param name="locate">Returns an entry's chain and position.</param>
     /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
-    public void AddTo(TagIndex to, Func<int, (int Chain, int Position)> locate)
+    public void AddTo(TagIndex to)
     {
-        int entry = 0;
         long added = 0;
         foreach (var tags in _blocks)
         {
-            for (var block = tags.Span; block.Length > 0; entry++)
-            {
-                var (chain, position) = locate(entry);
-                if (!to.TryAdd(ReadNextEntry(ref block), _keys, chain, position)) throw Damaged();
-            }
+            if (!to.TryAdd(tags.Span, _keys)) throw Damaged();
             bool completesSample = added < SampleBytes && added + tags.Length >= SampleBytes;
             added += tags.Length;
             if (completesSample) to.Reserve((double)added / _bytes, _blockStarts[^1]);
         }
-        foreach (var tags in _appended)
-        {
-            var (chain, position) = locate(entry++);
-            to.Add(tags, chain, position);
-        }
+        foreach (var tags in _appended) to.Add(tags);
     }
 
     private Postings Search(Tag tag, Func<int, (int Chain, int Position)> locate)

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -36,6 +38,15 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return new(
             BinaryPrimitives.ReadUInt64BigEndian(digest), BinaryPrimitives.ReadUInt64BigEndian(digest[8..]),
             BinaryPrimitives.ReadUInt64BigEndian(digest[16..]), BinaryPrimitives.ReadUInt64BigEndian(digest[24..]));
+    }
+
+    /// <summary>Returns the result of <see cref="FromDigest"/> for each of some consecutive digests.</summary>
+    internal static ContentHash[] FromDigests(ReadOnlySpan<byte> digests)
+    {
+        var hashes = MemoryMarshal.Cast<byte, ContentHash>(digests).ToArray();
+        var words = MemoryMarshal.Cast<ContentHash, ulong>(hashes.AsSpan());
+        if (BitConverter.IsLittleEndian) BinaryPrimitives.ReverseEndianness(words, words);
+        return hashes;
     }
 
     /// <summary>Computes the SHA-256 hash of the bytes.</summary>
@@ -129,6 +140,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     // a universal hash with secret keys (Thorup's pair-multiply-shift). System.HashCode would first fold each word to 32 bits,
     // which makes collisions easy to construct. The string hash is several times slower, above all in a browser.
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public override int GetHashCode()
     {
         ulong[] keys = HashKeys;

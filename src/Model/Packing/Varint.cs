@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Model.Packing;
 
 /// <summary>Variable-length integers (LEB128). Each byte holds seven bits, starting with the lowest bits.</summary>
@@ -31,6 +33,7 @@ internal static class Varint
     /// <summary>
     /// Reads a number below 2^35 at offset <paramref name="at"/>, and advances the offset. Returns false if the number is truncated or too long.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> from, ref int at, out long value)
     {
         value = 0;

@@ -66,9 +66,8 @@ internal static class BlockCodec
     public static BlockIndex DecodeIndex(byte[] block, int count)
     {
         var header = MemoryMarshal.Read<BlockHeader>(block);
-        var hashes = new ContentHash[count];
-        int at = HeaderBytes;
-        for (int i = 0; i < count; i++, at += ContentHash.SizeBytes) hashes[i] = ContentHash.FromDigest(block.AsSpan(at, ContentHash.SizeBytes));
+        int at = HeaderBytes + (count * ContentHash.SizeBytes);
+        var hashes = ContentHash.FromDigests(block.AsSpan(HeaderBytes..at));
         int linksStart = at + (count * ContentHash.SizeBytes);
         byte[] links = Decompress(block.AsMemory(linksStart..header.PayloadsStart), header.LinksBytes);
         return new(hashes, block[at..linksStart], new(count, links.AsMemory(..header.PrevBytes), links.AsMemory(header.PrevBytes..)));

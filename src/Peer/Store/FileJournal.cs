@@ -256,7 +256,11 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
         using var locked = _lock.EnterScope();
         _logs.Find(objectId)?.IsOpen = true;
         if (_logs.Find(objectId) is not { Blocks.Count: > 0 }) return new(StoredLogData.Empty, ReadIndex(objectId));
-        return _logs.Use(objectId, log => log.ReadLog())! with { FindPayloadHash = entry => FindPayloadHash(objectId, entry) };
+        return _logs.Use(objectId, log => log.ReadLog())! with
+        {
+            FindPayloadHash = entry => FindPayloadHash(objectId, entry),
+            FindUnpacked = number => FindUnpacked(objectId, number),
+        };
     }
 
     /// <inheritdoc/>
@@ -314,6 +318,11 @@ internal sealed class FileJournal : IPersistentJournal, IReplacingJournal
     private ContentHash? FindPayloadHash(ContentHash objectId, ContentHash entry)
     {
         lock (_lock) return _logs.Use(objectId, log => log.Find(entry) is >= 0 and var number ? log.PayloadHashAt(number) : (ContentHash?)null);
+    }
+
+    private PayloadBlock? FindUnpacked(ContentHash objectId, int number)
+    {
+        lock (_lock) return _logs.Find(objectId)?.FindUnpacked(number);
     }
 
     private void Load()

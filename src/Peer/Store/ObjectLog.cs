@@ -126,6 +126,10 @@ internal sealed class ObjectLog(ContentHash id, long objectNumber, BlockReader r
         return (block.Payloads ??= reader.PayloadsOf(block))[number - block.First];
     }
 
+    /// <summary>Returns the block of an entry, if it is unpacked already.</summary>
+    public PayloadBlock? FindUnpacked(int number) =>
+        BlockAt(number) is { Index: { } index, Payloads: { } payloads } block ? new(block.First, index.Hashes, payloads) : null;
+
     /// <summary>Returns the headers and tags of the entries from a number on.</summary>
     public List<IndexedEntry> ReadIndex(int from = 0) =>
     [

@@ -33,6 +33,22 @@ internal sealed record StoredLog(StoredLogData Start, IEnumerable<IndexedEntry> 
 
     /// <summary>Looks up the payload hash of an entry in the blocks. Null if the store does not keep these hashes.</summary>
     public Func<ContentHash, ContentHash?>? FindPayloadHash { get; init; }
+
+    /// <summary>Returns the block of an entry's number, if the store has its payloads in memory. Null if the store offers no blocks.</summary>
+    public Func<int, PayloadBlock?>? FindUnpacked { get; init; }
+}
+
+/// <summary>The hashes and payloads of consecutive entries. <c>First</c> is the number of the first entry.</summary>
+internal sealed record PayloadBlock(int First, ContentHash[] Hashes, ReadOnlyMemory<byte>[] Payloads)
+{
+    /// <summary>Returns false if the block has another entry at this number, or none.</summary>
+    public bool TryRead(ContentHash entry, int number, out ReadOnlyMemory<byte> payload)
+    {
+        int index = number - First;
+        bool isHere = (uint)index < (uint)Hashes.Length && Hashes[index] == entry;
+        payload = isHere ? Payloads[index] : default;
+        return isHere;
+    }
 }
 
 /// <summary>A summary of an object in the store.</summary>

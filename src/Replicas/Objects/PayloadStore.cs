@@ -19,12 +19,16 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _lru = [];
     private int _cachedBytes;
     private int _lastBlock;   // The block of the last payload that was read from a database server.
+    private PayloadBlock? _scanned;   // The block that a scan has reached.
 
     /// <summary>The journal that holds the stored payloads.</summary>
     public IJournal Journal => journal;
 
     /// <summary>The object's log, or null until it is loaded. An entry's index in the log helps the journal to find its payload.</summary>
     public DagLog? Log { get; set; }
+
+    /// <inheritdoc cref="StoredLog.FindUnpacked"/>
+    public Func<int, PayloadBlock?>? FindUnpacked { get; set; }
 
     /// <summary>
     /// Returns the record to store in the journal for a validated entry.
@@ -115,7 +119,13 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     public ReadOnlyMemory<byte> TextOf(ContentHash entry) => TryRead(entry, out var json) ? json : throw NotInJournal(entry);
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> ScanTextOf(ContentHash entry, int number) => TryReadUncached(entry, number, out var json) ? json : throw NotInJournal(entry);
+    public ReadOnlyMemory<byte> ScanTextOf(ContentHash entry, int number)
+    {
+        if (_scanned is { } block && block.TryRead(entry, number, out var json)) return json;
+        if (!TryReadUncached(entry, number, out json)) throw NotInJournal(entry);
+        _scanned = FindUnpacked?.Invoke(number);
+        return json;
+    }
 
     private UnreachableException NotInJournal(ContentHash entry) =>
         new($"entry {entry.Short} of object {objectId.Short} is in the index and not in the journal");

@@ -31,7 +31,7 @@ internal static class ReplicaStorage
             findPayloadHash?.Invoke(entry) ?? PieceHashOf(replica, entry) ?? Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
         var keys = new TagCode.KeyPool();
         foreach (var entry in stored.Rest) log.Append(entry.Header, DecodeTags(id, entry.Header, entry.Tags, keys));
-        payloads.Log = log;
+        (payloads.Log, payloads.FindUnpacked) = (log, stored.FindUnpacked);
         replica = Replica.Reopen(id, log, payloads, types, foreign, random);
         if ((log.Count == 0 || !replica.IsRuleSetDecided) && journal.TryGetSetting(StoreKeys.Original + id, out var version))
             replica.Assume(OriginalVersion.Find(Encoding.UTF8.GetString(version.Span)), isExplicit: true);

@@ -49,27 +49,30 @@ public class DagLogTests
     }
 
     [Fact]
-    public void SingleEntryTags_returns_each_index_tag_that_only_one_history_entry_has_together_with_that_entry()
+    public void Searches_by_tag_and_by_key_also_find_the_entries_that_were_appended_after_an_earlier_search()
     {
         var random = new Random(1);
-        var bearers = new Dictionary<string, int>();
-        for (int i = 0; i < 200; i++)
+        int shortcuts = 0;
+        for (int i = 0; i < 300; i++)
         {
-            Tag[] tags = [.. Enumerable.Range(0, random.Next(4)).Select(_ => new Tag("k", $"{random.Next(400)}")).Distinct()];
-            Add(i == 0 ? [] : [random.Next(Math.Max(0, i - 4), i)], [.. tags, new Tag("other", $"{i}")]);
-            foreach (var tag in tags) bearers[tag.Value] = bearers.GetValueOrDefault(tag.Value) + 1;
+            int[] prev = i == 0 ? [] : [random.Next(8) > 0 ? i - 1 : random.Next(i)];
+            Add(prev, [.. Enumerable.Range(0, random.Next(4)).Select(_ => AnyTag())]);
+            var (tag, version) = (AnyTag(), random.Next(4) > 0 ? _log.FrontierVersion : _log.VersionOf(random.Next(i + 1)));
+            Assert.Equal(EntriesWith(each => each == tag), _log.EntriesBetween(DagVersion.Empty, version, TagFilter.Of(tag)));
+            Assert.Equal(EntriesWith(each => each.Key == tag.Key), _log.EntriesBetween(DagVersion.Empty, version, TagFilter.OfKeys(tag.Key)));
+
+            int number = _log.Index.NumberOf(tag), sole = number < 0 ? -1 : _log.FindSoleLatest(number, version, Passes);
+            if (sole < 0) continue;
+            Assert.Equal([sole], _log.Cover(version, TagFilter.Of(tag), Passes));
+            shortcuts++;
+
+            IEnumerable<int> EntriesWith(Func<Tag, bool> isWanted) => _log.EntriesIn(version).Where(entry => _log.TagsOf(entry).Any(isWanted));
         }
-        foreach (var version in (DagVersion[])[_log.FrontierVersion, _log.VersionOf(199), _log.VersionOf(80)])
-        {
-            foreach (var passes in (Func<int, bool>?[])[null, entry => entry % 3 > 0])
-            {
-                var covers = _log.TagValues("k").Where(tag => bearers[tag.Value] == 1)
-                    .SelectMany(tag => _log.Cover(version, TagFilter.Of(tag), passes).Select(entry => (tag.Value, entry))).ToList();
-                Assert.NotEmpty(covers);
-                Assert.Equal(covers, _log.SingleEntryTags("k", version, passes));
-            }
-        }
-        Assert.Empty(_log.SingleEntryTags("unknown", _log.FrontierVersion, null));
+        Assert.InRange(shortcuts, 20, 280);
+
+        Tag AnyTag() => new($"k{random.Next(6)}", $"{random.Next(1 + random.Next(30))}");
+
+        static bool Passes(int entry) => entry % 5 > 0;
     }
 
     [Fact]

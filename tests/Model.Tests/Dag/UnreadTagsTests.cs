@@ -41,6 +41,37 @@ public class UnreadTagsTests
         Assert.InRange(asked, 10, 100);
     }
 
+    [Fact]
+    public void The_index_of_stored_entries_has_the_tags_that_were_stored()
+    {
+        var random = new Random(1);
+        string[] keys = ["", "field", "fielD", "feld", "größe"];
+        string[] texts = ["", "a", "b", "ä", "🙂", new('a', 43), new('a', 44), new('a', 300)];
+        string[] values = [.. texts, .. Enumerable.Range(0, 200).Select(i => $"{ContentHash.Of([(byte)i])}")];
+        Tag[][] stored = [.. Enumerable.Range(0, 2000).Select(_ => Enumerable.Range(0, random.Next(5)).Select(_ => AnyTag()).ToArray())];
+        var index = new TagIndex(entry => (0, entry));
+
+        Restored(stored).AddTo(index);
+
+        Assert.Equal(stored, Enumerable.Range(0, stored.Length).Select(index.TagsOf));
+        foreach (string key in keys) Assert.Equal(stored.SelectMany(tags => tags).Where(tag => tag.Key == key).Distinct(), index.TagsUnder(key));
+
+        Tag AnyTag() => new(keys[random.Next(keys.Length)], values[random.Next(random.Next(2) == 0 ? texts.Length : values.Length)]);
+    }
+
+    [Fact]
+    public void The_index_refuses_an_entry_whose_last_tag_is_cut_off()
+    {
+        Tag[] tags = [new("k", "text"), new("k", "more"), new("h", ContentHash.Of([1])), new("h", ContentHash.Of([1]))];
+        byte[] whole = TagCode.Encode(tags);
+        int[] wholeLengths = [.. Enumerable.Range(0, tags.Length + 1).Select(count => TagCode.Encode(tags[..count]).Length)];
+        for (int length = 0; length <= whole.Length; length++)
+        {
+            bool isRead = new TagIndex(entry => (0, entry)).TryAdd([(byte)length, .. whole[..length]], new());
+            Assert.Equal(wholeLengths.Contains(length), isRead);
+        }
+    }
+
     private static int[] Find(UnindexedTags tags, Tag wanted) =>
         tags.TryFind(TagFilter.Of(wanted), entry => (0, entry), out var terms) == true ? [.. Enumerable.Range(0, terms[0].Count).Select(k => terms[0].Position(0, k))] : [];
 

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Store;
 using Hhs.Tests.Contracts;
@@ -53,6 +54,22 @@ public sealed class BlockJournalTests : JournalContract
             foreach (int number in (int[])[5, 3000]) Assert.True(journal.TryReadPayload(id, large[number].Entry, number, out _));
             return file.BytesRead - before;
         }
+    }
+
+    [Fact]
+    public void A_scan_of_blocks_returns_the_right_payload_even_if_the_number_of_its_entry_is_out_of_date()
+    {
+        var entries = Items(100, "scanned");
+        var (journal, id) = (new FileJournal(new MemoryFile(), packing: Tiny), entries[0].Entry);
+        journal.Append([new(id, entries)]);
+        var stored = journal.ReadLog(id);
+        var payloads = new PayloadStore(id, journal, cachedBytesMax: 0) { FindUnpacked = stored.FindUnpacked };
+
+        foreach (int shift in (int[])[0, 1])
+        {
+            foreach (var (number, entry) in entries.Index()) Assert.Equal(entry.Payload.Span, payloads.ScanTextOf(entry.Entry, number + shift).Span);
+        }
+        Assert.NotNull(stored.FindUnpacked!(50));
     }
 
     [Fact]

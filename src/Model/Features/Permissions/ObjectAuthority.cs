@@ -70,8 +70,11 @@ public sealed class ObjectAuthority
         DagVersion? refFrom = null;
         AdvanceJudge? advances = null;
         var known = new Dictionary<int, bool>();
+        // Each entry was admitted with a grant in its history, so only a revoke can make a view ignore it.
+        int countingBelow = FindIndex() is { Revoking.Count: 0 } ? Log.Count : 0;
         return entry =>
         {
+            if (entry < countingBelow) return true;
             if (known.TryGetValue(entry, out bool counts)) return counts;
             return known[entry] = Judge(entry);
         };

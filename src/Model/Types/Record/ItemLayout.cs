@@ -22,9 +22,21 @@ internal static class ItemLayout
     /// </remarks>
     public static (string? Key, string Property) ParseField(string field)
     {
-        int slash = field.LastIndexOf('/');
-        if (slash <= 0 || Surrogates.FirstLone(field) >= 0) return (null, field);
-        return (field[..slash], field[(slash + 1)..]);
+        int slash = KeyLengthOf(field);
+        return slash < 0 ? (null, field) : (field[..slash], field[(slash + 1)..]);
+    }
+
+    /// <summary>Returns the length of the key that <see cref="ParseField"/> finds, or -1 if it finds none.</summary>
+    public static int KeyLengthOf(string field)
+    {
+        // Names are short, so one loop is faster than two searches, above all in a browser.
+        int slash = 0, allBits = 0;
+        for (int i = 0; i < field.Length; i++)
+        {
+            allBits |= field[i];
+            if (field[i] == '/') slash = i;
+        }
+        return slash == 0 || (allBits > 0x7F && Surrogates.FirstLone(field) >= 0) ? -1 : slash;
     }
 
     /// <summary>

@@ -67,11 +67,8 @@ public sealed class RecordView
 
     internal ItemCounterReader Numbers => field ??= new(_record, _at, _isEffective);
 
-    /// <summary>The fields that were written only once, each with the entry that wrote it, in the order of their arrival. Only for a full copy.</summary>
-    internal IEnumerable<(string Field, int Entry)> WrittenOnce => _record.Scope.Log.SingleEntryTags(_record.FieldTag("").Key, _at, _isEffective);
-
-    /// <summary>The fields that several entries of the log write or remove, even if this view lacks those entries.</summary>
-    internal IEnumerable<string> WrittenRepeatedly => _record.Scope.Log.Index.RepeatedTagsUnder(_record.FieldTag("").Key);
+    /// <summary>A shortcut for <see cref="LatestWrites"/>, given the number of a field's tag. Returns the only write, or -1 if unsure.</summary>
+    internal int SoleLatestWrite(int field) => IsPartialCopy ? -1 : _record.Scope.Log.FindSoleLatest(field, _at, _isEffective);
 
     internal IReadOnlyList<int> LatestWrites(string field)
     {

@@ -299,7 +299,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     private IEnumerable<string> TagValuesBetween(string key, DagVersion bound, DagVersion start, DagVersion end)
     {
-        var filter = TagFilter.OfKeys(Scope.Tag(key, "").Key);
+        // Almost all entries of a root record write fields. Filtering them would only make the log list its entries by key.
+        var filter = key == FieldKey && Scope.Parent is null ? TagFilter.Any : TagFilter.OfKeys(Scope.Tag(key, "").Key);
         var entries = Scope.Log.EntriesBetween(bound, start, filter)
             .Union(Scope.Log.EntriesBetween(bound, end, filter));
         return entries.Order().SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);

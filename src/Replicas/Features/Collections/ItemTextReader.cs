@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
@@ -8,94 +10,137 @@ namespace Hhs.Actors.Collections;
 /// The payloads are read once each and in the order of the log, because a store compresses neighbouring payloads together.
 /// Unusual items are left out, such as those with counters or nested objects. <see cref="ItemFields"/> reads every item, and gives the same text.
 /// </remarks>
-internal sealed class ItemTextReader(ReplicatedRecord record, RecordView view)
+/// <param name="record">The map's record.</param>
+/// <param name="view">The version to read.</param>
+/// <param name="items">The items to read.</param>
+internal sealed class ItemTextReader(ReplicatedRecord record, RecordView view, CachedItem[] items)
 {
-    private readonly List<Item> _items = [];
-    private readonly List<Write> _writes = [];
+    private readonly TagIndex _tags = record.Scope.Log.Index;
     private readonly ItemTextMerger _merger = new();
-    private int _nextWrite;
-    private bool _isSorted;
+    private Write[] _writes = [];   // For each item, the write of its main field, followed by those of its changed properties.
 
-    /// <summary>Adds an item to read. <paramref name="changed"/> are the properties that may have fields of their own.</summary>
-    public void Add(string key, IReadOnlyCollection<string> changed)
+    /// <summary>Sets the text of each usual item. A removed item has an empty text. After an exception, no item has changed.</summary>
+    public void Read()
     {
-        if (changed.Count > ChangedPropertiesMax || FindWinner(key, "") is not { } main) return;
-        var properties = new List<Write>(changed.Count);
-        foreach (string name in changed)
+        int[] order = FindWinners();
+        for (int start = 0, end = 0; start < order.Length; start = end)
         {
-            if (!ItemTextMerger.CanSet(name)) return;
-            if (FindWinner(key, name) is not { } write) continue;
-            if (record.HasAmounts(write.Field)) return;
-            properties.Add(write);
+            int entry = _writes[order[start]].Entry;
+            while (end < order.Length && _writes[order[end]].Entry == entry) end++;
+            ReadPayload(entry, order, start, end);
         }
-        properties.Sort(InFieldOrder);
-        _items.Add(new(key, main, properties, HasChanges: changed.Count > 0));
-        _writes.Add(main);
-        _writes.AddRange(properties);
+        int main = 0;
+        foreach (var item in items)
+        {
+            item.Text = TextOf(item, main);
+            main += 1 + item.ChangedFields.Count;
+        }
     }
 
-    /// <summary>Reads the needed payloads below an entry number. No item may be added afterwards.</summary>
-    public void ReadPayloadsBefore(int end)
+    // Fills _writes, and returns the indexes of those that have an entry, in the order of the log.
+    private int[] FindWinners()
     {
-        if (!_isSorted) _writes.Sort(static (a, b) => a.Entry != b.Entry ? a.Entry - b.Entry : InFieldOrder(a, b));
-        _isSorted = true;
-        while (_nextWrite < _writes.Count && _writes[_nextWrite].Entry < end) ReadPayload(_writes[_nextWrite].Entry);
+        int count = 0;
+        foreach (var item in items) count += 1 + item.ChangedFields.Count;
+        _writes = new Write[count];
+        count = 0;
+        foreach (var item in items)
+        {
+            bool isUsual = item.MainField >= 0 && item.ChangedFields.Count <= ItemTextMerger.PropertiesMax;
+            if (isUsual) FindWinner(item.MainField, ref _writes[count]);
+            for (int i = 0; isUsual && i < item.ChangedFields.Count; i++) FindWinner(item.ChangedFields[i], ref _writes[count + 1 + i]);
+            count += 1 + item.ChangedFields.Count;
+        }
+        return OrderOfWrites();
     }
 
-    /// <summary>Reads the added items, and passes the key and the text of each to <paramref name="found"/>. A removed item has an empty text.</summary>
-    public void Read(Action<string, byte[]> found)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void FindWinner(int field, ref Write write)
     {
-        ReadPayloadsBefore(int.MaxValue);
-        foreach (var item in _items) if (TextOf(item) is { } text) found(item.Key, text);
+        (write.Field, write.Entry) = (_tags.ValueOf(field), view.SoleLatestWrite(field));
+        if (write.Entry >= 0) return;
+        var latest = view.LatestWrites(write.Field);
+        if (latest.Count == 0) write.Field = null;
+        else (write.Entry, write.HasRivals) = (latest[ConflictWinner.Index], latest.Count > 1);
     }
 
-    private Write? FindWinner(string key, string property)
+    // A radix sort, because the library's sort makes many calls, which are slow in a browser.
+    private int[] OrderOfWrites()
     {
-        string field = StoredItem.Field(key, property);
-        var latest = view.LatestWrites(field);
-        return latest.Count == 0 ? null : new(latest[ConflictWinner.Index], field, property, HasRivals: latest.Count > 1);
+        var writes = _writes;
+        int[] order = new int[writes.Length], sorted = new int[writes.Length], starts = new int[Digits + 1];
+        int count = 0, entryCount = record.Scope.Log.Count;
+        for (int i = 0; i < writes.Length; i++) if (writes[i].Field is not null) order[count++] = i;
+        for (int shift = 0; (long)entryCount >> shift > 0; shift += DigitBits)
+        {
+            Array.Clear(starts);
+            for (int i = 0; i < count; i++) starts[((writes[order[i]].Entry >> shift) % Digits) + 1]++;
+            for (int digit = 0; digit < Digits; digit++) starts[digit + 1] += starts[digit];
+            for (int i = 0; i < count; i++) sorted[starts[(writes[order[i]].Entry >> shift) % Digits]++] = order[i];
+            (order, sorted) = (sorted, order);
+        }
+        return order[..count];
     }
 
-    private void ReadPayload(int entry)
+    private void ReadPayload(int entry, int[] order, int start, int end)
     {
+        if (end - start > 1) SortByField(order, start, end);
         var text = record.Scope.ScanTextOf(entry).Span;
-        bool isRemoval = text.StartsWith("""{"action":"remove","""u8);
         var payload = new PayloadFields(text);
-        for (; _nextWrite < _writes.Count && _writes[_nextWrite].Entry == entry; _nextWrite++)
+        for (int i = start; i < end; i++)
         {
-            var write = _writes[_nextWrite];
-            if (isRemoval) write.Value = [];
-            else if (payload.TryFindValue(write.Field, out var value)) write.Value = value.ToArray();
+            ref var write = ref _writes[order[i]];
+            string field = write.Field!;
+            if (!payload.TryFindValue(field, out var value))
+            {
+                if (text.StartsWith("""{"action":"remove","""u8)) write.Value = [];
+                continue;
+            }
+            // The value of a counter may lack the amounts of concurrent writes, or of writes that its own writer had not seen.
+            bool mayNeedSum = field[^1] != '/' && (write.HasRivals || payload.MayHaveAmountOf(field));
+            if (!mayNeedSum || !record.HasAmounts(field)) write.Value = value.ToArray();
         }
     }
 
-    private byte[]? TextOf(Item item)
+    // A payload can only be read in the order of its fields. The writes usually have that order already.
+    private void SortByField(int[] order, int start, int end)
     {
-        if (item.Main.Value is not { } added) return null;
+        int sorted = start + 1;
+        while (sorted < end && string.CompareOrdinal(_writes[order[sorted - 1]].Field, _writes[order[sorted]].Field) < 0) sorted++;
+        if (sorted < end) order.AsSpan(start..end).Sort((a, b) => string.CompareOrdinal(_writes[a].Field, _writes[b].Field));
+    }
+
+    private byte[]? TextOf(CachedItem item, int main)
+    {
+        bool hasRivals = _writes[main].HasRivals;
+        if (_writes[main].Value is not { } added) return null;
         // A removal loses against a concurrent write, even if its hash is higher.
-        if (added.Length == 0) return item.Main.HasRivals ? null : added;
+        if (added.Length == 0) return hasRivals ? null : added;
         bool isPlainValue = added[0] is not ((byte)'{' or (byte)'t');
-        if (isPlainValue || (!item.HasChanges && !item.Main.HasRivals)) return added;
+        if (isPlainValue || (item.ChangedFields.Count == 0 && !hasRivals)) return added;
         _merger.Clear();
-        foreach (var property in item.Properties)
+        for (int i = 0; i < item.ChangedFields.Count; i++)
         {
-            if (property.Value is not { Length: > 0 } value) return null;
-            _merger.Set(property.Property, value);
+            ref var write = ref _writes[main + 1 + i];
+            if (write.Field is null) continue;
+            if (write.Value is not { Length: > 0 } value || !_merger.TrySet(((List<string>)item.ChangedProperties!)[i], value)) return null;
         }
+        _writes[main].Value = null;
         return _merger.MergeInto(added);
     }
 
-    private static int InFieldOrder(Write a, Write b) => string.CompareOrdinal(a.Field, b.Field);
-
-    private sealed record Item(string Key, Write Main, List<Write> Properties, bool HasChanges);
-
     /// <summary>The winning write of a field.</summary>
-    private sealed record Write(int Entry, string Field, string Property, bool HasRivals)
+    private struct Write
     {
+        /// <summary>The field's name, or null if there is no write to read.</summary>
+        public string? Field;
+
         /// <summary>The JSON of the written value. It is empty for a removal, and stays null for other operations.</summary>
-        public byte[]? Value { get; set; }
+        public byte[]? Value;
+
+        public int Entry;
+        public bool HasRivals;
     }
 
-    // The merger compares each changed property with all other properties.
-    private const int ChangedPropertiesMax = 64;
+    private const int DigitBits = 8, Digits = 1 << DigitBits;
 }

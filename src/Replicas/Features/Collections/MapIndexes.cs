@@ -5,8 +5,8 @@ namespace Hhs.Actors.Collections;
 /// <summary>The indexes of one map. The first query that needs an index builds it.</summary>
 /// <remarks>An index is dropped when it is the least recently used of too many, when too many items have changed, or with its map's cache.</remarks>
 /// <param name="items">The cache that owns these indexes, and reports its changes to them.</param>
-/// <param name="texts">That cache's JSON texts by key. Null means not read yet, and an empty text means no item.</param>
-internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> texts)
+/// <param name="cached">That cache's items by key.</param>
+internal sealed class MapIndexes(MapItems items, Dictionary<string, CachedItem> cached)
 {
     private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
     private DagVersion _movedFrom = DagVersion.Empty;
@@ -27,7 +27,7 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
         {
             items.ReadAll();
             if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
-            index = new(search.Columns, texts);
+            index = new(search.Columns, cached);
         }
         // Take the index out of the list while it is refreshed. If the refresh fails halfway, the broken index is then never used again.
         _indexes.Remove(index);
@@ -56,18 +56,16 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
     /// </summary>
     public void BeginMove(DagVersion from) => (_movedFrom, _oldTexts) = (from, _indexes.Count > 0 ? new(StringComparer.Ordinal) : null);
 
-    /// <summary>Marks an item as changed in all indexes. The cache must call this before it discards the item's old text.</summary>
-    public void Outdate(string key)
+    /// <summary>Marks an item as changed in all indexes, given its old <see cref="CachedItem.Text"/>.</summary>
+    public void Outdate(string key, byte[]? before)
     {
-        if (_indexes.Count == 0) return;
-        byte[]? before = texts.TryGetValue(key, out byte[]? text) ? text : [];
         _oldTexts?.TryAdd(key, before);
         for (int i = _indexes.Count - 1; i >= 0; i--)
         {
             _indexes[i].Outdate(key, before);
             // Drop an index in which many items have changed.
             // Rebuilding it costs no more than updating it, and dropping it frees the old JSON texts that it holds.
-            if (_indexes[i].OutdatedCount > FewItems + (texts.Count / 4)) _indexes.RemoveAt(i);
+            if (_indexes[i].OutdatedCount > FewItems + (cached.Count / 4)) _indexes.RemoveAt(i);
         }
         if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;
     }

@@ -25,12 +25,9 @@ internal sealed class MapItems
     private readonly ReplicatedRecord _record;
     private readonly MapTable? _table;
     private Dictionary<string, MapItems>? _tableCaches;
-    // The JSON text for every key that ever existed, in order of arrival. Null means not read yet, and an empty text means no item.
-    private readonly Dictionary<string, byte[]?> _texts = new(StringComparer.Ordinal);
-    // For each item key, the names of the properties that were changed after the item was added. Each such property is stored in a separate record field.
-    private readonly Dictionary<string, ICollection<string>> _changedProperties = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CachedItem> _items = new(StringComparer.Ordinal);   // Every key that ever existed, in order of arrival.
     // Interns the property names, so that all items share one string for each name.
-    private readonly HashSet<string> _internedNames = new(StringComparer.Ordinal);
+    private readonly TextTags _names = new();
     private readonly HashSet<string> _spelledTwice = new(StringComparer.Ordinal);
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
@@ -39,7 +36,7 @@ internal sealed class MapItems
     private MapItems(ReplicatedRecord record, MapTable? table = null)
     {
         (_record, _table, _view) = (record, table, record.View(DagVersion.Empty));
-        Indexes = new(this, _texts);
+        Indexes = new(this, _items);
     }
 
     /// <summary>The indexes that answer queries over the cached items.</summary>
@@ -71,7 +68,7 @@ internal sealed class MapItems
         get
         {
             ReadAll();
-            return _texts.Where(item => item.Value!.Length > 0).Select(item => new StoredItem(item.Key, item.Value!));
+            return _items.Values.Where(item => item.Text!.Length > 0).Select(item => new StoredItem(item.Key, item.Text!));
         }
     }
 
@@ -80,20 +77,20 @@ internal sealed class MapItems
     {
         ReadAll();
         int count = 0;
-        foreach (byte[]? text in _texts.Values) if (text!.Length > 0) count++;
+        foreach (var item in _items.Values) if (item.Text!.Length > 0) count++;
         return count;
     }
 
     /// <summary>Returns the item with a key, or null if there is none.</summary>
     public StoredItem? Get(string key)
     {
-        if (!_texts.TryGetValue(key, out byte[]? text))
+        if (!_items.TryGetValue(key, out var item))
         {
             // A partial copy holds only some of the items. If the key is outside that selection, throw instead of reporting that the item does not exist.
             _record.Scope.PartialData?.Require(_record.FieldTag(StoredItem.Field(key, "")));
             return null;
         }
-        text ??= Cache(key, Read(key));
+        byte[] text = TextOf(item);
         return text.Length == 0 ? null : new(key, text);
     }
 
@@ -110,13 +107,13 @@ internal sealed class MapItems
         Func<string, IReadOnlyList<ConflictCandidate>>? candidatesOf = null)
     {
         var items = new MapItems(record) { _at = at, _view = record.View(at) };
-        if (changed.Count > 0) items._changedProperties.Add(key, [.. changed]);
+        if (changed.Count > 0) items._items.Add(key, new(key) { ChangedProperties = [.. changed] });
         return items.Read(key, candidatesOf) is [_, ..] text ? new(key, text) : null;
     }
 
     /// <summary>Returns the properties of an item that were ever changed, even if the item has been removed.</summary>
     public IReadOnlyCollection<string> ChangedPropertiesOf(string key) =>
-        _changedProperties.TryGetValue(key, out var properties) ? (IReadOnlyCollection<string>)properties : [];
+        _items.TryGetValue(key, out var item) && item.ChangedProperties is { } properties ? (IReadOnlyCollection<string>)properties : [];
 
     /// <summary>Returns true if an item that has been read has a property in two spellings that differ only in case.</summary>
     public bool IsSpelledTwice(string key) => _spelledTwice.Contains(key);
@@ -126,94 +123,80 @@ internal sealed class MapItems
         [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
     /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
-    public byte[] TextOf(string key) => _texts[key] ?? Cache(key, Read(key));
+    public byte[] TextOf(string key) => TextOf(_items[key]);
 
     /// <summary>Reads all unread items into the cache. That is much faster than reading them one by one.</summary>
     public void ReadAll()
     {
         if (_unreadCount == 0) return;
-        // If most items are unread, enumerate all record fields that were written only once.
-        // That is cheaper than looking up the writes of each item separately.
-        // The enumeration covers all tables, so it does not pay for a few items of one table.
-        bool readsMost = _unreadCount > _texts.Count / 2 && !_view.IsPartialCopy && (_table is null || _unreadCount > FewTableItems);
-        var reader = new ItemTextReader(_record, _view);
-        foreach (string key in readsMost ? UnreadKeysWrittenAgain() : UnreadKeys()) reader.Add(key, ChangedPropertiesOf(key));
-        if (readsMost) ReadWrittenOnce(reader);
-        reader.Read((key, text) => Cache(key, text));
-        if (_unreadCount > 0) UnreadKeys().ForEach(key => TextOf(key));
+        var unread = new CachedItem[_unreadCount];
+        int count = 0;
+        foreach (var item in _items.Values) if (item.Text is null) unread[count++] = item;
+        new ItemTextReader(_record, _view, unread).Read();
+        foreach (var item in unread) if (item.Text is not null) _unreadCount--;
+        foreach (var item in unread) TextOf(item);
     }
 
-    private List<string> UnreadKeys()
+    private byte[] TextOf(CachedItem item)
     {
-        List<string> keys = [];
-        foreach (var (key, text) in _texts) if (text is null) keys.Add(key);
-        return keys;
-    }
-
-    private IEnumerable<string> UnreadKeysWrittenAgain()
-    {
-        var replaced = _view.WrittenRepeatedly.Where(field => field.EndsWith('/')).Select(field => field[..^1]);
-        return _changedProperties.Keys.Union(replaced).Where(key => _texts.TryGetValue(key, out byte[]? text) && text is null);
-    }
-
-    // The reader takes its own payloads in between, so that the whole log is read in one pass.
-    private void ReadWrittenOnce(ItemTextReader reader)
-    {
-        int payloadEntry = -1;
-        var payload = default(PayloadFields);
-        foreach (var (field, entry) in _view.WrittenOnce)
-        {
-            if (field is not [.. var key, '/'] || _changedProperties.ContainsKey(key)) continue;
-            ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, key);
-            if (Unsafe.IsNullRef(ref text) || text is not null) continue;
-            if (entry != payloadEntry)
-            {
-                reader.ReadPayloadsBefore(entry);
-                payload = new(_record.Scope.ScanTextOf(entry).Span);
-                payloadEntry = entry;
-            }
-            if (!payload.TryFindValue(field, out var value)) continue;
-            text = value.ToArray();
-            _unreadCount--;
-        }
-    }
-
-    // Stores the text of an item that was unread.
-    private byte[] Cache(string key, byte[] text)
-    {
+        if (item.Text is { } text) return text;
+        item.Text = Read(item.Key);
         _unreadCount--;
-        return _texts[key] = text;
-    }
-
-    private void MarkUnread(string key)
-    {
-        ref byte[]? text = ref CollectionsMarshal.GetValueRefOrAddDefault(_texts, key, out bool exists);
-        if (!exists || text is not null) _unreadCount++;
-        text = null;
+        return item.Text;
     }
 
     private void MoveTo(DagVersion at)
     {
         if (at.Tips.SequenceEqual(_at.Tips)) return;
         Indexes.BeginMove(_at);
-        // When the cache is first filled, the loop sees each field only once, so it can skip the check for duplicates.
-        bool isFirst = _texts.Count == 0;
-        foreach (string field in _at.Tips.Length == 0 ? _record.AllFieldNames : _record.FieldsBetween(_at, at))
-        {
-            if (_table?.Contains(field) == false) continue;   // A field's name begins with its item's key.
-            var (key, property) = StoredItem.Of(field);
-            if (key is null || _record.IsAmountField(field)) continue;
-            Indexes.Outdate(key);
-            MarkUnread(key);
-            if (property.Length == 0) continue;
-            if (!_changedProperties.TryGetValue(key, out var properties)) _changedProperties.Add(key, properties = new List<string>());
-            if (!isFirst && properties.Contains(property)) continue;
-            // A list needs a quarter of the memory of a set, so only a long list becomes a set.
-            if (properties is List<string> { Count: ListCountMax }) _changedProperties[key] = properties = properties.ToHashSet(StringComparer.Ordinal);
-            if (!_internedNames.TryGetValue(property, out string? name)) _internedNames.Add(name = property);
-            properties.Add(name);
-        }
+        var tags = _record.Scope.Log.Index;
+        if (_at.Tips.Length == 0) MarkUnread(tags.NumbersUnder(_record.FieldTag("").Key));
+        else MarkUnread(_record.FieldsBetween(_at, at).Select(field => tags.NumberOf(_record.FieldTag(field))).ToArray());
         (_at, _view) = (at, _record.View(at));
+    }
+
+    // Marks the items of some distinct fields as unread. The fields are given by the numbers of their tags.
+    private void MarkUnread(ReadOnlySpan<int> fields)
+    {
+        var tags = _record.Scope.Log.Index;
+        // When the cache is first filled, no field is known yet, so the loop can skip the check for duplicates.
+        bool isFirst = _items.Count == 0;
+        CachedItem? item = null;
+        foreach (int number in fields)
+        {
+            string field = tags.ValueOf(number);
+            if (_table?.Contains(field) == false) continue;   // A field's name begins with its item's key.
+            int keyLength = ItemLayout.KeyLengthOf(field);
+            if (keyLength < 0 || (field[^1] == '+' && _record.IsAmountField(field))) continue;
+            // The fields of one write are adjacent.
+            if (item?.Key.Length != keyLength || !StartsWith(field, item.Key)) item = MarkUnread(field[..keyLength]);
+            if (keyLength == field.Length - 1)
+            {
+                item.MainField = number;
+                continue;
+            }
+            string property = Intern(field.AsSpan(keyLength + 1));
+            if (isFirst || item.ChangedProperties?.Contains(property) != true) item.AddChanged(property, number);
+        }
+    }
+
+    private CachedItem MarkUnread(string key)
+    {
+        var item = CollectionsMarshal.GetValueRefOrAddDefault(_items, key, out _) ??= new(key);
+        if (Indexes.Count > 0) Indexes.Outdate(key, item.Text);
+        if (item.Text is not null) _unreadCount++;
+        item.Text = null;
+        return item;
+    }
+
+    private string Intern(ReadOnlySpan<char> name) => _names[_names.Add(key: 0, name, whole: null)];
+
+    // Most keys differ early, and in a browser this loop is much faster than a call of the library.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool StartsWith(string field, string key)
+    {
+        for (int i = 0; i < key.Length; i++) if (field[i] != key[i]) return false;
+        return true;
     }
 
     // Returns the JSON text of an item that has not changed since it was added, taken directly from the payload that added it.
@@ -221,7 +204,7 @@ internal sealed class MapItems
     private byte[]? ReadUnchanged(string key)
     {
         string field = StoredItem.Field(key, "");
-        if (_changedProperties.ContainsKey(key) || _view.LatestWrites(field) is not [var entry]) return null;
+        if (ChangedPropertiesOf(key).Count > 0 || _view.LatestWrites(field) is not [var entry]) return null;
         return new PayloadFields(_record.Scope.TextOf(entry).Span).TryFind(field, out var map) ? map.ToArray() : null;
     }
 
@@ -240,7 +223,4 @@ internal sealed class MapItems
         var writes = new ItemSpellings(_record, _view, key);
         return item.ToText([.. spellings.Select(same => same.Order(StringComparer.Ordinal).Aggregate((a, b) => writes.IsLater(a, b) ? a : b))]);
     }
-
-    private const int ListCountMax = 512;
-    private const int FewTableItems = 256;
 }

@@ -1,4 +1,4 @@
-using System.Text;
+using System.Runtime.CompilerServices;
 using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
@@ -15,8 +15,15 @@ internal ref struct PayloadFields
 
     public PayloadFields(ReadOnlySpan<byte> payload)
     {
+        // The fields are most of the payload, so they are entered without searching for their end first. They are usually its first object.
+        int firstObject = 1;
+        while (firstObject < payload.Length && payload[firstObject] != '{') firstObject++;
+        if (payload[..firstObject].EndsWith(",\"fields\":"u8))
+        {
+            _rest = new(payload[firstObject..]);
+            return;
+        }
         var members = new JsonMembers(payload);
-        // The fields are most of the payload, so they are entered without searching for their end first.
         while (!members.Rest.StartsWith(FieldsStart)) if (!members.TryNext(out _, out _)) return;
         _rest = new(members.Rest[FieldsStart.Length..]);
     }
@@ -31,13 +38,31 @@ internal ref struct PayloadFields
         return false;
     }
 
+    /// <summary>Returns false if the field that was found last, such as <c>pen/Stock</c>, certainly has no amount in <c>pen/Stock/+</c>.</summary>
+    public readonly bool MayHaveAmountOf(string field)
+    {
+        // Names are sorted, so the next one begins with the field's name if any later one does.
+        var next = _rest.Rest;
+        for (int i = 0; i < field.Length; i++)
+        {
+            if (i + 1 >= next.Length) return false;
+            if (next[i + 1] is (byte)'\\' or > 0x7F) return true;
+            if (next[i + 1] != field[i]) return false;
+        }
+        return true;
+    }
+
     private static ReadOnlySpan<byte> FieldsStart => "\"fields\":"u8;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsName(ReadOnlySpan<byte> text, string field)
     {
-        // JSON escapes a backslash, so a name that contains one cannot be compared byte by byte.
-        if (!field.Contains('\\', StringComparison.Ordinal) && Ascii.Equals(text[1..^1], field)) return true;
-        bool isLongerAsText = text.Length > field.Length + 2;
-        return isLongerAsText && LiteralReader.TryRead(text, out var name, out _) && name is Literal.String { Value: var value } && value == field;
+        for (int i = 1; i < text.Length - 1; i++)
+        {
+            // Only ASCII without escapes can be compared byte by byte.
+            if (text[i] is (byte)'\\' or > 0x7F) return JsonMembers.TextOf(text) == field;
+            if (i > field.Length || text[i] != field[i - 1]) return false;
+        }
+        return text.Length == field.Length + 2;
     }
 }

@@ -54,7 +54,7 @@ public sealed class ItemTextReaderTests : IPayloadSource
             // Long rounds leave most items unread, and short ones only a few.
             for (int write = round % 3 == 0 ? 400 : 20; write > 0; write--)
             {
-                string key = $"{random.Next(150)}{(random.Next(20) == 0 ? "/a" : "")}";
+                string key = $"{random.Next(150)}{(random.Next(10) == 0 ? KeyEndings[random.Next(KeyEndings.Length)] : "")}";
                 keys.Add(key);
                 Append(RandomOperation(random, key), random.Next(4) > 0 ? Log.Frontier : Log.PositionOf([random.Next(Log.Count)]));
             }
@@ -63,6 +63,17 @@ public sealed class ItemTextReaderTests : IPayloadSource
             items.ReadAll();
             foreach (string key in keys) Assert.Equal(TextOf(items.GetEarlier(key, at)), TextOf(items.Get(key)));
             Assert.Equal(keys.Count(key => items.Get(key) is not null), items.CountItems());
+        }
+    }
+
+    [Fact]
+    public void The_scanner_for_browsers_finds_the_end_of_a_JSON_value()
+    {
+        Literal[] nested = [new Literal.Array(Values), Literal.Map.Of(("\\", new Literal.Array(Values)), ("\"]", Literal.Map.Empty))];
+        foreach (var value in (Literal[])["", "\\", "}\"{[", "größe", .. nested])
+        {
+            byte[] json = [.. "[1,"u8, .. JsonText.Write(value), .. ",\"]\"]"u8];
+            Assert.Equal(json.Length - 5, JsonMembers.ScanToEnd(json, 3));
         }
     }
 
@@ -86,12 +97,14 @@ public sealed class ItemTextReaderTests : IPayloadSource
         {
             0 => RecordPayloads.Remove($"{key}/"),
             1 => RecordPayloads.Remove($"{key}/{Name()}"),
-            2 => RecordPayloads.Set([main, .. new ItemAddition(2, IsExact: random.Next(2) == 0).FieldsFor($"{key}/a", random.Next(9))]),
+            2 => RecordPayloads.Set([main, .. Addition(), ($"{key}/{(random.Next(2) == 0 ? "a b" : "b")}", Value())]),
             3 or 4 or 5 => RecordPayloads.Set(main),
             _ => RecordPayloads.Set([main, .. Properties($"{key}/")]),
         };
 
         (string, Literal)[] Properties(string prefix) => [.. Enumerable.Range(0, random.Next(4)).Select(_ => (prefix + Name(), Value()))];
+
+        (string, Literal)[] Addition() => new ItemAddition(2, IsExact: random.Next(2) == 0).FieldsFor($"{key}/a", random.Next(9));
 
         string Name() => random.Next(15) > 0 ? UsualNames[random.Next(UsualNames.Length)] : UnusualNames[random.Next(UnusualNames.Length)];
 
@@ -100,6 +113,7 @@ public sealed class ItemTextReaderTests : IPayloadSource
 
     private static string? TextOf(StoredItem? item) => item is null ? null : Encoding.UTF8.GetString(item.ToText());
 
+    private static readonly string[] KeyEndings = ["/a", "/a", "ü", "\""];
     private static readonly string[] UsualNames = ["a", "ab", "a b", "b", "Z", "size"];
     private static readonly string[] UnusualNames = ["A", "SIZE", "ſize", "größe", "a\"", "a\n", "a/b", "+", "", "🙂"];
     private static readonly Literal[] Values = [true, false, 1.5, "}\"{", ItemLayout.Absent, ItemJson.Null, new Literal.Array("]"), Literal.Map.Of(("a", "x"))];

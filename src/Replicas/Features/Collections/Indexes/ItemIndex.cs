@@ -17,16 +17,16 @@ internal sealed class ItemIndex
     private readonly Dictionary<string, byte[]?> _outdated = new(StringComparer.Ordinal);
 
     /// <param name="columns">The properties to sort by.</param>
-    /// <param name="texts">The JSON text of every item by key. The text of a removed item is empty.</param>
-    public ItemIndex(ItemOrder[] columns, Dictionary<string, byte[]?> texts)
+    /// <param name="items">All items by key. They must have been read.</param>
+    public ItemIndex(ItemOrder[] columns, Dictionary<string, CachedItem> items)
     {
         _columns = columns;
-        var rows = new List<IndexRow>(texts.Count);
-        foreach (var item in texts)
+        var rows = new List<IndexRow>(items.Count);
+        foreach (var item in items.Values)
         {
-            if (item.Value!.Length == 0) continue;
-            if (RowOf(item.Key, item.Value) is { } row) rows.Add(row);
-            else Undecided.Add(item.Key, item.Value);
+            if (item.Text!.Length == 0) continue;
+            if (RowOf(item.Key, item.Text) is { } row) rows.Add(row);
+            else Undecided.Add(item.Key, item.Text);
         }
         Rows = new(rows);
     }

@@ -32,25 +32,31 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
     /// <summary>Decodes a JSON string.</summary>
     public static string TextOf(ReadOnlySpan<byte> value) => ((Literal.String)LiteralReader.ReadTrusted(value)).Value;
 
-    /// <summary>Returns the length in bytes of the JSON value at the start of the text.</summary>
+    /// <summary>Returns the offset after the JSON value that begins at <paramref name="start"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int EndOf(ReadOnlySpan<byte> json)
+    public static int EndOf(ReadOnlySpan<byte> json, int start = 0)
     {
-        int at = 1;
-        switch (json[0])
+        // A browser compiles a loop without calls to WebAssembly, but interprets most of a vectorized search.
+        if (json[start] is (byte)'"' or (byte)'{' or (byte)'[') return OperatingSystem.IsBrowser() ? ScanToEnd(json, start) : SearchForEnd(json, start);
+        int at = start + 1;
+        while (at < json.Length && json[at] is not ((byte)',' or (byte)'}' or (byte)']')) at++;
+        return at;
+    }
+
+    /// <summary>Returns the offset after a string, object or array, by reading each byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static int ScanToEnd(ReadOnlySpan<byte> json, int at)
+    {
+        int depth = 0;
+        do
         {
-            case (byte)'{': return EndOfNested(json, (byte)'{', (byte)'}');
-            case (byte)'[': return EndOfNested(json, (byte)'[', (byte)']');
-            case (byte)'"':
-                // Find the end of the string. Scan the first 32 bytes one by one, because a vectorized search is faster only for long
-                // strings, especially in a browser.
-                for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
-                    if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
-                return at + 1;
-            default:
-                while (at < json.Length && json[at] is not ((byte)',' or (byte)'}' or (byte)']')) at++;
-                return at;
+            byte unit = json[at++];
+            if (unit is (byte)'{' or (byte)'[') depth++;
+            else if (unit is (byte)'}' or (byte)']') depth--;
+            else if (unit == '"') while ((unit = json[at++]) != '"') if (unit == '\\') at++;
         }
+        while (depth > 0);
+        return at;
     }
 
     /// <summary>Finds the value of the last member that has a name, ignoring case. Returns the number of such members.</summary>
@@ -67,6 +73,18 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
             count++;
         }
         return count;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int SearchForEnd(ReadOnlySpan<byte> json, int start)
+    {
+        if (json[start] == '{') return start + EndOfNested(json[start..], (byte)'{', (byte)'}');
+        if (json[start] == '[') return start + EndOfNested(json[start..], (byte)'[', (byte)']');
+        // Scan the first 32 bytes of a string one by one, because a vectorized search is faster only for long strings.
+        int at = start + 1;
+        for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
+            if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
+        return at + 1;
     }
 
     // Jumps from bracket to bracket. A bracket is inside a string if an odd number of unescaped quotes comes before it.

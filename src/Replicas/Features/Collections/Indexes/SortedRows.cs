@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
@@ -12,12 +13,22 @@ internal sealed class IndexRow(byte[] sort, string key, byte[] text)
     public readonly byte[] Sort = sort;
     public readonly string Key = key;
     public readonly byte[] Text = text;
+    // The first bytes of Sort. They decide most comparisons without a call, which is slow in a browser.
+    private readonly ulong _prefix = sort.Length >= sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(sort) : PrefixOfShort(sort);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static int Compare(IndexRow a, IndexRow b)
     {
+        if (a._prefix != b._prefix) return a._prefix < b._prefix ? -1 : 1;
         int order = new ReadOnlySpan<byte>(a.Sort).SequenceCompareTo(b.Sort);
         return order != 0 ? order : string.CompareOrdinal(a.Key, b.Key);
+    }
+
+    private static ulong PrefixOfShort(byte[] sort)
+    {
+        ulong prefix = 0;
+        for (int i = 0; i < sort.Length; i++) prefix |= (ulong)sort[i] << (8 * (sizeof(ulong) - 1 - i));
+        return prefix;
     }
 }
 
