@@ -26,6 +26,25 @@ public sealed class HealthyServerTests
         Assert.Empty(app.Server.Node.Journal.Settings(CheckKeys.Receipts(ann.IdOf("boards/a"))));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_first_write_is_confirmed_with_a_mark_that_is_later_than_its_check()
+    {
+        var mayApprove = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var server = await new TeamServer { Collections = hhs => hhs.AddMaps<Card>("boards").Check((Change<Card> _) => mayApprove.Task) }.StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await ann.OpenAsync();
+        await Eventually.Holds(() => !ann.Marks.IsEmpty, "the mark of the download");
+        int marksBefore = ann.Marks.Count;
+
+        var saved = ann.SaveAsync("first");
+        await Eventually.Holds(() => ann.Marks.Count > marksBefore, "the mark of the grant");
+        int marksAtCheck = ann.Marks.Count;
+        mayApprove.SetResult(null);
+        await saved;
+
+        Assert.True(ann.Marks.Count > marksAtCheck);
+    }
+
     [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_socket_whose_mark_was_postponed_takes_a_later_mark_and_stores_no_further_one()
     {

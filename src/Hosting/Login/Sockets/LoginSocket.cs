@@ -123,7 +123,7 @@ internal sealed class LoginSocket
     public void OnReceived(string topic, ReadOnlyMemory<byte> message) => Loop.Post(() =>
     {
         Progress.OnReceived(topic, message);
-        Marks.OnSyncMessage(message);
+        Marks.OnReceived(message);
     });
 
     /// <summary>Takes the sync messages of the next frame. Write the mark, if there is one, then the receipts, and directly after them the frame.</summary>

@@ -17,10 +17,11 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
     private StoreMark? _sent;
     private long _needed;   // The number of the first mark that covers the device's latest entries. A retry keeps it.
     private bool _awaitsDownload, _isWaiting, _isSigningOut;
-    private bool _hasNews;      // The device has sent or requested entries, so it needs a mark that is stored from now on.
-    private bool _hasGotPush;   // The device has got a change whose mark has the number _needed at most.
+    private bool _needsNewMark;      // The device has sent or requested entries, so only a mark that is stored from now on covers them.
+    private bool _needsSharedMark;   // The device has got a push, and _needed is the number of the mark that all its receivers share.
+    private bool _hasWritten;
 
-    private bool HasNews => _hasNews || _hasGotPush || recovery.IsReturning;
+    private bool IsMarkDue => _needsNewMark || _needsSharedMark || recovery.IsReturning;
 
     private bool MayGetMark => !link.IsClosed && !_isSigningOut && link.Key is not null;
 
@@ -30,19 +31,20 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
         if (request.Copy is null) _awaitsDownload = true;
     }
 
-    /// <summary>Notes a sync message in either direction.</summary>
-    public void OnSyncMessage(ReadOnlyMemory<byte> message)
+    /// <summary>Notes a sync message from the device.</summary>
+    public void OnReceived(ReadOnlyMemory<byte> message)
     {
-        if (_hasNews || recovery.IsReturning || !(_awaitsDownload || EntriesMessage.HasEntries(message))) return;
-        (_hasNews, _awaitsDownload) = (true, false);
+        _hasWritten |= EntriesMessage.HasEntries(message);
+        OnSyncMessage(message);
     }
 
     /// <summary>Notes a sync message to the device.</summary>
     public void OnSending(ReadOnlyMemory<byte> message)
     {
-        bool isPush = !_awaitsDownload && EntriesMessage.IsAnnouncement(message.Span) && EntriesMessage.HasEntries(message);
-        if (isPush) (_needed, _hasGotPush) = (Math.Max(_needed, issuer.NumberCovering(message)), true);
-        else OnSyncMessage(message);
+        if (_awaitsDownload || !EntriesMessage.IsAnnouncement(message.Span)) OnSyncMessage(message);
+        else if (EntriesMessage.HasEntries(message)) (_needed, _needsSharedMark) = (Math.Max(_needed, issuer.NumberCovering(message)), true);
+        // Heads alone may confirm a write. The mark that followed the write's arrival can be older than its commit.
+        else _needsNewMark |= _hasWritten;
     }
 
     /// <summary>Lets the next marks say that the device has left, so that a restored server does not wait for it.</summary>
@@ -53,12 +55,18 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
     }
 
     /// <summary>Returns the mark that must precede the next sync frame, or null if none is due.</summary>
-    public Task<LoginMessage.StoreMark?> TakeIfDueAsync() => HasNews && !_isWaiting ? TakeOrPostponeAsync() : NoMark;
+    public Task<LoginMessage.StoreMark?> TakeIfDueAsync() => IsMarkDue && !_isWaiting ? TakeOrPostponeAsync() : NoMark;
+
+    private void OnSyncMessage(ReadOnlyMemory<byte> message)
+    {
+        if (_needsNewMark || recovery.IsReturning || !(_awaitsDownload || EntriesMessage.HasEntries(message))) return;
+        (_needsNewMark, _awaitsDownload) = (true, false);
+    }
 
     private async Task<LoginMessage.StoreMark?> TakeOrPostponeAsync()
     {
-        var (mark, isCovered) = await TakeAsync().On(link.Loop);
-        if (!isCovered) _ = RetryAsync();
+        var (mark, isSettled) = await TakeAsync().On(link.Loop);
+        if (!isSettled) _ = RetryAsync();
         return mark;
     }
 
@@ -66,18 +74,27 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
     private async Task RetryAsync()
     {
         _isWaiting = true;
-        for (bool isDone = false; !isDone;)
+        try
         {
-            await link.Host.DelayAsync(Interval).On(link.Loop);
-            var (mark, isCovered) = await TakeAsync().On(link.Loop);
-            if (mark is not null) await link.SendAsync(mark).On(link.Loop);
-            isDone = isCovered && (recovery.IsReturning || !MayGetMark || !HasNews);
+            do await link.Host.DelayAsync(Interval).On(link.Loop);
+            while (!await TrySendAsync().On(link.Loop));
         }
-        _isWaiting = false;
+        finally
+        {
+            _isWaiting = false;
+        }
     }
 
-    // IsCovered is false if the device needs a later mark than the result.
-    private async Task<(LoginMessage.StoreMark? Mark, bool IsCovered)> TakeAsync()
+    // Returns false if the device still needs a mark afterwards.
+    private async Task<bool> TrySendAsync()
+    {
+        var (mark, isSettled) = await TakeAsync().On(link.Loop);
+        if (mark is not null) await link.SendAsync(mark).On(link.Loop);
+        return isSettled && (recovery.IsReturning || !MayGetMark || !IsMarkDue);
+    }
+
+    // IsSettled is false if the device needs a later mark than the result, so that the caller must try again.
+    private async Task<(LoginMessage.StoreMark? Mark, bool IsSettled)> TakeAsync()
     {
         // A lost mark proves that the device may have lost writes, so the device keeps it until the store has them all.
         if (recovery.IsReturning) await link.Loop.RunAsync(CheckCatchUpAsync).On(link.Loop);
@@ -91,17 +108,17 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
             if (_rateLimit.IsOverdrawn(link.Host.Elapsed)) return (null, false);
             _rateLimit.Spend(Interval, link.Host.Elapsed);
         }
-        bool isCovered = await issuer.TryReachAsync(needed).On(link.Loop);
-        if (link.IsClosed || issuer.Newest is not { } mark || mark == _sent) return (null, isCovered);
-        return (issuer.Encrypt(_sent = mark, address.Visit), isCovered);
+        bool isSettled = await issuer.TryReachAsync(needed).On(link.Loop);
+        if (link.IsClosed || issuer.Newest is not { } mark || mark == _sent) return (null, isSettled);
+        return (issuer.Encrypt(_sent = mark, address.Visit), isSettled);
     }
 
     private void NoteActivity(KeyId device)
     {
-        if (!_hasNews && !_hasGotPush) return;
+        if (!_needsNewMark && !_needsSharedMark) return;
         long next = issuer.OnActive(device);
-        if (_hasNews) _needed = next;
-        (_hasNews, _hasGotPush) = (false, false);
+        if (_needsNewMark) _needed = next;
+        (_needsNewMark, _needsSharedMark) = (false, false);
     }
 
     private Task CheckCatchUpAsync()
@@ -110,7 +127,7 @@ internal sealed class SocketMarks(DeviceLink link, SocketRecovery recovery, Devi
         {
             if (!recovery.IsReturning || !catchUp.HasSynced()) return Task.CompletedTask;
             recovery.Apply(SocketEvent.Synced);
-            _hasNews = true;
+            _needsNewMark = true;
         }
         catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
         {
