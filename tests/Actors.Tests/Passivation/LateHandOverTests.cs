@@ -59,5 +59,19 @@ public sealed class LateHandOverTests
         Assert.Equal(host.FrontierOf(id), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
     }
 
+    [Fact]
+    public async Task A_device_that_joins_with_equal_heads_while_its_object_is_being_unloaded_is_told_the_servers_heads()
+    {
+        await using var host = await new SleepingHost(1, new()).StartedAsync();
+        var (id, session) = (host.Ids[0], new FakeSession(host.System, "session-1") { IsLogin = true });
+        host.Sleepers.Tell(new PassivationProtocol.Woken(id));
+        session.Join(host.Sleepers, id);
+        session.Announce(host.Sleepers, id, [.. host.FrontierOf(id)]);
+
+        host.Sleepers.Tell(new PassivationProtocol.Asleep([new(id, host.LogOf(id).Count, host.FrontierOf(id))]));
+
+        Assert.Equal(host.FrontierOf(id), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
+    }
+
     private static readonly ObjectSettings Hasty = new() { PassivateAfter = TimeSpan.FromMilliseconds(20) };
 }
