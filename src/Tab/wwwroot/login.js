@@ -13,6 +13,7 @@ export class Login {
   #probe;
   #asked;      // the server's last answer
   #headers;    // of the last request
+  #pass;       // of the last answer that named a user
   #isConfirmed = false;   // the server has named this user to this page
   #isInOpfs = false;
   #heardAt = 0;   // when it first named this login
@@ -66,7 +67,8 @@ export class Login {
   async askAccess(names) {
     if (!this.#asked.user) return undefined;
     if (names.length === 0) return {};
-    const request = { method: 'POST', headers: this.#headers, body: JSON.stringify(names), redirect: 'manual' };
+    const headers = this.#headers.authorization ? this.#headers : { 'hhs-pass': this.#pass };
+    const request = { method: 'POST', headers, body: JSON.stringify(names), redirect: 'manual' };
     const answer = await fetch(this.#url, request), { user, collections } = parse(await answer.text());
     if (user !== this.user) throw new Error(`${this.#url} answers ${answer.status} to a POST, and does not name this user`);
     return collections;
@@ -210,6 +212,7 @@ export class Login {
       if (`${user} ${since}` !== remembered.get(Last + this.#url)) this.#heardAt = performance.now();
       remembered.set(Last + this.#url, `${user} ${since}`);
       const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
+      this.#pass = pass;
       return { user, key, since, expiresIn, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
       const isOutage = !!answer || (failure?.name !== 'TimeoutError' && await this.#hasHiddenAnswer());

@@ -44,6 +44,26 @@ public sealed class AccessReportTests
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "the server cannot check your access now"), await PostAsync(server, token, """["boards/a"]"""));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_with_a_cookie_whose_origin_seems_foreign_gets_a_report_only_with_its_pass()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        using var http = new HttpClient();
+        UserDevice.SetCredential(await server.LogInAsync("ann"), http.DefaultRequestHeaders.Add);
+        string pass = (string)JsonNode.Parse(await http.GetStringAsync(server.Address))!["pass"]!;
+        http.DefaultRequestHeaders.Add("Origin", "https://app.example");
+
+        Assert.Equal(HttpStatusCode.Forbidden, await PostWithAsync("wrong"));
+        Assert.Equal(HttpStatusCode.OK, await PostWithAsync(pass));
+
+        async Task<HttpStatusCode> PostWithAsync(string shown)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, server.Address) { Content = new StringContent("[]"), Headers = { { "Hhs-Pass", shown } } };
+            using var response = await http.SendAsync(request);
+            return response.StatusCode;
+        }
+    }
+
     private static async Task<(HttpStatusCode Status, string Body)> PostAsync(TeamServer server, string token, string body)
     {
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", token) } };

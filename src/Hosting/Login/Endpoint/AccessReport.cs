@@ -5,11 +5,11 @@ using Hhs.Actors.Collections;
 namespace Hhs.Hosting;
 
 /// <summary>Tells a page whether it may still show its stored results, before its runtime has started. It changes no right.</summary>
-/// <remarks>It reveals no more than the responses on a socket do. Source: docs/protocol/login.md#access-reports.</remarks>
+/// <remarks>A user without access learns only whether a name is deleted. Source: docs/protocol/login.md#access-reports.</remarks>
 internal sealed class AccessReport(ILoginHost host, LoginDevice login)
 {
-    /// <summary>Reads the body of a request. Returns null if it is too long, or is no JSON array of strings.</summary>
-    public static async Task<List<string>?> ReadNamesAsync(Stream body, CancellationToken cancel)
+    /// <summary>Reads the first names of a request. Returns null if its body is too long, or is no JSON array of strings.</summary>
+    public static async Task<List<string>?> ReadNamesAsync(Stream body, int namesMax, CancellationToken cancel)
     {
         using var json = new MemoryStream();
         byte[] buffer = new byte[4096];
@@ -22,7 +22,7 @@ internal sealed class AccessReport(ILoginHost host, LoginDevice login)
         {
             using var document = JsonDocument.Parse(json.ToArray());
             var names = document.RootElement.EnumerateArray().Select(name => name.GetString() ?? throw new JsonException());
-            return [.. names.Distinct(StringComparer.Ordinal)];
+            return [.. names.Take(namesMax).Distinct(StringComparer.Ordinal)];
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
@@ -30,10 +30,10 @@ internal sealed class AccessReport(ILoginHost host, LoginDevice login)
         }
     }
 
-    /// <summary>Returns a report for each registered name, up to the limit of a device. It throws the exception of the app's callback.</summary>
+    /// <summary>Returns a report for each registered name. It throws the exception of the app's callback.</summary>
     public async Task<JsonObject> BuildAsync(List<string> requested, CancellationToken cancel)
     {
-        var names = requested.Take(host.Options.NamesMax).Where(name => host.RegistrationOf(name) is not null).ToList();
+        var names = requested.Where(name => host.RegistrationOf(name) is not null).ToList();
         bool isRevoked = new UserRights(host, login.User).IsLoginRevoked(login);
         var settled = host.FindSettled(names);
         var reports = new JsonObject();
@@ -42,7 +42,7 @@ internal sealed class AccessReport(ILoginHost host, LoginDevice login)
         {
             cancel.ThrowIfCancellationRequested();
             var collection = settled.GetValueOrDefault(name) ?? await host.FindAsync(name).ConfigureAwait(false);
-            // The callback may well throw for a collection that the app has deleted.
+            // The callback is not asked about a deleted collection, because it may throw for one.
             bool isDeleted = collection.Generation.IsDeleted;
             var access = isRevoked || isDeleted ? Access.None : await scope.GetAccessAsync(login.Claims, name).ConfigureAwait(false);
             reports[name] = access == Access.None

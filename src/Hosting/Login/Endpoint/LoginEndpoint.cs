@@ -39,7 +39,9 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         bool isOwnOrigin = origin.Length == 0 || origin.Equals($"{http.Request.Scheme}://{http.Request.Host}", StringComparison.OrdinalIgnoreCase);
         bool isSocket = http.WebSockets.IsWebSocketRequest;
         bool asksForUser = !isSocket && !HttpMethods.IsPost(http.Request.Method);
-        bool isOriginAllowed = isOwnOrigin || (isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : hasToken);
+        // Behind a proxy, the app's own pages can seem to have another origin. So a POST can show the pass too.
+        bool hasPass = isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : http.Request.Headers["Hhs-Pass"] == pass;
+        bool isOriginAllowed = isOwnOrigin || hasPass || (hasToken && !isSocket);
         bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
         else if (!isOriginAllowed) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
@@ -67,7 +69,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
 
     private async Task ReportAccessAsync(HttpContext http, HhsNode node, LoginDevice login)
     {
-        if (await AccessReport.ReadNamesAsync(http.Request.Body, http.RequestAborted).ConfigureAwait(false) is not { } names)
+        if (await AccessReport.ReadNamesAsync(http.Request.Body, users.Options.NamesMax, http.RequestAborted).ConfigureAwait(false) is not { } names)
         {
             await RefuseAsync(http, 400, "the body must be a JSON array of names").ConfigureAwait(false);
             return;
@@ -87,6 +89,7 @@ internal sealed partial class LoginEndpoint(HostedNode host, HhsUsers users, Con
         using var place = await admission.EnterAsync(user, cancel).ConfigureAwait(false);
         if (place is null) return null;
         var building = node.Scheduler.RunAsync(() => report.BuildAsync(names, cancel));
+        _ = place.ReleaseAfterAsync(building, isServerBusy: () => true);
         await ((Task)building).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return building.IsCompletedSuccessfully ? await building.ConfigureAwait(false) : null;
     }
