@@ -19,7 +19,8 @@ internal sealed class WorkCounter : IDisposable
         var totals = new Dictionary<string, Total> { ["hhs.actors.messages"] = _actorMessages, ["hhs.journal.commits"] = _commits };
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name == HhsMeter.Name && totals.TryGetValue(instrument.Name, out var total)) listener.EnableMeasurementEvents(instrument, total);
+            if (instrument.Meter.Name != HhsMeter.Name) return;
+            if (totals.TryGetValue(instrument.Name, out var total)) listener.EnableMeasurementEvents(instrument, total);
         };
         _listener.SetMeasurementEventCallback<long>((_, value, _, total) => ((Total)total!).Add(value));
         _listener.Start();

@@ -14,7 +14,8 @@ internal static class Cores
     public static string Divide()
     {
         string others = $"1-{Environment.ProcessorCount - 1}";
-        var start = new ProcessStartInfo("taskset", ["--all-tasks", "--cpu-list", "--pid", others, $"{Environment.ProcessId}"]) { RedirectStandardOutput = true };
+        string[] arguments = ["--all-tasks", "--cpu-list", "--pid", others, $"{Environment.ProcessId}"];
+        var start = new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true };
         using var taskset = Process.Start(start)!;
         taskset.StandardOutput.ReadToEnd();
         taskset.WaitForExit();

@@ -5,7 +5,7 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Actors.Gossip;
 
 /// <summary>The logged-in devices that are being handed over to an activated object. Each joins the sync only when its hand-over is complete.</summary>
-/// <remarks>The hand-over tells which devices had the whole log. Those need no announcement, and get the write that has activated the object as a push.</remarks>
+/// <remarks>The hand-over tells which devices had the whole log. Those need no announcement, and get the next write as a push.</remarks>
 internal sealed class DeferredJoins
 {
     private readonly Dictionary<PeerId, SyncInput.PeerJoined> _joins = [];

@@ -27,12 +27,12 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
 
     public void Remove(SyncPeer device) => _devices.Remove(device);
 
-    /// <summary>Schedules a round for a device that has joined after a change. The devices of a loaded object join in a crowd, and share that round.</summary>
-    public void OnResumed(SyncPeer device)
+    /// <summary>Schedules a round for a device that was handed over after a change. A short delay lets the other devices share that round.</summary>
+    public void OnHandedOver(SyncPeer device)
     {
         if (device.SentCount >= context.Replica.Count) return;
         _isRoundDue = true;
-        context.ScheduleTimer(new(SyncTimerKind.Announce), context.Now + CrowdDelay);
+        context.ScheduleTimer(new(SyncTimerKind.Announce), context.Now + HandOverDelay);
     }
 
     /// <summary>Records that a device has delivered an entry that is now stored. Call it before <see cref="OnEntriesAdded"/>.</summary>
@@ -160,6 +160,6 @@ internal sealed class DeviceFanOut(SyncContext context, Gossip gossip)
     // These pauses keep a busy object at 200 messages a second, or at one round a second. With fewer than eight devices there is no pause.
     private static readonly TimeSpan PausePerMessage = TimeSpan.FromMilliseconds(5), PausePerDevice = TimeSpan.FromMicroseconds(5);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(40), PauseMax = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CrowdDelay = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan HandOverDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(400);   // The pauses that a quiet object may skip.
 }

@@ -24,8 +24,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
     }
 
-    /// <summary>Adds a device that has the log up to earlier heads of it, without an announcement. Returns false if the device must join as usual.</summary>
-    public bool TryResume(SyncPeer device, Position heads)
+    /// <summary>Adds a device whose heads both sides know, without an announcement. Returns false if the device must join as usual.</summary>
+    public bool TryJoinWithHeads(SyncPeer device, Position heads)
     {
         if (context.ReplicaFor(device) != context.Replica || !heads.All(context.Replica.Contains)) return false;
         RecordFrontier(device, heads);

@@ -28,7 +28,8 @@ namespace Hhs.Protocols.Sync;
 /// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
 /// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
 /// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
-/// With a login, a server uses <see cref="DeviceFanOut"/>, <see cref="DeviceTurns"/> and <see cref="EarlyWrites"/>, and a device uses <see cref="ServerUplink"/>.
+/// With a login, a server uses <see cref="DeviceFanOut"/>, <see cref="DeviceTurns"/> and <see cref="EarlyWrites"/>.
+/// A device uses <see cref="ServerUplink"/>.
 /// </para>
 /// <para>Source: docs/protocol/sync-messages.md, docs/internals/sync.md.</para>
 /// </remarks>
@@ -360,7 +361,7 @@ namespace Hhs.Protocols.Sync;
         if (peer.IsDevice) _fanOut.Add(peer);
         else if (peer.Role == PeerRole.Server) _uplink.Add(peer);
         if (joined.Heads is { } heads) peer.Stage.OnPeerFrontier(heads, _context.ReplicaFor(peer));
-        if (peer.IsDevice && joined.AgreedHeads is { } agreed && _gossip.TryResume(peer, agreed)) _fanOut.OnResumed(peer);
+        if (peer.IsDevice && joined.AgreedHeads is { } agreed && _gossip.TryJoinWithHeads(peer, agreed)) _fanOut.OnHandedOver(peer);
         else _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);
     }

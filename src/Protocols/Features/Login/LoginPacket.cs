@@ -15,7 +15,7 @@ internal static class LoginPacket
         int size = 1 + messages.Sum(message => LengthBytes + message.Length) + LengthBytes + 1 + frame.Length;
         if (messages.Count == 0 || version < MinVersion || size > BytesMax) return [.. messages, [LoginMessage.FrameMark, .. frame]];
         byte[] packet = new byte[size];
-        packet[0] = Mark;
+        packet[0] = FirstByte;
         var rest = packet.AsSpan(1);
         foreach (byte[] message in messages)
         {
@@ -32,7 +32,7 @@ internal static class LoginPacket
     /// <summary>Returns the messages of a packet, or the bytes themselves if they are no packet. A malformed packet has no messages.</summary>
     public static List<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Span is not [Mark, ..]) return [bytes];
+        if (bytes.Span is not [FirstByte, ..]) return [bytes];
         if (bytes.Length > BytesMax) return [];
         List<ReadOnlyMemory<byte>> messages = [];
         var rest = bytes[1..];
@@ -52,6 +52,6 @@ internal static class LoginPacket
     /// <summary>The maximum size of a packet. Larger messages go singly, because joining them would save little.</summary>
     public const int BytesMax = 52 << 10;
 
-    private const byte Mark = 3;
+    private const byte FirstByte = 3;
     private const int LengthBytes = 4;
 }
