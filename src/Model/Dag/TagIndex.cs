@@ -25,6 +25,8 @@ internal sealed class TagIndex(Func<int, (int Chain, int Position)> locate)
     private IntList _tagsOfEntry;
     private IntList _pool;
 
+    public int EntryCount => _tagsOfEntry.Count;
+
     /// <summary>Indexes the tags of the next entry in arrival order.</summary>
     public void Add(IReadOnlyList<Tag> list)
     {

@@ -89,9 +89,9 @@ internal sealed class UnindexedTags
     public void AddTo(TagIndex to)
     {
         long added = 0;
-        foreach (var tags in _blocks)
+        foreach (var (number, tags) in _blocks.Index())
         {
-            if (!to.TryAdd(tags.Span, _keys)) throw Damaged();
+            if (!to.TryAdd(tags.Span, _keys) || to.EntryCount != _blockStarts[number + 1]) throw Damaged();
             bool completesSample = added < SampleBytes && added + tags.Length >= SampleBytes;
             added += tags.Length;
             if (completesSample) to.Reserve((double)added / _bytes, _blockStarts[^1]);

@@ -60,6 +60,14 @@ public class UnreadTagsTests
     }
 
     [Fact]
+    public void The_index_refuses_a_block_with_the_tags_of_too_few_entries()
+    {
+        var block = new LogBlock(Count: 2, Prev: default, Tags: new byte[] { 0 });
+
+        Assert.Throws<InvalidDataException>(() => new UnindexedTags([block]).AddTo(new(entry => (0, entry))));
+    }
+
+    [Fact]
     public void The_index_refuses_an_entry_whose_last_tag_is_cut_off()
     {
         Tag[] tags = [new("k", "text"), new("k", "more"), new("h", ContentHash.Of([1])), new("h", ContentHash.Of([1]))];

@@ -19,7 +19,7 @@ internal sealed class ItemTextReader(ReplicatedRecord record, RecordView view, C
     private readonly ItemTextMerger _merger = new();
     private Write[] _writes = [];   // For each item, the write of its main field, followed by those of its changed properties.
 
-    /// <summary>Sets the text of each usual item. A removed item has an empty text. After an exception, no item has changed.</summary>
+    /// <summary>Sets the text of each usual item. A removed item has an empty text. After an exception, some items may have their text.</summary>
     public void Read()
     {
         int[] order = FindWinners();

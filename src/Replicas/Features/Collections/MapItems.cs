@@ -132,8 +132,14 @@ internal sealed class MapItems
         var unread = new CachedItem[_unreadCount];
         int count = 0;
         foreach (var item in _items.Values) if (item.Text is null) unread[count++] = item;
-        new ItemTextReader(_record, _view, unread).Read();
-        foreach (var item in unread) if (item.Text is not null) _unreadCount--;
+        try
+        {
+            new ItemTextReader(_record, _view, unread).Read();
+        }
+        finally
+        {
+            foreach (var item in unread) if (item.Text is not null) _unreadCount--;
+        }
         foreach (var item in unread) TextOf(item);
     }
 
