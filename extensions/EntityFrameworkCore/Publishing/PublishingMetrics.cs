@@ -3,7 +3,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>The instruments of publishing. Each measurement has the attribute <c>family</c>. Source: docs/reference/metrics.md.</summary>
+/// <summary>The instruments of publishing. Each measurement has the attribute <c>family</c>. Source: docs/operations/metrics.md.</summary>
 internal static class PublishingMetrics
 {
     private static readonly Meter Meter = new(HhsMeter.Name, typeof(PublishingMetrics).Assembly.GetName().Version!.ToString(3));

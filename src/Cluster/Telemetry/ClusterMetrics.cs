@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Cluster.Telemetry;
 
-/// <summary>Metrics of a node in a cluster. docs/reference/metrics.md lists the instruments.</summary>
+/// <summary>Metrics of a node in a cluster. docs/operations/metrics.md lists the instruments.</summary>
 internal static class ClusterMetrics
 {
     private static readonly UpDownCounter<long> Members = HhsMeter.Instance.CreateUpDownCounter<long>(
