@@ -282,6 +282,8 @@ internal sealed class LoginClient
 
     private void OnMessage(LoginFrames socket, LoginMessage? message)
     {
+        // A late welcome would make a closed socket the current one, and the messages of its successor would then be ignored.
+        if (message is LoginMessage.Welcome && socket.IsClosed) return;
         foreach (var affected in FindAffected(message)) _states.FinishReplay(affected);
         if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
         if (socket != _link.Socket) return;

@@ -8,7 +8,12 @@ namespace Hhs.Peer.Login;
 /// <remarks>Login messages go to the callback instead of the session. The callback receives null when the connection is closed.</remarks>
 internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, LoginMessage?, Task> onMessage) : IFrameTransport
 {
+    private volatile bool _isClosed;
+
     public PeerRole RemoteRole { get; init; } = PeerRole.Server;
+
+    /// <summary>Whether this side has closed the connection. Messages that were already on their way can still reach the callback.</summary>
+    public bool IsClosed => _isClosed;
 
     public void Send(LoginMessage message) => Send(message.ToBytes());
 
@@ -37,6 +42,7 @@ internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, Logi
 
     public void Close(string why)
     {
+        _isClosed = true;
         socket.Close(why);
         _ = onMessage(this, null);
     }
