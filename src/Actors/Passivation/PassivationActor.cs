@@ -58,7 +58,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private readonly HashSet<ContentHash> _active = [];   // Empty unless summaries are read on demand.
     private readonly SummaryReads _reads = new();
     private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _lastAnnounced = [];
-    private readonly HashSet<(ContentHash Id, PeerId Peer)> _ungreeted = [];   // The devices that have joined while their object was active.
+    private readonly HashSet<(ContentHash Id, PeerId Peer)> _ungreeted = [];   // The devices that have joined, and have not been told the heads.
     private readonly HandOver _handOver = new();
     private readonly Participants _participants = new();
     private readonly AgreeingPeers _agreeing = new();
@@ -156,7 +156,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             if (_budget.Release(id) is { } offender)
                 Charge(offender, new(RejectCode.InvalidOperation, $"announced entries of {id.Short} and never supplied them"), UnsuppliedPenalty);
             ProcessHeld(id);
-            foreach (var peer in _participants.Of(id)) AnnounceIfMissed(id, peer, isUngreeted: _ungreeted.Remove((id, peer)));
+            foreach (var peer in _participants.Of(id)) AnnounceIfMissed(id, peer);
             ForgetIfUnused(id);
         }
     }
@@ -203,8 +203,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         var id = ContentHash.Parse(joined.Topic);
         _agreeing.MarkUnknown(id, joined.Peer);
         if (_setup.IsShared || _setup.IsOnDemand || joined.IsLogin) _participants.Joined(id, joined.Peer);
-        var waiting = ReadIfUnknown(id);
-        waiting?.Add(joined);
+        ReadIfUnknown(id)?.Add(joined);
         if (joined.Before is not null)
         {
             // The object's previous actor was already syncing with this peer, and has sent it the frontier.
@@ -212,15 +211,15 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             ContinueHandOver(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
+        if (joined.IsLogin) _ungreeted.Add((id, joined.Peer));
         // If the object is active, the actor that next handles its sync messages will announce the frontier to this peer.
         if (_passivated.TryGetValue(id, out var passivated)) Greet(id, joined, passivated);
-        else if (joined.IsLogin && waiting is null) _ungreeted.Add((id, joined.Peer));
     }
 
     private void Greet(ContentHash id, MeshProtocol.PeerJoined joined, PassivatedObject passivated)
     {
-        if (joined.SentHeads is { } sent && sent.Equals(passivated.Frontier)) return;
-        if (joined.Kind == PeerKind.Native && passivated.Frontier is { } frontier && (!passivated.IsLarge || frontier.Equals(joined.PeerHeads)))
+        if (joined.SentHeads is { } sent && sent.Equals(passivated.Frontier)) _ungreeted.Remove((id, joined.Peer));
+        else if (joined.Kind == PeerKind.Native && passivated.Frontier is { } frontier && (!passivated.IsLarge || frontier.Equals(joined.PeerHeads)))
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
     }
@@ -233,11 +232,11 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     // On a busy server, an object can be activated, changed and passivated again before a session has switched to its actor.
     // The session's peer has then not heard of the change. Neither has a device whose round of pushes was still due at the passivation.
-    private void AnnounceIfMissed(ContentHash id, PeerId peer, bool isUngreeted = false)
+    private void AnnounceIfMissed(ContentHash id, PeerId peer)
     {
         if (!_peers.TryGetValue(peer, out var known) || known.Kind != PeerKind.Native) return;
         if (!known.IsLogin && !_setup.IsOnDemand) return;
-        if (!isUngreeted && !_agreeing.IsUnknown(id, peer)) return;
+        if (!_ungreeted.Contains((id, peer)) && !_agreeing.IsUnknown(id, peer)) return;
         if (_held.Has(id, peer) || _handOver.IsPending(id.ToString(), peer)) return;
         if (_passivated.GetValueOrDefault(id).Frontier is { } frontier) AnnounceFrontier(id, peer, known.Session, frontier);
     }
@@ -246,14 +245,15 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     {
         var id = ContentHash.Parse(left.Topic);
         _lastAnnounced.Remove((id, left.Peer));
-        _ungreeted.Remove((id, left.Peer));
+        bool wasGreeted = !_ungreeted.Remove((id, left.Peer));
         _participants.Left(id, left.Peer);
         var late = _handOver.TakeMessages(left.Topic, left.Peer);
         var held = _held.Take(id, left.Peer);
         var agreed = _agreeing.OnPeerLeft(id, left.Peer);
         ReadOnlyMemory<byte>[] announced = agreed is null ? [] : [AgreeingPeers.EncodeFrontier(id, agreed)];
         if (left.Next is not null) _budget.MarkDelivered(id, left.Peer);
-        left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. announced, .. late, .. held]) { AgreedHeads = agreed }, Self);
+        ReadOnlyMemory<byte>[] messages = [.. announced, .. late, .. held];
+        left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, messages) { AgreedHeads = wasGreeted ? agreed : null }, Self);
         ForgetIfUnused(id);
     }
 
@@ -400,6 +400,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     {
         if (_lastAnnounced.Count > AnnouncedMax) _lastAnnounced.Clear();
         _lastAnnounced[(id, peer)] = Now;
+        _ungreeted.Remove((id, peer));
         session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), AgreeingPeers.EncodeFrontier(id, frontier)), Self);
     }
 

@@ -39,7 +39,7 @@ internal static class PassivationProtocol
     /// <summary>Carries a peer's unprocessed messages from an object's previous actor to the actor that takes over the syncing.</summary>
     internal sealed record HandedOver(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)
     {
-        /// <summary>The frontier of the passivated object, if the peer has announced the same. The first message is then that announcement.</summary>
+        /// <summary>The frontier of the passivated object, if the peer was told it and has announced the same. That is then the first message.</summary>
         public Position? AgreedHeads { get; init; }
     }
 }

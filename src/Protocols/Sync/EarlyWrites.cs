@@ -18,7 +18,7 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
         bool isKnown = _byFirstEntry.Remove(hash, out var waiting);
         var deadline = isKnown ? waiting.Deadline : context.Now + Timeout;
         if (context.Now >= deadline || _byFirstEntry.Count >= ChainsMax || ChainFrom(hash) is null) return false;
-        _byFirstEntry.Add(hash, new(deadline, IsOffered: false));
+        _byFirstEntry.Add(hash, new(pending.Find(hash)!, deadline, IsOffered: false));
         context.ScheduleTimer(Timer, deadline);
         return true;
     }
@@ -45,10 +45,14 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
         foreach (var (hash, waiting) in _byFirstEntry.ToList())
         {
             if (context.Now < waiting.Deadline) context.ScheduleTimer(Timer, waiting.Deadline);
-            else if (_byFirstEntry.Remove(hash) && !waiting.IsOffered) expired.Add(hash);
+            else if (_byFirstEntry.Remove(hash) && !waiting.IsOffered) expired.AddRange(FirstPendingOf(waiting.First));
         }
         return expired;
     }
+
+    // If the first entry has reached the log in another way, such as an import, its successors still have to be validated again.
+    private static IEnumerable<ContentHash> FirstPendingOf(PendingEntry first) =>
+        first.IsLive ? [first.Hash] : first.Dependents.Where(successor => successor.IsLive).Select(successor => successor.Hash);
 
     // Returns an entry of a connected device with its successors, or null if they are not a short chain of complete entries from that device.
     private List<Entry>? ChainFrom(ContentHash hash)
@@ -67,7 +71,7 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
         return null;
     }
 
-    private readonly record struct Waiting(TimeSpan Deadline, bool IsOffered);
+    private readonly record struct Waiting(PendingEntry First, TimeSpan Deadline, bool IsOffered);
 
     private const int ChainsMax = 64, EntriesMax = 16;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);

@@ -59,6 +59,20 @@ public class EarlyWriteTests
         Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
     }
 
+    [Fact]
+    public void A_write_is_still_stored_if_the_entry_that_it_waits_for_arrives_in_another_way()
+    {
+        WriteWithoutGrant(2);
+        var first = _star.Server.Offered[0];
+        _star.Server.Judge = _store;
+
+        _star.Server.Replica.Add(first.Header, first.Payload);
+        _star.Server.Do(new SyncInput.EntriesAdmitted([first.Hash], _star.Server.Now));
+        _star.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
+    }
+
     // The object reports only the first entry, because the others lack their predecessor.
     private void WriteWithoutGrant(int count)
     {
