@@ -44,7 +44,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             options => RushScenario.RunAsync(output, a.Int("DEVICES"), a.Int("COLLECTIONS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options))),
         new("writes DEVICES=50 OWN=100 SHARED=20 OPTION...", "Each device makes so many checked writes, beside Hocuspocus.",
             a => Company(a, options => SustainedWritesScenario.RunAsync(output, a.Int("DEVICES"), a.Int("OWN"), a.Int("SHARED"), options))),
-        new("warm DEVICES=50 WRITERS=50 TURNS=5 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
+        new("warm DEVICES=50 WRITERS=50 TURNS=30 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
             a => Company(a, options => WarmScenario.RunAsync(output, a.Int("DEVICES"), a.Int("WRITERS"), a.Int("TURNS"), options))),
         new("backlog WRITES=1000 OPTION...", "Offline writes, of which the check refuses some.",
             a => Company(a, options => BacklogScenario.RunAsync(output, a.Int("WRITES"), options))),

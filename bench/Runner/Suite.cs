@@ -9,6 +9,8 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
         new("rush 1000 3 0", TimeoutMinutes: 5),
         new("rush 1000 22 60 --alone", TimeoutMinutes: 15),
         new("writes", TimeoutMinutes: 5),
+        new("warm 50 50 30 --pin", TimeoutMinutes: 10),
+        new("warm 1000 0 9 --pin", TimeoutMinutes: 10),
         new("backlog", TimeoutMinutes: 5),
         new("many", TimeoutMinutes: 15),
         new("efcore", TimeoutMinutes: 15),

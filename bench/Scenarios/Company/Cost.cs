@@ -21,13 +21,20 @@ internal sealed record Cost(TimeSpan Elapsed, TimeSpan Processor, TimeSpan Datab
 
     public static async Task<Cost> MeasureAsync(IMeasuredServer server, Func<Task> work)
     {
-        var before = await server.ReadWorkAsync();
-        var (processor, database) = (ProcessorTime(server), server.DatabaseTime);
+        var before = await ReadTotalAsync(server);
         var clock = Stopwatch.StartNew();
         await work();
-        var cost = new Cost(clock.Elapsed, ProcessorTime(server) - processor, server.DatabaseTime - database, PeakOf(server));
-        return before is null ? cost : cost with { Work = (await server.ReadWorkAsync())! - before };
+        var elapsed = clock.Elapsed;
+        return (await ReadTotalAsync(server)).Since(before, elapsed);
     }
+
+    /// <summary>Returns the cost since the server's start, without an elapsed time.</summary>
+    public static async Task<Cost> ReadTotalAsync(IMeasuredServer server) =>
+        new(TimeSpan.Zero, ProcessorTime(server), server.DatabaseTime, PeakOf(server)) { Work = await server.ReadWorkAsync() };
+
+    /// <summary>Returns the difference between this total and an earlier one.</summary>
+    public Cost Since(Cost earlier, TimeSpan elapsed) =>
+        new(elapsed, Processor - earlier.Processor, Database - earlier.Database, PeakMiB) { Work = Work is null ? null : Work - earlier.Work! };
 
     /// <summary>Waits until a phase has no more effects, such as the optimizing of its busiest code. It gives up after half a minute.</summary>
     public static async Task WaitUntilIdleAsync(IMeasuredServer server)

@@ -6,8 +6,9 @@ namespace Hhs.Bench.Company;
 /// <summary>Live changes on a server that has compiled and optimized its code, as in daily operation.</summary>
 /// <remarks>
 /// <para>
-/// All servers run at once, each with devices of its own, and take turns. So a change in the machine's speed affects them alike.
-/// A turn repeats its phase for some seconds. A figure is the median of the turns, and the ratio between two builds comes with its range.
+/// All servers run at once, each with devices of its own, and take short turns. So a change in the machine's speed affects them alike.
+/// A turn's cost lasts until the same server's next turn, so it includes the work that the server or its devices put off.
+/// A figure is the median of the turns, and the ratio between two builds comes with its spread.
 /// </para>
 /// <para>
 /// Two things would fall into some turns only. Tiered compilation goes on in bursts for minutes, so the server optimizes each method at its first call.
@@ -42,112 +43,90 @@ internal static class WarmScenario
 
     private static IEnumerable<Phase> PhasesFor(int devices, int writers, int turns)
     {
-        var change = new Phase("a change that all read", Aim: "3x", Writes: 1, (company, _) => company.ShareChangeAsync(device: 0)) { Rest = Rest };
-        // Each device has only one first write, so the turns and the warm-up share the devices.
-        var firstWrite = new Phase("a device's first write", Aim: "4x", Writes: 1, (company, step) => company.ShareChangeAsync(device: 1 + step))
-        {
-            StepsPerTurnMax = (devices - 1) / (turns + 1),
-            Rest = Rest,
-        };
-        var own = new Phase($"{writers} write to own maps", Aim: "4x", writers * Run, (company, _) => company.WriteOwnAsync(writers, Run));
-        var shared = new Phase($"{writers} write to one map", Aim: "1.5x", writers * Run, (company, _) => company.WriteSharedAsync(writers, Run));
-        if (writers > 0) yield return own;
-        yield return change;
-        if (firstWrite.StepsPerTurnMax > 0) yield return firstWrite;
-        if (writers > 0) yield return shared;
+        if (writers > 0) yield return new($"{writers} write to own maps", "4x", writers * OwnRun, (company, _) => company.WriteOwnAsync(writers, OwnRun));
+        yield return new("a change that all read", "3x", Writes: 1, (company, _) => company.ShareChangeAsync(device: 0));
+        // Each turn needs a device that has not written yet.
+        if (devices > WarmUpTurns + turns) yield return new("a device's first write", "4x", Writes: 1, (company, turn) => company.ShareChangeAsync(1 + turn));
+        if (writers == 0) yield break;
+        yield return new($"{writers} write to one map", "1.5x", writers * SharedRun, (company, _) => company.WriteSharedAsync(writers, SharedRun));
     }
 
-    private static async Task<Dictionary<ICompany, List<Turn>>> MeasureAsync(Phase phase, List<ICompany> companies, int turns)
+    private static async Task<Dictionary<ICompany, List<Cost>>> MeasureAsync(Phase phase, List<ICompany> companies, int turns)
     {
-        var runners = companies.ToDictionary(company => company, company => new PhaseRunner(phase, company));
-        foreach (var runner in runners.Values) await runner.RunTurnAsync();   // The first turn compiles the code.
-        var results = companies.ToDictionary(company => company, _ => new List<Turn>());
-        for (int turn = 0; turn < turns; turn++)
+        var series = companies.ToDictionary(company => company, company => new TurnSeries(company.Server));
+        for (int turn = 0; turn < WarmUpTurns + turns; turn++)
         {
-            // The order alternates, because a turn can inherit some work of the devices from the previous one.
-            foreach (var company in turn % 2 == 0 ? companies : companies.AsEnumerable().Reverse()) results[company].Add(await runners[company].RunTurnAsync());
+            var rest = Task.Delay(RoundMin);
+            foreach (var company in companies) await series[company].RunTurnAsync(() => phase.TurnAsync(company, turn));
+            await rest;
         }
-        return results;
+        foreach (var each in series.Values) await each.EndTurnAsync();
+        return companies.ToDictionary(company => company, company => series[company].Costs[WarmUpTurns..]);
     }
 
-    private static void Print(Report report, Phase phase, List<Turn> ours, List<Turn>? theirs)
+    private static void Print(Report report, Phase phase, List<Cost> ours, List<Cost>? theirs)
     {
-        report.Row($"{phase.Name}, processor ms each", Median(ours, turn => turn.ProcessorMs), phase.Aim, "Hocuspocus", Theirs(turn => turn.ProcessorMs));
+        report.Row($"{phase.Name}, processor ms each", Median(ours, phase.ProcessorMs), phase.Aim, "Hocuspocus", Theirs(phase.ProcessorMs));
         report.Row($"{phase.Name}, {phase.SpeedUnit}", Median(ours, phase.SpeedOf), aim: "", "Hocuspocus", Theirs(phase.SpeedOf));
-        var total = TotalOf(ours);
-        double databaseMs = total.Cost.Database.TotalMilliseconds / total.Writes;
+        double databaseMs = Median(ours, cost => cost.Database.TotalMilliseconds / phase.Writes);
         if (databaseMs > 0) report.Row($"{phase.Name}, PostgreSQL's processor ms each", databaseMs);
-        report.Work(phase.Name, total.Cost, total.Writes);
+        report.Work(phase.Name, ours.Aggregate((sum, next) => sum + next), ours.Count * phase.Writes);
 
-        double? Theirs(Func<Turn, double> figure) => theirs is null ? null : Median(theirs, figure);
+        double? Theirs(Func<Cost, double> figure) => theirs is null ? null : Median(theirs, figure);
     }
 
-    private static void PrintOtherBuild(Report report, Phase phase, List<Turn> ours, List<Turn> other)
+    private static void PrintOtherBuild(Report report, Phase phase, List<Cost> ours, List<Cost> other)
     {
-        List<double> ratios = [.. ours.Zip(other, (mine, theirs) => mine.ProcessorMs / theirs.ProcessorMs)];
-        string range = FormattableString.Invariant($"ratios from {ratios.Min():0.00} to {ratios.Max():0.00}");
-        var (now, before) = (Median(ours, turn => turn.ProcessorMs), Median(other, turn => turn.ProcessorMs));
-        report.Row($"{phase.Name}, processor ms each, {range}", now, aim: "", "other build", before);
+        var ratios = new Figures();
+        foreach (var (mine, theirs) in ours.Zip(other)) ratios.Add(mine.Processor / theirs.Processor);
+        string spread = FormattableString.Invariant($"half of the ratios from {ratios.Percentile(25).Median:0.00} to {ratios.Percentile(75).Median:0.00}");
+        report.Row($"{phase.Name}, processor ms each, {spread}", Median(ours, phase.ProcessorMs), aim: "", "other build", Median(other, phase.ProcessorMs));
         report.Row($"{phase.Name}, {phase.SpeedUnit}", Median(ours, phase.SpeedOf), aim: "", "other build", Median(other, phase.SpeedOf));
-        var total = TotalOf(other);
-        report.Work($"{phase.Name} in the other build", total.Cost, total.Writes);
+        report.Work($"{phase.Name} in the other build", other.Aggregate((sum, next) => sum + next), other.Count * phase.Writes);
     }
 
-    private static Turn TotalOf(List<Turn> turns) => turns.Aggregate((sum, next) => new(sum.Cost + next.Cost, sum.Writes + next.Writes));
-
-    private static double Median(List<Turn> turns, Func<Turn, double> figure)
+    private static double Median(List<Cost> turns, Func<Cost, double> figure)
     {
         var figures = new Figures();
         foreach (var turn in turns) figures.Add(figure(turn));
         return figures.Median;
     }
 
-    /// <summary>Repeatable work. Each step makes <c>Writes</c> writes, and gets its number.</summary>
-    private sealed record Phase(string Name, string Aim, int Writes, Func<ICompany, int, Task> StepAsync)
+    /// <summary>Repeatable work. Each turn makes <c>Writes</c> writes, and gets its number.</summary>
+    private sealed record Phase(string Name, string Aim, int Writes, Func<ICompany, int, Task> TurnAsync)
     {
-        public int StepsPerTurnMax { get; init; } = int.MaxValue;
-
-        /// <summary>The pause after each step. The server's work in it counts, but the pause is no part of the step's duration.</summary>
-        public TimeSpan Rest { get; init; }
-
         public string SpeedUnit => Writes == 1 ? "ms until all have it" : "in a second";
 
-        public double SpeedOf(Turn turn) => Writes == 1 ? turn.DelayMs : turn.Rate;
+        public double SpeedOf(Cost turn) => Writes == 1 ? turn.Elapsed.TotalMilliseconds : Writes / turn.Elapsed.TotalSeconds;
+
+        public double ProcessorMs(Cost turn) => turn.Processor.TotalMilliseconds / Writes;
     }
 
-    private sealed record Turn(Cost Cost, int Writes)
+    /// <summary>The turns of one server. A turn's elapsed time is that of its work alone.</summary>
+    private sealed class TurnSeries(IMeasuredServer server)
     {
-        public double ProcessorMs => Cost.Processor.TotalMilliseconds / Writes;
+        private Cost? _atStart;
+        private TimeSpan _elapsed;
 
-        public double Rate => Writes / Cost.Elapsed.TotalSeconds;
+        public List<Cost> Costs { get; } = [];
 
-        public double DelayMs => Cost.Elapsed.TotalMilliseconds / Writes;
-    }
-
-    private sealed class PhaseRunner(Phase phase, ICompany company)
-    {
-        private int _nextStep;
-
-        public async Task<Turn> RunTurnAsync()
+        public async Task RunTurnAsync(Func<Task> work)
         {
-            int steps = 0;
-            var busy = new Stopwatch();
-            var cost = await Cost.MeasureAsync(company.Server, async () =>
-            {
-                var clock = Stopwatch.StartNew();
-                for (; steps < phase.StepsPerTurnMax && clock.Elapsed < TurnDuration; steps++)
-                {
-                    busy.Start();
-                    await phase.StepAsync(company, _nextStep++);
-                    busy.Stop();
-                    await Task.Delay(phase.Rest);
-                }
-            });
-            return new(cost with { Elapsed = busy.Elapsed }, steps * phase.Writes);
+            await EndTurnAsync();
+            var clock = Stopwatch.StartNew();
+            await work();
+            _elapsed = clock.Elapsed;
+        }
+
+        public async Task EndTurnAsync()
+        {
+            var now = await Cost.ReadTotalAsync(server);
+            if (_atStart is not null) Costs.Add(now.Since(_atStart, _elapsed));
+            _atStart = now;
         }
     }
 
-    private const int Run = 10;   // The writes that a device makes in a row.
-    private static readonly TimeSpan TurnDuration = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);   // A busy collection joins its changes, and single ones are wanted.
+    private const int WarmUpTurns = 2;
+    private const int OwnRun = 10, SharedRun = 4;   // The writes that a device makes in a turn.
+    private static readonly TimeSpan RoundMin = TimeSpan.FromSeconds(1);   // A busy collection joins its changes, and single ones are wanted.
 }
