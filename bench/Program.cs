@@ -44,7 +44,7 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
             options => RushScenario.RunAsync(output, a.Int("DEVICES"), a.Int("COLLECTIONS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options))),
         new("writes DEVICES=50 OWN=100 SHARED=20 OPTION...", "Each device makes so many checked writes, beside Hocuspocus.",
             a => Company(a, options => SustainedWritesScenario.RunAsync(output, a.Int("DEVICES"), a.Int("OWN"), a.Int("SHARED"), options))),
-        new("warm DEVICES=50 WRITERS=50 TURNS=30 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
+        new("warm DEVICES=50 WRITERS=50 TURNS=25 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
             a => Company(a, options => WarmScenario.RunAsync(output, a.Int("DEVICES"), a.Int("WRITERS"), a.Int("TURNS"), options))),
         new("backlog WRITES=1000 OPTION...", "Offline writes, of which the check refuses some.",
             a => Company(a, options => BacklogScenario.RunAsync(output, a.Int("WRITES"), options))),
@@ -167,6 +167,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
 Scenario[] helpers =
 [
     new("attachments-node FOLDER", "Sends or receives files.", a => AttachmentsScenario.ServeAsync(a["FOLDER"])),
+    new("company-crowd FIRST COUNT JOBS SERVER...", "Some devices of a company.",
+        a => DeviceCrowd.ServeAsync(a.Int("FIRST"), a.Int("COUNT"), a.Int("JOBS"), [.. a.Rest.Select(server => new Uri(server))])),
     new("device-app KIND FOLDER LIST IS-FIRST-PAGE", "Shows one list.",
         a => DeviceScenario.ShowAsync(output, a["KIND"], a["FOLDER"], a["LIST"], bool.Parse(a["IS-FIRST-PAGE"]))),
     new("doors-relay", "A blind relay.", _ => BlindRelayCosts.RelayAsync()),

@@ -9,6 +9,9 @@ namespace Hhs.Bench.Peers;
 /// <param name="Theirs">Those of others; the first is the one that we are compared with.</param>
 internal sealed record Comparison(string What, string Goal, Figures Ours, params IReadOnlyList<(string Library, Figures Figures)> Theirs)
 {
+    /// <summary>The text of the ratio, if it is not that of the two medians.</summary>
+    public string? Ratio { get; init; }
+
     public static void PrintTo(TextWriter output, IEnumerable<Comparison> lines)
     {
         output.WriteLine();
@@ -23,7 +26,7 @@ internal sealed record Comparison(string What, string Goal, Figures Ours, params
         string theirs = first is var (library, figures) ? $"{library} {Text(figures.Median)}" : "";
         string ratio = first is (_, { Median: > 0 } other) ? Text(Ours.Median / other.Median) : "";
         string others = string.Join(", ", Theirs.Where(t => t.Figures.Any).Skip(1).Select(t => $"{t.Library} {Text(t.Figures.Median)}"));
-        return $"| {What} | {Text(Ours.Median)} | {theirs} | {ratio} | {Goal} | {others} |";
+        return $"| {What} | {Text(Ours.Median)} | {theirs} | {Ratio ?? ratio} | {Goal} | {others} |";
     }
 
     private static string Text(double value) => value.ToString(value >= 100 ? "N0" : value >= 10 ? "0.#" : "0.##", CultureInfo.InvariantCulture);

@@ -60,6 +60,7 @@ internal sealed record Suite(string Name, string Summary, Suite.Step[] Steps)
             new("login-names 2 3", TimeoutMinutes: 10),
             new("rush 2 3 0 --alone", TimeoutMinutes: 10),
             new("writes 2 2 2 --alone", TimeoutMinutes: 10),
+            new("warm 6 2 1 --alone --every=0", TimeoutMinutes: 10),
             new("backlog 10 --no-tenth", TimeoutMinutes: 10),
             new("many 5 1", TimeoutMinutes: 10),
             new("efcore 2 20 0", TimeoutMinutes: 10),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Bench.Peers;
 using Hhs.Node.Demo.Clusters;
 
@@ -21,13 +22,19 @@ internal sealed class CompanyOptions(string[] words)
     /// <summary>Whether the server optimizes each method at its first call, instead of in tiers.</summary>
     public bool OptimizesAtOnce { get; private init; }
 
+    /// <summary>Whether the server has the two runtime settings that docs/performance.md suggests.</summary>
+    public bool IsTuned => words.Contains(Tuned);
+
+    /// <summary>The time between two single changes of <see cref="WarmScenario"/>.</summary>
+    public TimeSpan ChangeInterval => TimeSpan.FromSeconds(int.Parse(ValuesOf(Every).LastOrDefault("3"), CultureInfo.InvariantCulture));
+
     /// <summary>The same options for the build of <c>--against=FOLDER</c>, or null without that option.</summary>
-    public CompanyOptions? OtherBuild => words.LastOrDefault(IsOtherBuild) is { } word
-        ? new(words) { ServerFolder = Path.GetFullPath(word[Against.Length..]), OptimizesAtOnce = OptimizesAtOnce }
+    public CompanyOptions? OtherBuild => ValuesOf(Against).LastOrDefault() is { } folder
+        ? new(words) { ServerFolder = Path.GetFullPath(folder), OptimizesAtOnce = OptimizesAtOnce }
         : null;
 
     /// <summary>Settings for the server, such as <c>--Hhs:mesh:sessions-max=5000</c>.</summary>
-    public IEnumerable<string> ServerSettings => words.Where(word => IsSetting(word) && !IsOtherBuild(word));
+    public IEnumerable<string> ServerSettings => words.Where(word => IsSetting(word) && !OwnOptions.Any(option => Has(word, option)));
 
     /// <summary>Checks the options, prints the conditions and the table's head, and runs a scenario. Returns the exit code.</summary>
     public static async Task<int> RunAsync(TextWriter output, string[] words, Func<CompanyOptions, Task> scenario)
@@ -38,8 +45,8 @@ internal sealed class CompanyOptions(string[] words)
             await Console.Error.WriteLineAsync(error);
             return 2;
         }
-        output.WriteLine($"server: {ServerInstance.Describe(options.ServerFolder)}, {options.Instances} on {(options.UsesPostgres ? "PostgreSQL" : "SQLite")}");
-        if (options.OtherBuild is { } other) output.WriteLine($"other build: {ServerInstance.Describe(other.ServerFolder)}");
+        output.WriteLine($"server: {ServerInstance.Describe(options)}, {options.Instances} on {(options.UsesPostgres ? "PostgreSQL" : "SQLite")}");
+        if (options.OtherBuild is { } other) output.WriteLine($"other build: {ServerInstance.Describe(other)}");
         if (words.Contains(Pin)) output.WriteLine($"cores: {Cores.Divide()}");
         Comparison.PrintTo(output, []);
         await scenario(options);
@@ -48,6 +55,9 @@ internal sealed class CompanyOptions(string[] words)
 
     /// <summary>Returns these options for <see cref="WarmScenario"/>. The user's own settings win.</summary>
     public CompanyOptions ForWarmServer() => new(["--CheckEvery=01:00:00", .. words]) { OptimizesAtOnce = true };
+
+    /// <summary>Returns true if a phase of <see cref="WarmScenario"/> is wanted. Without <c>--only=PHASE</c>, all are.</summary>
+    public bool Includes(string phase) => !ValuesOf(Only).Any() || words.Contains(Only + phase);
 
     /// <summary>Returns a tenth of a size, and then the size.</summary>
     public int[] Sizes(int size) => words.Contains(NoTenth) || size < 10 ? [size] : [size / 10, size];
@@ -67,6 +77,8 @@ internal sealed class CompanyOptions(string[] words)
         {
             string? unknown = words.Except(Switches).FirstOrDefault(word => !IsSetting(word));
             if (unknown is not null) return $"unknown option '{unknown}': use {string.Join(", ", Switches)}, {Against}FOLDER or --SETTING=VALUE";
+            if (ValuesOf(Only).Except(Phases).Any()) return $"{Only} takes one of {string.Join(", ", Phases)}";
+            if (!ValuesOf(Every).All(text => ushort.TryParse(text, out _))) return $"{Every} takes a whole number of seconds";
             if (OtherBuild?.ServerFolder is { } other && !File.Exists(Path.Combine(other, "Hhs.CompanyApp.dll"))) return $"{other} has no published CompanyApp";
             if (words.Contains(Pin) && !Cores.CanDivide) return $"{Pin} needs Linux and two cores";
             return UsesPostgres ? PostgresServer.Missing : null;
@@ -75,9 +87,13 @@ internal sealed class CompanyOptions(string[] words)
 
     private static bool IsSetting(string word) => word.StartsWith("--", StringComparison.Ordinal) && word.Contains('=', StringComparison.Ordinal);
 
-    private static bool IsOtherBuild(string word) => word.StartsWith(Against, StringComparison.Ordinal);
+    private IEnumerable<string> ValuesOf(string option) => words.Where(word => Has(word, option)).Select(word => word[option.Length..]);
 
-    private const string Pin = "--pin", Against = "--against=";
+    private static bool Has(string word, string option) => word.StartsWith(option, StringComparison.Ordinal);
+
+    private const string Pin = "--pin", Against = "--against=", Only = "--only=", Every = "--every=", Tuned = "--tuned";
     private const string Alone = "--alone", NoTenth = "--no-tenth", Postgres = "--postgres", Cluster = "--cluster", OnlyApp = "--app", OnlyPage = "--page";
-    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster, OnlyApp, OnlyPage, Pin];
+    private static readonly string[] Switches = [Alone, NoTenth, Postgres, Cluster, OnlyApp, OnlyPage, Pin, Tuned];
+    private static readonly string[] OwnOptions = [Against, Only, Every];
+    private static readonly string[] Phases = ["change", "first", "own", "shared"];
 }

@@ -5,8 +5,11 @@ namespace Hhs.Bench.Company;
 /// <summary>Prints the rows of one size. They appear at once, so an interrupted run still shows the sizes that it has finished.</summary>
 internal sealed class Report(TextWriter output, string size)
 {
-    public void Row(string what, double ours, string aim = "", string baseline = "", double? theirs = null) =>
-        output.WriteLine(new Comparison($"{size}: {what}", aim, Figures.Of(ours), (baseline, theirs is { } value ? Figures.Of(value) : new())));
+    public void Row(string what, double ours, string aim = "", string baseline = "", double? theirs = null, PairedRatio? ratio = null)
+    {
+        var others = theirs is { } value ? Figures.Of(value) : new();
+        output.WriteLine(new Comparison($"{size}: {what}", aim, Figures.Of(ours), (baseline, others)) { Ratio = ratio?.ToString() });
+    }
 
     public void BesideHocuspocus(string what, Cost ours, Cost? theirs, Func<Cost, double> figure, string aim = "") =>
         Row(what, figure(ours), aim, "Hocuspocus", theirs is null ? null : figure(theirs));

@@ -12,10 +12,11 @@ internal sealed class ServerInstance(CompanyOptions options, string[] settings) 
     private readonly HttpClient _http = new() { BaseAddress = new($"http://127.0.0.1:{FreePort()}"), Timeout = Timeout.InfiniteTimeSpan };
     private Process? _process;
 
-    public static string Describe(string folder)
+    public static string Describe(CompanyOptions options)
     {
-        bool isCompiled = Conditions.IsReadyToRun(Path.Combine(folder, "Hhs.Hosting.dll"));
-        return $"{folder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}, an app's default runtime settings";
+        bool isCompiled = Conditions.IsReadyToRun(Path.Combine(options.ServerFolder, "Hhs.Hosting.dll"));
+        string settings = options.IsTuned ? "no spinning and no tiered PGO" : "an app's default runtime settings";
+        return $"{options.ServerFolder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}, {settings}";
     }
 
     public HttpClient Http => _http;
@@ -37,6 +38,7 @@ internal sealed class ServerInstance(CompanyOptions options, string[] settings) 
         start.WorkingDirectory = options.ServerFolder;
         foreach (string name in Conditions.RuntimeVariables) start.Environment.Remove(name);
         if (options.OptimizesAtOnce) (start.Environment["DOTNET_TieredCompilation"], start.Environment["DOTNET_ReadyToRun"]) = ("0", "0");
+        if (options.IsTuned) (start.Environment["DOTNET_TieredPGO"], start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"]) = ("0", "0");
         _process = Process.Start(Cores.ForServer(start))!;
         await WhenListeningAsync(_process);
         while (!await IsReadyAsync()) await Task.Delay(20);

@@ -1,14 +1,13 @@
 using System.Diagnostics;
-using Hhs.Bench.Peers;
 
 namespace Hhs.Bench.Company;
 
 /// <summary>Live changes on a server that has compiled and optimized its code, as in daily operation.</summary>
 /// <remarks>
 /// <para>
-/// All servers run at once, each with devices of its own, and take short turns. So a change in the machine's speed affects them alike.
-/// A turn's cost lasts until the same server's next turn, so it includes the work that the server or its devices put off.
-/// A figure is the median of the turns, and the ratio between two builds comes with its spread.
+/// All servers run at once, each with devices of its own, and take short turns in rounds. So a change in the machine's speed affects them alike.
+/// Single changes come at a fixed interval. A processor time is the mean over all turns and the pauses between them.
+/// So it includes the work that is put off or periodic, such as confirmations, pings and saving.
 /// </para>
 /// <para>
 /// Two things would fall into some turns only. Tiered compilation goes on in bursts for minutes, so the server optimizes each method at its first call.
@@ -33,7 +32,7 @@ internal static class WarmScenario
         }
 
         var report = new Report(output, $"{devices} devices");
-        foreach (var phase in PhasesFor(devices, writers, turns))
+        foreach (var phase in PhasesFor(devices, writers, turns, options.ChangeInterval).Where(phase => options.Includes(phase.Key)))
         {
             var results = await MeasureAsync(phase, companies, turns);
             Print(report, phase, results[ours], theirs is null ? null : results[theirs]);
@@ -41,60 +40,82 @@ internal static class WarmScenario
         }
     }
 
-    private static IEnumerable<Phase> PhasesFor(int devices, int writers, int turns)
+    // Single changes come first, because sustained writes use up the rate limit of marks.
+    private static IEnumerable<Phase> PhasesFor(int devices, int writers, int turns, TimeSpan interval)
     {
-        if (writers > 0) yield return new($"{writers} write to own maps", "4x", writers * OwnRun, (company, _) => company.WriteOwnAsync(writers, OwnRun));
-        yield return new("a change that all read", "3x", Writes: 1, (company, _) => company.ShareChangeAsync(device: 0));
+        yield return new("change", "a change that all read", "3x", Writes: 1, (company, _) => company.ShareChangeAsync(device: 0)) { Interval = interval };
         // Each turn needs a device that has not written yet.
-        if (devices > WarmUpTurns + turns) yield return new("a device's first write", "4x", Writes: 1, (company, turn) => company.ShareChangeAsync(1 + turn));
+        if (devices > WarmUpTurns + turns)
+            yield return new("first", "a device's first write", "4x", Writes: 1, (company, turn) => company.ShareChangeAsync(1 + turn)) { Interval = interval };
         if (writers == 0) yield break;
-        yield return new($"{writers} write to one map", "1.5x", writers * SharedRun, (company, _) => company.WriteSharedAsync(writers, SharedRun));
+        yield return new("own", $"{writers} write to own maps", "4x", writers * OwnRun, (company, _) => company.WriteOwnAsync(writers, OwnRun));
+        yield return new("shared", $"{writers} write to one map", "1.5x", writers * SharedRun, (company, _) => company.WriteSharedAsync(writers, SharedRun));
     }
 
     private static async Task<Dictionary<ICompany, List<Cost>>> MeasureAsync(Phase phase, List<ICompany> companies, int turns)
     {
-        var series = companies.ToDictionary(company => company, company => new TurnSeries(company.Server));
+        var costs = companies.ToDictionary(company => company, _ => new List<Cost>());
+        var before = await ReadTotalsAsync(companies);
         for (int turn = 0; turn < WarmUpTurns + turns; turn++)
         {
-            var rest = Task.Delay(RoundMin);
-            foreach (var company in companies) await series[company].RunTurnAsync(() => phase.TurnAsync(company, turn));
-            await rest;
+            var elapsed = await RunRoundAsync(phase, companies, turn);
+            var after = await ReadTotalsAsync(companies);
+            if (turn >= WarmUpTurns) companies.ForEach(company => costs[company].Add(after[company].Since(before[company], elapsed[company])));
+            before = after;
         }
-        foreach (var each in series.Values) await each.EndTurnAsync();
-        return companies.ToDictionary(company => company, company => series[company].Costs[WarmUpTurns..]);
+        return costs;
+    }
+
+    // The order changes, because the first server of a round finds the processor's caches cold.
+    private static async Task<Dictionary<ICompany, TimeSpan>> RunRoundAsync(Phase phase, List<ICompany> companies, int turn)
+    {
+        Dictionary<ICompany, TimeSpan> elapsed = [];
+        var interval = Task.Delay(phase.Interval);
+        int first = turn % companies.Count;
+        foreach (var company in companies[first..].Concat(companies[..first]))
+        {
+            var clock = Stopwatch.StartNew();
+            await phase.TurnAsync(company, turn);
+            elapsed[company] = clock.Elapsed;
+        }
+        await interval;
+        return elapsed;
+    }
+
+    private static async Task<Dictionary<ICompany, Cost>> ReadTotalsAsync(List<ICompany> companies)
+    {
+        Dictionary<ICompany, Cost> totals = [];
+        foreach (var company in companies) totals[company] = await Cost.ReadTotalAsync(company.Server);
+        return totals;
     }
 
     private static void Print(Report report, Phase phase, List<Cost> ours, List<Cost>? theirs)
     {
-        report.Row($"{phase.Name}, processor ms each", Median(ours, phase.ProcessorMs), phase.Aim, "Hocuspocus", Theirs(phase.ProcessorMs));
-        report.Row($"{phase.Name}, {phase.SpeedUnit}", Median(ours, phase.SpeedOf), aim: "", "Hocuspocus", Theirs(phase.SpeedOf));
-        double databaseMs = Median(ours, cost => cost.Database.TotalMilliseconds / phase.Writes);
+        PrintTimes(report, phase, phase.Aim, ours, "Hocuspocus", theirs);
+        double databaseMs = ours.Average(cost => cost.Database.TotalMilliseconds / phase.Writes);
         if (databaseMs > 0) report.Row($"{phase.Name}, PostgreSQL's processor ms each", databaseMs);
         report.Work(phase.Name, ours.Aggregate((sum, next) => sum + next), ours.Count * phase.Writes);
-
-        double? Theirs(Func<Cost, double> figure) => theirs is null ? null : Median(theirs, figure);
     }
 
     private static void PrintOtherBuild(Report report, Phase phase, List<Cost> ours, List<Cost> other)
     {
-        var ratios = new Figures();
-        foreach (var (mine, theirs) in ours.Zip(other)) ratios.Add(mine.Processor / theirs.Processor);
-        string spread = FormattableString.Invariant($"half of the ratios from {ratios.Percentile(25).Median:0.00} to {ratios.Percentile(75).Median:0.00}");
-        report.Row($"{phase.Name}, processor ms each, {spread}", Median(ours, phase.ProcessorMs), aim: "", "other build", Median(other, phase.ProcessorMs));
-        report.Row($"{phase.Name}, {phase.SpeedUnit}", Median(ours, phase.SpeedOf), aim: "", "other build", Median(other, phase.SpeedOf));
+        PrintTimes(report, phase, aim: "", ours, "other build", other);
         report.Work($"{phase.Name} in the other build", other.Aggregate((sum, next) => sum + next), other.Count * phase.Writes);
     }
 
-    private static double Median(List<Cost> turns, Func<Cost, double> figure)
+    private static void PrintTimes(Report report, Phase phase, string aim, List<Cost> ours, string baseline, List<Cost>? theirs)
     {
-        var figures = new Figures();
-        foreach (var turn in turns) figures.Add(figure(turn));
-        return figures.Median;
+        var ratio = theirs is null ? null : PairedRatio.Of(ours, theirs);
+        report.Row($"{phase.Name}, processor ms each", ours.Average(phase.ProcessorMs), aim, baseline, theirs?.Average(phase.ProcessorMs), ratio);
+        report.Row($"{phase.Name}, {phase.SpeedUnit}", ours.Average(phase.SpeedOf), aim: "", baseline, theirs?.Average(phase.SpeedOf));
     }
 
     /// <summary>Repeatable work. Each turn makes <c>Writes</c> writes, and gets its number.</summary>
-    private sealed record Phase(string Name, string Aim, int Writes, Func<ICompany, int, Task> TurnAsync)
+    private sealed record Phase(string Key, string Name, string Aim, int Writes, Func<ICompany, int, Task> TurnAsync)
     {
+        /// <summary>The minimum time between two turns of a server.</summary>
+        public TimeSpan Interval { get; init; }
+
         public string SpeedUnit => Writes == 1 ? "ms until all have it" : "in a second";
 
         public double SpeedOf(Cost turn) => Writes == 1 ? turn.Elapsed.TotalMilliseconds : Writes / turn.Elapsed.TotalSeconds;
@@ -102,31 +123,6 @@ internal static class WarmScenario
         public double ProcessorMs(Cost turn) => turn.Processor.TotalMilliseconds / Writes;
     }
 
-    /// <summary>The turns of one server. A turn's elapsed time is that of its work alone.</summary>
-    private sealed class TurnSeries(IMeasuredServer server)
-    {
-        private Cost? _atStart;
-        private TimeSpan _elapsed;
-
-        public List<Cost> Costs { get; } = [];
-
-        public async Task RunTurnAsync(Func<Task> work)
-        {
-            await EndTurnAsync();
-            var clock = Stopwatch.StartNew();
-            await work();
-            _elapsed = clock.Elapsed;
-        }
-
-        public async Task EndTurnAsync()
-        {
-            var now = await Cost.ReadTotalAsync(server);
-            if (_atStart is not null) Costs.Add(now.Since(_atStart, _elapsed));
-            _atStart = now;
-        }
-    }
-
-    private const int WarmUpTurns = 2;
+    private const int WarmUpTurns = 4;   // Devices confirm their first few changes at once.
     private const int OwnRun = 10, SharedRun = 4;   // The writes that a device makes in a turn.
-    private static readonly TimeSpan RoundMin = TimeSpan.FromSeconds(1);   // A busy collection joins its changes, and single ones are wanted.
 }
