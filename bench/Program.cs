@@ -41,11 +41,12 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
     ["A company's server (bench/README.md has the options)"] =
     [
         new("rush DEVICES=100 COLLECTIONS=22 IDLE-SECONDS=0 OPTION...", "All devices connect at once, beside Hocuspocus.", a => Company(a,
-            options => RushScenario.RunAsync(output, a.Int("DEVICES"), a.Int("COLLECTIONS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options))),
+            options => RushScenario.RunAsync(output, a.Int("DEVICES"), a.Int("COLLECTIONS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options),
+            RushComparison.Phases)),
         new("writes DEVICES=50 OWN=100 SHARED=20 OPTION...", "Each device makes so many checked writes, beside Hocuspocus.",
             a => Company(a, options => SustainedWritesScenario.RunAsync(output, a.Int("DEVICES"), a.Int("OWN"), a.Int("SHARED"), options))),
-        new("warm DEVICES=50 WRITERS=50 TURNS=25 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
-            a => Company(a, options => WarmScenario.RunAsync(output, a.Int("DEVICES"), a.Int("WRITERS"), a.Int("TURNS"), options))),
+        new("warm DEVICES=50 WRITERS=50 TURNS=20 OPTION...", "Live changes on a warm server with counts of their work, beside Hocuspocus.",
+            a => Company(a, options => WarmScenario.RunAsync(output, a.Int("DEVICES"), a.Int("WRITERS"), a.Int("TURNS"), options), WarmScenario.Phases)),
         new("backlog WRITES=1000 OPTION...", "Offline writes, of which the check refuses some.",
             a => Company(a, options => BacklogScenario.RunAsync(output, a.Int("WRITES"), options))),
         new("many COLLECTIONS=100000 STARTS=3 OPTION...", "Creating collections, and the server's start and feed with them.",
@@ -197,7 +198,8 @@ Scenario[] helpers =
 
 return await new ScenarioRunner(scenarios, helpers).RunAsync(args);
 
-Task<int> Company(Arguments arguments, Func<CompanyOptions, Task> scenario) => CompanyOptions.RunAsync(output, arguments.Rest, scenario);
+Task<int> Company(Arguments arguments, Func<CompanyOptions, Task> scenario, params string[] phases) =>
+    CompanyOptions.RunAsync(output, arguments.Rest, scenario, phases);
 
 async Task<int> CompanyDevices(Arguments arguments, Func<CompanyOptions, Task> scenario) =>
     new CompanyOptions(arguments.Rest).MeasuresPage && TabScenario.FilesOrComplain() is null ? 2 : await Company(arguments, scenario);

@@ -8,10 +8,9 @@ internal sealed class CrowdProcess : IAsyncDisposable
 {
     private readonly Process _process;
 
-    public CrowdProcess(string buildFolder, int[] numbers, int jobsPerDevice, IEnumerable<Uri> servers)
+    public CrowdProcess(CompanyOptions build, int[] numbers, int jobsPerDevice, IEnumerable<Uri> servers)
     {
-        // Another build brings its own devices if it has them, because they cause some of the server's work.
-        string folder = File.Exists(Path.Combine(buildFolder, "Hhs.Bench.dll")) ? buildFolder : AppContext.BaseDirectory;
+        string folder = build.HasDevices ? build.ServerFolder : AppContext.BaseDirectory;
         string[] arguments = ["company-crowd", $"{numbers[0]}", $"{numbers.Length}", $"{jobsPerDevice}", .. servers.Select(server => $"{server}")];
         var start = OwnProcess.Of(Path.Combine(folder, "Hhs.Bench"), arguments);
         start.RedirectStandardInput = true;
@@ -36,7 +35,8 @@ internal sealed class CrowdProcess : IAsyncDisposable
 
     private async Task ReadAnswerAsync()
     {
-        if (await _process.StandardOutput.ReadLineAsync() is null) throw new InvalidOperationException("the devices' process has ended");
+        if (await _process.StandardOutput.ReadLineAsync() is null)
+            throw new InvalidOperationException("the devices' process has ended. If it is of an older build, publish only its CompanyApp");
     }
 
     /// <summary>Each device has several open files, and a system limits their number for each process.</summary>

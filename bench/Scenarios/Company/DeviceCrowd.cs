@@ -30,12 +30,20 @@ internal sealed class DeviceCrowd : IAsyncDisposable
     {
         await using var crowd = new DeviceCrowd(first, count, jobsPerDevice, servers);
         Console.WriteLine();
-        while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } line)
+        var nextLine = ReadLineAsync();
+        while (await nextLine is { } line)
         {
             string[] words = line.Split(' ');
-            await crowd.RunAsync(Enum.Parse<CrowdCommand>(words[0]), [.. words[1..].Select(word => int.Parse(word, CultureInfo.InvariantCulture))]);
+            int[] arguments = [.. words[1..].Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
+            var command = crowd.RunAsync(Enum.Parse<CrowdCommand>(words[0]), arguments);
+            nextLine = ReadLineAsync();
+            // The input ends during a command only if the benchmark was killed. The command might then wait forever.
+            if (await Task.WhenAny(command, nextLine) != command) return;
+            await command;
             Console.WriteLine();
         }
+
+        static Task<string?> ReadLineAsync() => Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning);
     }
 
     public async ValueTask DisposeAsync()

@@ -14,7 +14,7 @@ internal sealed class HhsCompany : ICompany
         _server = new(options, jobsPerDevice);
         Uri[] instances = [.. Enumerable.Range(0, options.Instances).Select(_server.AddressFor)];
         var groups = Enumerable.Range(0, devices).Chunk(CrowdProcess.DevicesMax);
-        _crowds = [.. groups.Select(numbers => new CrowdProcess(options.ServerFolder, numbers, jobsPerDevice, instances))];
+        _crowds = [.. groups.Select(numbers => new CrowdProcess(options, numbers, jobsPerDevice, instances))];
     }
 
     public IMeasuredServer Server => _server;
@@ -56,8 +56,7 @@ internal sealed class HhsCompany : ICompany
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var crowd in _crowds) await crowd.DisposeAsync();
-        _server.Dispose();
+        using (_server) await Task.WhenAll(_crowds.Select(crowd => crowd.DisposeAsync().AsTask()));
     }
 
     private Task RunAsync(CrowdCommand command, params int[] arguments) => Task.WhenAll(_crowds.Select(crowd => crowd.RunAsync(command, arguments)));

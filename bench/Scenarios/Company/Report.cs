@@ -21,6 +21,10 @@ internal sealed class Report(TextWriter output, string size)
         if (ours.Database > TimeSpan.Zero) Row($"{work}, PostgreSQL's processor {unit}", figure(ours.Database));
     }
 
+    /// <inheritdoc cref="Work(string, Cost, int)"/>
+    public void Work(string phase, List<Cost> turns, int operationsPerTurn) =>
+        Work(phase, turns.Aggregate((sum, next) => sum + next), turns.Count * operationsPerTurn);
+
     /// <summary>Prints the counts of the server's work, for one of the operations.</summary>
     public void Work(string phase, Cost cost, int operations)
     {

@@ -8,6 +8,11 @@ internal static class RushScenario
     {
         int jobs = collections - ICompany.SharedMaps;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(collections, ICompany.SharedMaps);
+        if (options.OtherBuild is not null)
+        {
+            await new RushComparison(new(output, $"{devices} x {collections}"), devices, jobs, options.ForColdComparison()).RunAsync();
+            return;
+        }
         bool hasHocuspocus = await options.InstallHocuspocusAsync();
         double? costOfTenth = null;
         foreach (int size in options.Sizes(devices))

@@ -12,11 +12,10 @@ internal sealed class ServerInstance(CompanyOptions options, string[] settings) 
     private readonly HttpClient _http = new() { BaseAddress = new($"http://127.0.0.1:{FreePort()}"), Timeout = Timeout.InfiniteTimeSpan };
     private Process? _process;
 
-    public static string Describe(CompanyOptions options)
+    public static string Describe(string folder)
     {
-        bool isCompiled = Conditions.IsReadyToRun(Path.Combine(options.ServerFolder, "Hhs.Hosting.dll"));
-        string settings = options.IsTuned ? "no spinning and no tiered PGO" : "an app's default runtime settings";
-        return $"{options.ServerFolder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}, {settings}";
+        bool isCompiled = Conditions.IsReadyToRun(Path.Combine(folder, "Hhs.Hosting.dll"));
+        return $"{folder}, {(isCompiled ? "ReadyToRun" : "NOT compiled ahead")}";
     }
 
     public HttpClient Http => _http;
@@ -37,8 +36,7 @@ internal sealed class ServerInstance(CompanyOptions options, string[] settings) 
         start.RedirectStandardInput = true;
         start.WorkingDirectory = options.ServerFolder;
         foreach (string name in Conditions.RuntimeVariables) start.Environment.Remove(name);
-        if (options.OptimizesAtOnce) (start.Environment["DOTNET_TieredCompilation"], start.Environment["DOTNET_ReadyToRun"]) = ("0", "0");
-        if (options.IsTuned) (start.Environment["DOTNET_TieredPGO"], start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"]) = ("0", "0");
+        foreach (string name in VariablesSetToZero()) start.Environment[$"DOTNET_{name}"] = "0";
         _process = Process.Start(Cores.ForServer(start))!;
         await WhenListeningAsync(_process);
         while (!await IsReadyAsync()) await Task.Delay(20);
@@ -56,6 +54,15 @@ internal sealed class ServerInstance(CompanyOptions options, string[] settings) 
     {
         Kill();
         _http.Dispose();
+    }
+
+    private List<string> VariablesSetToZero()
+    {
+        List<string> names = [];
+        if (options.Optimizing == Optimizing.AtOnce) names.AddRange("TieredCompilation", "ReadyToRun");
+        if (options.Optimizing == Optimizing.Never) names.Add("TC_CallCounting");
+        if (options.ComparesBuilds) names.Add("ThreadPool_UnfairSemaphoreSpinLimit");
+        return names;
     }
 
     // Akka.NET logs to the standard output, which is for the figures.
