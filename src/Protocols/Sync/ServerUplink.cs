@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Protocols.Bounds;
 
 namespace Hhs.Protocols.Sync;
 
@@ -8,11 +9,13 @@ namespace Hhs.Protocols.Sync;
 /// In a run of writes that do not wait for the server, it joins the pushes, because each costs both sides a message, a receipt and a commit.
 /// The server needs a confirmation only to report the device's progress, and between the stages of a long history. So one covers many changes.
 /// While changes keep arriving, a confirmation would be outdated at once, so the device waits for a pause.
+/// Confirmations also have a rate limit, because each costs the server more than delivering the change did.
 /// Source: docs/internals/sync.md#with-a-login.
 /// </remarks>
 internal sealed class ServerUplink(SyncContext context, Gossip gossip)
 {
     private readonly List<SyncPeer> _servers = [];   // There can be two while a new connection replaces the old one.
+    private readonly TokenBucket _confirmationLimit = TokenBucket.Allowing(ConfirmationBurst, ConfirmationIntervalMax);
     private Position _heads = Position.Empty;   // The local heads before the entries that are being added.
     private int _count;   // The length of the log at those heads.
     private int _runLength;   // The number of consecutive commits of own entries that have not waited for the server.
@@ -63,6 +66,7 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
             return;
         }
         (_confirmedAt, _confirmationDueAt) = (context.Now, null);
+        _confirmationLimit.Spend(ConfirmationIntervalMax, context.Now);
         foreach (var server in _servers)
         {
             if (!server.IsPushDue) gossip.AnnounceIfChanged(server);
@@ -103,6 +107,7 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
         // The first change after a quiet time is confirmed soon.
         if (latest is null || context.Now >= latest) return _confirmationDueAt ?? context.Now + Gossip.ReceiptDelay;
         var afterPause = context.Now + ConfirmationPause;
+        if (_confirmationLimit.IsOverdrawn(afterPause)) afterPause = _confirmationLimit.NextAt;
         return afterPause < latest ? afterPause : latest.Value;
     }
 
@@ -114,7 +119,11 @@ internal sealed class ServerUplink(SyncContext context, Gossip gossip)
     public static readonly TimeSpan ConfirmationPause = TimeSpan.FromSeconds(2);
 
     /// <summary>The longest time between two confirmations in a stream of changes.</summary>
-    public static readonly TimeSpan ConfirmationIntervalMax = TimeSpan.FromSeconds(30);
+    /// <remarks>It is shorter than the silence after which the server pings, so these confirmations replace pings.</remarks>
+    public static readonly TimeSpan ConfirmationIntervalMax = TimeSpan.FromSeconds(15);
+
+    /// <summary>The number of changes in a row that are confirmed singly. Further ones share a confirmation.</summary>
+    public const int ConfirmationBurst = 3;
 
     private static readonly SyncTimer ConfirmationTimer = new(SyncTimerKind.Receipt);
 

@@ -139,7 +139,38 @@ public class StarTests
             star.Pass(TimeSpan.FromSeconds(1));
         }
 
-        Assert.InRange(reader.Up.Messages.Count, 3, 5);
+        Assert.InRange(reader.Up.Messages.Count, 5, 7);
+    }
+
+    [Fact]
+    public void A_reader_confirms_only_its_first_few_changes_singly_and_does_so_again_after_a_quiet_time()
+    {
+        var star = new Star();
+        var reader = star.Join(1)[0];
+        var interval = ServerUplink.ConfirmationPause * 1.5;
+
+        for (int busyTime = 0; busyTime < 2; busyTime++)
+        {
+            for (int i = 0; i < ServerUplink.ConfirmationBurst; i++)
+            {
+                WriteAndWait();
+                Assert.NotNull(star.Server.Sync.AgreedWith(reader.Id));
+            }
+            reader.ClearMessages();
+            for (int i = 0; i < 20; i++) WriteAndWait();
+            star.Pass(ServerUplink.ConfirmationIntervalMax);
+
+            // The sync's keep-alive adds up to two.
+            Assert.InRange(reader.Up.Messages.Count, 4, 7);
+            Assert.NotNull(star.Server.Sync.AgreedWith(reader.Id));
+            star.Pass(ServerUplink.ConfirmationBurst * ServerUplink.ConfirmationIntervalMax);
+        }
+
+        void WriteAndWait()
+        {
+            star.Server.Write($"change at {star.Server.Now}");
+            star.Pass(interval);
+        }
     }
 
     [Theory]
