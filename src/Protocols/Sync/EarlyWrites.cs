@@ -73,7 +73,9 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
 
     private readonly record struct Waiting(PendingEntry First, TimeSpan Deadline, bool IsOffered);
 
-    private const int ChainsMax = 64, EntriesMax = 16;
+    public const int ChainsMax = 64;
+
+    private const int EntriesMax = 16;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private static readonly SyncTimer Timer = new(SyncTimerKind.Fetch);
 }

@@ -45,6 +45,16 @@ public sealed class AccessReportTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_report_covers_only_as_many_names_as_a_device_may_open()
+    {
+        await using var server = await new TeamServer().StartAsync(options => options.NamesMax = 2);
+
+        var (_, body) = await PostAsync(server, TeamServer.TokenOf("ann"), """["boards/a", "boards/b", "boards/c"]""");
+
+        Assert.Equal(["boards/a", "boards/b"], JsonNode.Parse(body)!["collections"]!.AsObject().Select(report => report.Key));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_page_with_a_cookie_whose_origin_seems_foreign_gets_a_report_only_with_its_pass()
     {
         await using var server = await new TeamServer().StartAsync();
@@ -58,7 +68,8 @@ public sealed class AccessReportTests
 
         async Task<HttpStatusCode> PostWithAsync(string shown)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, server.Address) { Content = new StringContent("[]"), Headers = { { "Hhs-Pass", shown } } };
+            using var request = new HttpRequestMessage(HttpMethod.Post, server.Address) { Content = new StringContent("[]") };
+            request.Headers.Add("Hhs-Pass", shown);
             using var response = await http.SendAsync(request);
             return response.StatusCode;
         }

@@ -34,6 +34,18 @@ public class EarlyWriteTests
     }
 
     [Fact]
+    public void The_writes_of_devices_beyond_the_limit_are_downloaded_again()
+    {
+        var devices = _star.Join(EarlyWrites.ChainsMax + 1);
+        foreach (var device in devices) WriteWithoutGrant(2, device);
+
+        StoreGrant();
+
+        Assert.Equal(1 + (2 * devices.Length), _star.Server.Replica.Count);
+        Assert.Equal([devices[^1]], devices.Where(device => device.Down.RequestCount > 0));
+    }
+
+    [Fact]
     public void The_grants_of_other_devices_do_not_prolong_the_wait()
     {
         WriteWithoutGrant(2);
@@ -74,21 +86,22 @@ public class EarlyWriteTests
     }
 
     // The object reports only the first entry, because the others lack their predecessor.
-    private void WriteWithoutGrant(int count)
+    private void WriteWithoutGrant(int count, Star.Device? device = null)
     {
+        device ??= _device;
         List<Entry> offered = [];
         _star.Server.Judge = entry =>
         {
             offered.Add(entry);
             return null;
         };
-        Header[] headers = [.. Enumerable.Range(0, count).Select(number => _device.Host.Replica.Write($"write {number}"))];
-        _device.Host.Do(new SyncInput.EntriesAdmitted([.. headers.Select(header => header.Hash)], _device.Host.Now));
+        Header[] headers = [.. Enumerable.Range(0, count).Select(number => device.Host.Replica.Write($"write {number} of {device.Id}"))];
+        device.Host.Do(new SyncInput.EntriesAdmitted([.. headers.Select(header => header.Hash)], device.Host.Now));
         _star.Deliver();
         Assert.Equal(count, offered.Count);
         _star.Server.Judge = entry => entry.Hash == headers[0].Hash ? new SyncInput.EntryDeferred(entry.Hash, _star.Server.Now) : null;
         _star.Server.Do(new SyncInput.EntryDeferred(headers[0].Hash, _star.Server.Now));
-        _device.ClearMessages();
+        device.ClearMessages();
     }
 
     private void StoreGrant()
