@@ -55,6 +55,9 @@ internal sealed class GenerationMover(
         return collection.Save();
     }
 
+    /// <summary>Returns the move to an object that is being fetched, or null.</summary>
+    public LoginMessage.Moved? FindMoveTo(ContentHash id) => _moves.TryGetValue(id, out var pending) ? pending.Move : null;
+
     public void OnDisconnected() => _moves.Clear();
 
     /// <summary>Schedules the end of the move to an object, if there is such a move.</summary>

@@ -84,7 +84,8 @@ internal sealed class CopyLifecycle(
         var announced = collection.Answer.TakeAnnouncedMove();
         if (opened.Objects is not [var id, ..]) return mover.Cancel(collection);
         var move = announced?.Id == id ? announced : null;
-        if (collection.IsGone) move ??= new(collection.Name, 0, id, Position.Empty);
+        // The server announces the move of an erased copy only once. A further answer, after a change of access, must keep its generation.
+        if (collection.IsGone) move ??= mover.FindMoveTo(id) ?? new(collection.Name, 0, id, Position.Empty);
         bool mustMove = move is not null && id != collection.Id && collection.IsNamed;
         // The message may have crossed the report of an earlier move. Heads of another generation would replay saved writes.
         if (mustMove && !collection.IsGone && move!.From != collection.Generation)
