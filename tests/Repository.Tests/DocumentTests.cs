@@ -132,7 +132,8 @@ public sealed partial class DocumentTests
     public void The_documented_metrics_match_the_metrics_in_the_code()
     {
         var made = Repository.ProductSources.SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
-        var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md").Split("## Instruments")[1], @"`(hhs\.[a-z._]+)`").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
+        string instrumentsSection = Repository.Read("docs/operations/metrics.md").Split("## Instruments")[1];
+        var documented = Regex.Matches(instrumentsSection, @"`(hhs\.[a-z._]+)`").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         Assert.Equal(made.Some(), documented);
         Assert.Contains($"`{HhsMeter.Name}`", Repository.Read("docs/operations/metrics.md"), StringComparison.Ordinal);
     }

@@ -30,7 +30,8 @@ public sealed class HealthyServerTests
     public async Task A_first_write_is_confirmed_with_a_mark_that_is_later_than_its_check()
     {
         var mayApprove = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var server = await new TeamServer { Collections = hhs => hhs.AddMaps<Card>("boards").Check((Change<Card> _) => mayApprove.Task) }.StartAsync();
+        var app = new TeamServer { Collections = hhs => hhs.AddMaps<Card>("boards").Check((Change<Card> _) => mayApprove.Task) };
+        await using var server = await app.StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
         await ann.OpenAsync();
         await Eventually.Holds(() => !ann.Marks.IsEmpty, "the mark of the download");
