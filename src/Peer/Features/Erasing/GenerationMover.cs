@@ -27,7 +27,7 @@ internal sealed class GenerationMover(
     CollectionTable collections, ServerLink link, OpenObjects objects, Connections connections, CopyEraser eraser, Scrubber scrubber)
 {
     private readonly Dictionary<ContentHash, (ServerCollection Collection, LoginMessage.Moved Move)> _moves = [];
-    private readonly HashSet<ContentHash> _scheduled = [];
+    private readonly HashSet<ContentHash> _scheduled = [], _grantPending = [];
 
     /// <summary>Raised with the id of the new object when a move has ended.</summary>
     public event Action<ContentHash>? Finished;
@@ -73,7 +73,12 @@ internal sealed class GenerationMover(
         _scheduled.Remove(id);
         if (objects.Commit() is not null || !_moves.TryGetValue(id, out var pending)) return;
         var collection = pending.Collection;
-        if (objects.Find(id) is not FullCopyDriver next || !IsFetched(collection, next)) return;
+        if (objects.Find(id) is not FullCopyDriver next || !IsFetched(next)) return;
+        if (collection.Access == Access.Write && !collection.CanWrite(next.Object!, collection.Keys.Current))
+        {
+            if (_grantPending.Add(id)) objects.Loop.Schedule(GrantTimeout, () => AskForGrant(id));
+            return;
+        }
         string? error = Finish(collection, pending.Move, next)?.Detail;
         collection.Answer.OnMoveAttempted(error);
         if (error is not null)
@@ -86,10 +91,17 @@ internal sealed class GenerationMover(
     }
 
     // The server offers a generation only when its copy is complete, so the first heads that it announces include all items.
-    private bool IsFetched(ServerCollection collection, FullCopyDriver next)
+    private bool IsFetched(FullCopyDriver next)
     {
         if (ServerCollection.ReadableObjectOf(next) is not { } target || next.Sync?.AnnouncedBy(link.Server) is not { } heads) return false;
-        return heads.All(target.Scope.Log.Contains) && (collection.Access != Access.Write || collection.CanWrite(target, collection.Keys.Current));
+        return heads.All(target.Scope.Log.Contains);
+    }
+
+    // A restored server can revoke the key after it has answered. It reports the key as retired only when it is asked again.
+    private void AskForGrant(ContentHash id)
+    {
+        _grantPending.Remove(id);
+        if (_moves.TryGetValue(id, out var pending)) link.RequestOpen(pending.Collection);
     }
 
     private Reject? Finish(ServerCollection collection, LoginMessage.Moved move, FullCopyDriver next)
@@ -161,5 +173,5 @@ internal sealed class GenerationMover(
     }
 
     private const string Uncertain = "the history was erased, and it is unknown whether a copy of this device has saved this write";
-    private static readonly TimeSpan FinishDelay = TimeSpan.FromMilliseconds(20), RetryDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FinishDelay = TimeSpan.FromMilliseconds(20), RetryDelay = TimeSpan.FromSeconds(2), GrantTimeout = TimeSpan.FromSeconds(5);
 }
