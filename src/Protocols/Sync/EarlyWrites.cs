@@ -60,7 +60,7 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
         var next = pending.Find(hash);
         if (next?.PayloadFrom is not { } from || context.Peers.GetValueOrDefault(from) is not { IsDevice: true }) return null;
         List<Entry> chain = [];
-        while (chain.Count < EntriesMax && next.State == PendingState.Offered && next.PayloadFrom == from)
+        while (chain.Count < EntriesMax && next.State == PendingState.Offered && next.PayloadFrom == from && !IsMerge(next))
         {
             chain.Add(next.CompleteEntry!);
             var successors = next.Dependents.FindAll(successor => successor.IsLive);
@@ -70,6 +70,9 @@ internal sealed class EarlyWrites(SyncContext context, PendingEntries pending)
         }
         return null;
     }
+
+    // A merge of pending entries could be in two chains. The object would drop its first copy unreported, and with it a successor from another device.
+    private bool IsMerge(PendingEntry entry) => entry.Header!.PrevEntryHashes.Count(previous => !context.Replica.Contains(previous)) > 1;
 
     private readonly record struct Waiting(PendingEntry First, TimeSpan Deadline, bool IsOffered);
 

@@ -85,6 +85,24 @@ public class EarlyWriteTests
         Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
     }
 
+    [Fact]
+    public void An_entry_that_merges_two_waiting_entries_is_offered_once_after_their_grants()
+    {
+        var (replica, start) = (_device.Host.Replica, _device.Heads);
+        Header[] headers = [replica.Write("first grant", start), replica.Write("second grant", start), replica.Write("merge")];
+        _star.Server.Judge = _ => null;
+        _device.Host.Do(new SyncInput.EntriesAdmitted([.. headers.Select(header => header.Hash)], _device.Host.Now));
+        _star.Deliver();
+        foreach (var grant in headers[..2]) _star.Server.Do(new SyncInput.EntryDeferred(grant.Hash, _star.Server.Now));
+        _star.Server.Offered.Clear();
+
+        StoreGrant();
+        _star.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(_device.Heads, _star.Server.Replica.Frontier);
+        Assert.Single(_star.Server.Offered, entry => entry.Hash == headers[2].Hash);
+    }
+
     // The object reports only the first entry, because the others lack their predecessor.
     private void WriteWithoutGrant(int count, Star.Device? device = null)
     {
