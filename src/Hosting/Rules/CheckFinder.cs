@@ -25,6 +25,8 @@ internal sealed class CheckFinder
         _olderNames = new(name => RuleOf(name) is not null);
     }
 
+    private HhsUsers Users => field ??= _services.GetRequiredService<HhsUsers>();
+
     /// <summary>Returns the finder for the node's settings.</summary>
     /// <exception cref="InvalidOperationException">A check takes a service that is not registered.</exception>
     public static FindCheck Create(IServiceProvider services, bool isCluster)
@@ -40,7 +42,7 @@ internal sealed class CheckFinder
         var check = mayBeChecked ? CheckOf(target.Id, journal) : null;
         // Another instance may already run a version of the app that checks this object.
         if (check is null && _isCluster) CheckedObjects.RequireUnchecked(target, journal, identity);
-        return new(check, _quota) { Repair = Repair };
+        return new(check, _quota) { Repair = Repair, WasRestored = () => Users.Recovery?.Policy.MayHaveRecords == true };
     }
 
     private void Repair(MergedEntries merged)

@@ -202,6 +202,25 @@ public sealed class CountOnceTests
         await AssertBothCountAsync(lost.Server, Map, stock: 11);
     }
 
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(true), InlineData(false)]
+    public async Task Without_a_check_an_ignored_addition_counts_once_after_its_replay_although_a_teammate_has_added_to_it(bool isReplayFirst)
+    {
+        await using var lost = new LostWrites(Map)
+        {
+            IsMapChecked = false,
+            Write = async ann => await (await ann.MapAsync<Part>(Map)).AddStockAsync("pen", 1),
+            BeforeFailure = async eve => await (await eve.MapAsync<Part>(Map)).AddStockAsync("pen", 10),
+        };
+        await lost.RunAsync();
+        await lost.SignAnnOutAsync();
+
+        await using var first = await (isReplayFirst ? lost.ConnectAnnAsync() : lost.BringBackAsync());
+        await using var second = await (isReplayFirst ? lost.BringBackAsync() : lost.ConnectAnnAsync());
+
+        Assert.Equal(11, (await lost.Server.Parts().GetAsync("pen"))!.Stock);
+    }
+
     private static async Task AssertAdditionCountsOnceAsync(TeamServer server, string name)
     {
         if (name == Map) Assert.Equal(1, (await server.Parts().GetAsync("pen"))!.Stock);

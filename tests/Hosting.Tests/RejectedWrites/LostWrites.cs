@@ -30,6 +30,9 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     /// <summary>Eve's writes after she has seen Ann's. The backup lacks them too.</summary>
     public Func<UserDevice, Task>? BeforeFailure { get; init; }
 
+    /// <summary>Whether the map has a check. The other collections always have one.</summary>
+    public bool IsMapChecked { get; init; } = true;
+
     /// <summary>Runs the server as an instance of a cluster, with a database in the place of each folder.</summary>
     public PostgresInstances? Cluster { get; init; }
 
@@ -143,7 +146,13 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     private TeamServer NewServer() => new()
     {
         Rights = { [("ann", name)] = Access.Write, [("eve", name)] = Access.Write },
-        Collections = hhs => hhs.AddMaps<Part>("parts").Check(CheckPart).AddLists<Part>("steps").Check(CheckPart)
-            .AddLogs<Part>("events").Check(CheckPart).AddSpaces<Shop>("shops").Check(CheckSale),
+        Collections = Register,
     };
+
+    private void Register(HhsBuilder hhs)
+    {
+        var parts = hhs.AddMaps<Part>("parts");
+        if (IsMapChecked) parts.Check(CheckPart);
+        hhs.AddLists<Part>("steps").Check(CheckPart).AddLogs<Part>("events").Check(CheckPart).AddSpaces<Shop>("shops").Check(CheckSale);
+    }
 }

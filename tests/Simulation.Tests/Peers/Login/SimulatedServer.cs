@@ -146,9 +146,11 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     {
         Rank = CopyRank.Listening,
         Checks = (target, journal, _) => new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName
-            ? new(World.IsChecked ? World.Rules : null) { Repair = World.Rules.Repair }
-            : null,
+            ? new(World.IsChecked ? World.Rules : null) { Repair = World.Rules.Repair, WasRestored = WasRestored }
+            : new(Check: null) { WasRestored = WasRestored },
     };
+
+    private bool WasRestored() => Host.Recovery.Policy.MayHaveRecords;
 
     protected override void OnStarted()
     {

@@ -20,6 +20,9 @@ internal sealed record ObjectRules(IObjectCheck? Check, IWriteQuota? Quota = nul
 {
     /// <summary>Works like <see cref="IObjectCheck.Repair"/>, for entries that pass no check. Optional.</summary>
     public Action<MergedEntries>? Repair { get; init; }
+
+    /// <summary>Returns true if the server has ever been restored. Optional.</summary>
+    public Func<bool>? WasRestored { get; init; }
 }
 
 /// <summary>The app's check of one object. All members are called on the object's thread, so they must not block.</summary>

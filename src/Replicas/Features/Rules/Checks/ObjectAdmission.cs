@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -31,6 +32,7 @@ internal sealed class ObjectAdmission(
     private IWriteQuota? _quota;
     private MergeLimit? _merges;   // Null without a quota.
     private RepeatedReplays? _repeats;
+    private IgnoredAmounts? _amounts;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -117,6 +119,7 @@ internal sealed class ObjectAdmission(
     {
         var judged = local.Judge(offered, admit);
         _repeats?.Repair(offered);
+        _amounts?.Correct(offered);
         PermissionHeads.MergeIfMany(local, setup.Identity);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         store(ObjectEffect.Store.AtOnce);
@@ -132,6 +135,7 @@ internal sealed class ObjectAdmission(
         int taken = 0;
         while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota)) taken++;
         if (taken < offered.Count) Postpone(offered.Skip(taken), from);
+        _amounts?.Correct(offered.Take(taken));
         JudgeUnchecked([], from, admit);
     }
 
@@ -165,7 +169,9 @@ internal sealed class ObjectAdmission(
         {
             var rules = setup.Checks(Replica.Object, local.Journal, setup.Identity);
             if (rules?.Quota is { } quota) _merges = new(local, quota, setup.Identity.KeyId);
-            if (rules?.Check is { } check) Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges };
+            if (rules?.WasRestored is { } wasRestored) _amounts = new(local, setup.Identity, wasRestored);
+            if (rules?.Check is { } check)
+                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges, Amounts = _amounts };
             if (rules?.Repair is { } repair) _repeats = new(local, setup.Identity, repair);
             (_quota, _isCheckKnown) = (rules?.Quota, true);
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -74,6 +75,9 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
 
     /// <summary>The limit on the users' merges, or null for none.</summary>
     public MergeLimit? Merges { get; init; }
+
+    /// <summary>Corrects the counters of approved entries after a restore; optional.</summary>
+    public IgnoredAmounts? Amounts { get; init; }
 
     /// <summary>True if no entry awaits its verdict.</summary>
     public bool IsEmpty => _queue.IsEmpty;
@@ -292,6 +296,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         offer.Quota?.Add(local.Unstored.Skip(unstored));
         Merges?.Charge(mergePayer, offer.Entry);
         if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && _history.IsConcurrentWithMerge(entry)) Repair([entry], isHistory: false);
+        Amounts?.Correct([offer.Entry]);
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 

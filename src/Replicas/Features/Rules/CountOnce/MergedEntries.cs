@@ -1,3 +1,4 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
@@ -12,4 +13,7 @@ internal sealed record MergedEntries(LocalObject Local, SecretKey Server, Earlie
 {
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Replays => Verdicts.Accepted;
+
+    /// <summary>Returns true if a correction has applied the write of an ignored entry again.</summary>
+    public bool IsAppliedAgain(int entry) => Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(Local.Replica.Object!, other));
 }

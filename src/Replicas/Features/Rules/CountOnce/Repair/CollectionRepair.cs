@@ -35,7 +35,8 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
 
     private void RepairItems(ReplicatedRecord record, SortedSet<int> ignored)
     {
-        var items = new ItemRepair(record, new(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry)), writer);
+        var saved = new SavedValues(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || merged.IsAppliedAgain(entry));
+        var items = new ItemRepair(record, saved, writer);
         foreach (int entry in ignored)
         {
             bool isApplied = target.Scope.PayloadOf(entry).Text("action") is "set" or "remove" ? items.TryApply(entry) : TryApplyToOrder(entry);
@@ -78,8 +79,6 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         var counted = authority.Counts(before);
         return [.. _log.EntriesBetween(lost, before).Where(entry => !_counts(entry) && counted(entry) && CountingCopiesOf(entry).Length == 0).Order()];
     }
-
-    private bool IsAppliedAgain(int entry) => merged.Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(target, other));
 
     private int[] CountingCopiesOf(int entry) =>
         [.. merged.Replays.EntriesOfWrite(entry).Where(other => Corrections.IsCorrection(target, other) || _counts(other))];

@@ -20,7 +20,9 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Rep
     }
 
     /// <summary>Corrects those fields of an entry that have concurrent writes.</summary>
-    public bool TryCorrect(int entry) => TryWrite(Plan(FieldsOf(entry).Where(HasConcurrentWrites), isForced: false).Operations(), Corrections.Nonce);
+    public bool TryCorrect(int entry) => TryCorrect(FieldsOf(entry).Where(HasConcurrentWrites));
+
+    public bool TryCorrect(IEnumerable<string> fields) => TryWrite(Plan(fields, isForced: false).Operations(), Corrections.Nonce);
 
     private IEnumerable<string> FieldsOf(int entry) =>
         record.FieldsOf([entry]).Where(field => !record.IsAmountField(field) && ItemLayout.ParseField(field).Key is not null);
