@@ -33,6 +33,7 @@ internal sealed class LoginServer
         WhileOpen = new(host);
         OldData.Approving += Marks.StoreFirst;
         host.Recovery.Started += OldData.OnRecoveryStarted;
+        host.Recovery.Proved += Marks.OnRestoreProved;
         host.Recovery.ChecksResumed += () => _ = host.RunAsync(ResumeChecksAsync);
         host.Recovery.Erasures.Added += RecheckAll;
         host.Recovery.Ended += () => _ = host.RunAsync(ResumeAsync);

@@ -22,6 +22,9 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <summary>Raised on each instance when a recovery starts, or starts over after a second restore. Handlers must not block.</summary>
     public event Action? Started;
 
+    /// <summary>Raised on the instance that has started a recovery by a dated proof, with the proof's time. Handlers may use the store.</summary>
+    public event Action<DateTimeOffset>? Proved;
+
     /// <summary>Raised on each instance when the checks resume before the recovery's end. Handlers must not block.</summary>
     public event Action? ChecksResumed;
 
@@ -77,7 +80,9 @@ internal sealed partial class ServerRecovery(ILoginHost host)
     /// <inheritdoc cref="RecoveryInput.DatedProof"/>
     public void Start(string cause, DateTimeOffset issued)
     {
-        if (issued > _state.CoveredUntil) Apply(new RecoveryInput.DatedProof(cause, issued));
+        var before = _state;
+        if (issued <= before.CoveredUntil) return;
+        if (Apply(new RecoveryInput.DatedProof(cause, issued)).HasStartedSince(before)) Proved?.Invoke(issued);
     }
 
     /// <summary>Applies a <see cref="RecoveryInput.UndatedProof"/>, and warns if no recovery runs then.</summary>

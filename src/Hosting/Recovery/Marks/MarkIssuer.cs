@@ -78,11 +78,15 @@ internal sealed class MarkIssuer(ILoginHost host, OldDataReporter oldData)
     {
         if (_lines.Has(mark)) return false;
         using var delay = host.Recovery.DelayEnd();   // The recovery must not end before it has the mark's devices.
-        var before = host.Recovery.Current;
         host.Recovery.Start("a device has synced with a later state of this store", mark.Time);
-        if (host.Recovery.Current.HasStartedSince(before) && _lines.HasLater(mark.Time, except: _newest?.Mark.Line)) oldData.OnEarlierRun(mark.Time);
         if (host.Recovery.Read().IsRunning) host.Recovery.Devices.Merge(mark.Devices);
         return true;
+    }
+
+    /// <summary>Reports it if another run of the server has used the store since the time of a restore's proof.</summary>
+    public void OnRestoreProved(DateTimeOffset issued)
+    {
+        if (_lines.HasLater(issued, except: _newest?.Mark.Line)) oldData.OnEarlierRun(issued);
     }
 
     private bool MayAdvanceTo(long number)
