@@ -45,7 +45,7 @@ internal sealed class LostAccessReporter(DeviceLink link, LoginServer server)
         var finder = new SavedWritesFinder(link.Host, link.Device, id => link.Loop.EnterAsync(() => SpendScanBudgetAsync(id)))
         {
             MayLackKeys = link.Host.Recovery.Policy.MayHaveRecords,
-            HasProvedRetiredKey = _withRetiredKey.Contains(name),
+            HasProvedRetiredKey = _withRetiredKey.Contains(name) || await IsFirstKeyRetiredAsync(request, collection).On(link.Loop),
         };
         var saved = await finder.FindAsync(request, collection).On(link.Loop);
         // An empty report lets the device free the files that an earlier one has listed. A revoked login gets no other answer that does so.
@@ -70,6 +70,13 @@ internal sealed class LostAccessReporter(DeviceLink link, LoginServer server)
     public void Stop()
     {
         foreach (var report in _reports.Values) _ = EndTransfersAsync(report);
+    }
+
+    // The device may have heard of its retired key on an earlier connection. A forgetting erases the authors, but keeps the permissions.
+    private async Task<bool> IsFirstKeyRetiredAsync(LoginMessage.Open request, ServedCollection collection)
+    {
+        if (request.Copy is not { FormerWriters.Count: > 0 } copy || collection.Generation.FateOf(copy.Generation) != CopyFate.Moved) return false;
+        return WritePermissions.Find(link.Host, request.Name, collection) is { } permissions && await permissions.IsRetiredAsync(link.Device.Key).On(link.Loop);
     }
 
     // A device repeats a refused request. Waiting instead would also delay the changes of its user's other rights, which use the same queue.
