@@ -34,6 +34,7 @@ internal static class RepairReporter
         RepairOutcome.NotApplied => (RecoveryFindingKind.WriteNotApplied,
             $"The saved write {entries} came back, but conflicts with newer data, and does not count."),
         _ => (RecoveryFindingKind.Other,
-            $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it."),
+            $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it. "
+            + "If it adds an item that its author has removed since, that item is back."),
     };
 }
