@@ -7,6 +7,7 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 internal sealed class ErasureCheck(ServerWorld world)
 {
     private readonly Dictionary<ContentHash, long> _origins = [];   // Of each object that was served.
+    private readonly Dictionary<long, long> _deletedAt = [];        // For each origin, the time at which its deletion was first complete.
     private readonly List<string> _secrets = [];
     private readonly Dictionary<long, List<string>> _erased = [];   // By the generation that lacks them. A restore can undo a generation.
 
@@ -20,11 +21,15 @@ internal sealed class ErasureCheck(ServerWorld world)
     /// <summary>Returns true if the write was made to a collection that is deleted now.</summary>
     public bool IsDeleted(TrackedWrite write) => _origins[write.ObjectId] < world.Server.Generation.Origin;
 
+    /// <summary>Returns true if the write was made after the latest deletion was complete. Only a restored server can save such a write.</summary>
+    public bool IsAfterDeletion(TrackedWrite write) => write.Time > _deletedAt[world.Server.Generation.Origin];
+
     /// <summary>Records the values that the server's new generation lacks.</summary>
     public void OnChanged()
     {
         var generation = world.Server.Generation;
         if (world.Server.CollectionId is { } id) _origins[id] = generation.Origin;
+        _deletedAt.TryAdd(generation.Origin, world.Server.Peer.Time.GetUtcNow().ToUnixTimeMilliseconds());
         // A removed item is still present if a concurrent edit has reached the server in time.
         bool isNew = _erased.TryAdd(generation.Number, FindAbsent(_secrets));
         if (isNew && generation.Number > 0) world.Decisions.OnErased(generation);

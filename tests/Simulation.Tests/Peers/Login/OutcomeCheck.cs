@@ -36,7 +36,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
 
     private void CheckMissing(TrackedWrite write, RejectedWrite? rejected)
     {
-        if (world.Recovery.Names(write) || world.Saved.HadNoCopy(write)) return;
+        if (world.Recovery.Names(write) || world.Saved.HadNoCopy(write) || world.Limits.IsRemovalOfReturnedItem(write)) return;
         if (world.Limits.MayBeVoided(write) && (rejected is not null || world.Devices.Any(device => IsReportedAsIgnored(write, device)))) return;
         if (world.Saved.MustSurvive(write)) world.Fail("saved", $"{write} was saved, but neither counts nor is in the report. {rejected?.Reason}");
         else if (write.Device.IsLost) return;
@@ -47,8 +47,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
 
     private void CheckDeleted(TrackedWrite write, RejectedWrite? rejected)
     {
-        // Only a restored server can save a write that is newer than the deletion.
-        bool isNewer = write.Time > world.Server.Generation.Origin && !write.IsRemoval && write.OverwrittenBy is null;
+        bool isNewer = world.Erasure.IsAfterDeletion(write) && !write.IsRemoval && write.OverwrittenBy is null;
         if (isNewer && world.Saved.MustSurvive(write) && !world.Recovery.Names(write))
             world.Fail("saved", $"{write} was saved after the deletion, and is not in the report");
         if (write.Device.IsLost || world.Recovery.Names(write)) return;
@@ -97,7 +96,8 @@ internal sealed class OutcomeCheck(ServerWorld world)
     private bool HasAppRefused(TrackedWrite write) => world.Rules.Refused.Exists(refusal =>
         write.IsMadeBy(refusal.Change) && (write.IsForbidden || refusal.Reason != AppRules.Forbidden));
 
-    private bool IsOverwritten(TrackedWrite write) => write.OverwrittenBy is { } next && (next.CountIn(_items) > 0 || IsOverwritten(next));
+    private bool IsOverwritten(TrackedWrite write) => write.OverwrittenBy is { } next
+        && (next.CountIn(_items) > 0 || IsOverwritten(next) || world.Recovery.Names(next, RecoveryFindingKind.WriteNotApplied));
 
     // The writes of a revoked key can stay in the log without effect. The sync state reports them as ranges of versions.
     private static bool IsReportedAsIgnored(TrackedWrite write, SimulatedDevice device)

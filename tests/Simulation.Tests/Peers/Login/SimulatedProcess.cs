@@ -114,10 +114,14 @@ internal abstract class SimulatedProcess
     public void Observe(Task task)
     {
         var peer = Peer;
-        task.ConfigureAwait(false).GetAwaiter().OnCompleted(() =>
+        // The continuation of a completed task would run on the thread pool, and race with the restart.
+        if (task.IsCompleted) Check();
+        else task.ConfigureAwait(false).GetAwaiter().OnCompleted(Check);
+
+        void Check()
         {
             if (task.Exception is { } failure && IsUp && peer == Peer) World.Fail("exception", $"{Name}: {failure}");
-        });
+        }
     }
 
     protected ObjectDriver Driver(ContentHash id) => Peer.Replicas.GetOrOpen(id);

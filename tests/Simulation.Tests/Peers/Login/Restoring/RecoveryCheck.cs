@@ -1,4 +1,6 @@
+using System.Text;
 using Hhs.Hosting;
+using Hhs.Model.Json;
 
 namespace Hhs.Simulation.Tests.Peers.Login;
 
@@ -23,6 +25,10 @@ internal sealed class RecoveryCheck(ServerWorld world)
     /// <summary>Returns true if a finding for review has had the write's value.</summary>
     public bool Names(TrackedWrite write, RecoveryFindingKind? kind = null) => _findings.Any(finding =>
         finding.NeedsReview && (kind ?? finding.Kind) == finding.Kind && Mentions(finding, write));
+
+    /// <summary>Returns true if the report says that the write counts, although the restored server had refused it.</summary>
+    public bool NamesAsRefused(TrackedWrite write) =>
+        _findings.Any(finding => finding.Description.Contains("had refused it", StringComparison.Ordinal) && Mentions(finding, write));
 
     public bool Lists(string value) => _findings.Any(finding => finding.Contents?.Contains(value, StringComparison.Ordinal) == true);
 
@@ -102,7 +108,14 @@ internal sealed class RecoveryCheck(ServerWorld world)
 
     private bool Mentions(RecoveryFinding finding, TrackedWrite write) =>
         finding.Contents?.Contains(write.Token, StringComparison.Ordinal) == true
-        || EntriesOf(write).Any(entry => $"{finding.Description} {finding.Contents}".Contains(entry, StringComparison.Ordinal));
+        || EntriesOf(write).Any(entry => $"{finding.Description} {finding.Contents}".Contains(entry, StringComparison.Ordinal))
+        || (write.IsAddition && write.CountIn(ItemIn(finding, write.Key)) > 0);
+
+    // A lost generation is reported by its copied items. Their counters include the earlier additions, whose tokens are overwritten.
+    private static Literal? ItemIn(RecoveryFinding finding, string key) =>
+        finding is { Kind: RecoveryFindingKind.WriteNotApplied, Contents: { } contents } && contents.StartsWith($"{key}: {{", StringComparison.Ordinal)
+            ? LiteralReader.ReadTrusted(Encoding.UTF8.GetBytes(contents[(key.Length + 2)..]))
+            : null;
 
     // A rolled-back transaction is reported by its entry on the server, which is another one than the first after a replay.
     private IEnumerable<string> EntriesOf(TrackedWrite write)
