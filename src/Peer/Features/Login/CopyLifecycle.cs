@@ -90,6 +90,8 @@ internal sealed class CopyLifecycle(
         // The message may have crossed the report of an earlier move. Heads of another generation would replay saved writes.
         if (mustMove && !collection.IsGone && move!.From != collection.Generation)
         {
+            // An earlier release of the server can repeat its answer alone. That must not replace the copy without a replay.
+            collection.Answer.OnMoved(move);
             collection.Answer.Outdate();
             link.RequestOpen(collection);
             return null;
