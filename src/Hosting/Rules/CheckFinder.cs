@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -45,10 +46,12 @@ internal sealed class CheckFinder
         return new(check, _quota) { Repair = Repair, WasRestored = () => Users.Recovery?.Policy.MayHaveRecords == true };
     }
 
-    private void Repair(MergedEntries merged)
-    {
-        if (new LoginRecords(merged.Local.Journal).NameOf(merged.Local.Replica.Id) is { } name) RepairReporter.RepairAndReport(_services, name, merged);
-    }
+    private void Repair(MergedEntries merged) =>
+        RepairReporter.RepairAndReport(_services, () => FindName(merged.Local.Replica.Id, merged.Local.Journal), merged);
+
+    // Most collections without a check have no record of their name. Searching all names is slow, but only a finding needs it.
+    private static string FindName(ContentHash id, IJournal journal) =>
+        new LoginRecords(journal).NameOf(id) ?? new LocalNames(journal).All.FirstOrDefault(named => named.Id == id).Name ?? $"{id}";
 
     private CollectionCheck? CheckOf(ContentHash id, IJournal journal)
     {

@@ -25,8 +25,9 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
         CheckOutcome.Failed => SendFailureAsync(report.Name, CheckFailsFor(report.Round), link.Host.Time.GetUtcNow() + FailureLifetime),
         CheckOutcome.OverQuota => SendOverLimitAsync(ContentHash.FromDigest(report.Round), OverQuota, Midnight),
         CheckOutcome.OverMergeLimit => SendOverLimitAsync(ContentHash.FromDigest(report.Round), OverMergeLimit, link.Host.Time.GetUtcNow() + FailureLifetime),
-        CheckOutcome.Paused when link.Host.Recovery.Policy.MayPauseWrites => SendPausedAsync(report.Name, report.Round),
+        CheckOutcome.Paused when link.Host.Recovery.Policy.MayPauseWrites => SendFailureAsync(report.Name, RecoveryTrouble.Writes, DateTimeOffset.MaxValue),
         CheckOutcome.Paused => FetchPausedAsync(report.Name),
+        CheckOutcome.Lacking => NoteLackedAsync(report.Name, report.Round),
         _ => SendSuccessAsync(report.Name),
     });
 
@@ -53,10 +54,10 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
         }
     }
 
-    private Task SendPausedAsync(string name, byte[] lacked)
+    private Task NoteLackedAsync(string name, byte[] lacked)
     {
         catchUp.SetLacked(name, [.. lacked.Chunk(ContentHash.SizeBytes).Select(digest => ContentHash.FromDigest(digest))]);
-        return SendFailureAsync(name, RecoveryTrouble.Writes, DateTimeOffset.MaxValue);
+        return Task.CompletedTask;
     }
 
     // The list is empty, because the device has not said yet which of its writes may be refused.
@@ -124,10 +125,12 @@ internal sealed class CheckReporter(DeviceLink link, LoginSession session, OpenC
         return isKnown ? Task.CompletedTask : RepeatFailureAsync(name);
     }
 
-    private Task SendSuccessAsync(string name) =>
-        _failures.Remove(name) && collections.ByName.GetValueOrDefault(name) is { IsWaiting: false } open
-            ? link.SendAsync(open.Response)
-            : Task.CompletedTask;
+    private Task SendSuccessAsync(string name)
+    {
+        if (!_failures.Remove(name) || collections.ByName.GetValueOrDefault(name) is not { IsWaiting: false } open) return Task.CompletedTask;
+        // Without its move, the response would make a device of an earlier release take the new generation, and drop its unsaved writes.
+        return open.Request.Copy?.Generation < open.Generation.Number ? session.ReopenAsync(name) : link.SendAsync(open.Response);
+    }
 
     private string? FindFailure(string name) => _failures.TryGetValue(name, out var failure) && link.Host.Time.GetUtcNow() < failure.Until ? failure.Why : null;
 

@@ -60,15 +60,17 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public void OnHeld(KeyId device, ContentHash entry) => _users.Report(new(device, name, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnPaused(KeyId device, Position lacked) =>
-        _users.Report(new(device, name, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
+    public void OnPaused(KeyId device) => _users.Report(new(device, name, CheckOutcome.Paused, []));
+
+    public void OnLacking(KeyId device, Position lacked) =>
+        _users.Report(new(device, name, CheckOutcome.Lacking, [.. lacked.SelectMany(head => head.ToBytes())]));
 
     public void OnHistoryStored() => _users.OldData?.OnHistoryStored(name, id);
 
     public void OnRefused(KeyId device, RefusalRound round) =>
         _users.Report(new(device, name, round.HasMore ? CheckOutcome.RefusedWithMore : CheckOutcome.Refused, round.ToBytes()));
 
-    public void Repair(MergedEntries merged) => RepairReporter.RepairAndReport(services, name, merged);
+    public void Repair(MergedEntries merged) => RepairReporter.RepairAndReport(services, () => name, merged);
 
     private async Task<List<ItemRefusal>> AskAppAsync(
         KeyId author, IReadOnlyList<IProposedChange> changes, StrongBox<string> currentKey, CancellationTokenSource timeout)

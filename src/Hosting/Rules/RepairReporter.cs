@@ -7,11 +7,11 @@ namespace Hhs.Hosting;
 /// <summary>Adds the findings of a <see cref="HistoryRepair"/> to the report of the recovery.</summary>
 internal static class RepairReporter
 {
-    public static void RepairAndReport(IServiceProvider services, string collection, MergedEntries merged)
+    public static void RepairAndReport(IServiceProvider services, Func<string> findCollection, MergedEntries merged)
     {
         var findings = HistoryRepair.Run(merged);
         if (findings.Count == 0 || services.GetRequiredService<HostedNode>().Running is not { } node) return;
-        Report(services.GetRequiredService<HhsUsers>().RecoveryOn(node), collection, findings);
+        Report(services.GetRequiredService<HhsUsers>().RecoveryOn(node), findCollection(), findings);
     }
 
     public static void Report(ServerRecovery recovery, string collection, IEnumerable<RepairFinding> findings)

@@ -221,6 +221,31 @@ public sealed class CountOnceTests
         Assert.Equal(11, (await lost.Server.Parts().GetAsync("pen"))!.Stock);
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task Without_a_check_the_report_names_a_saved_write_that_a_returning_revocation_voids()
+    {
+        LostWrites lost = null!;
+        await using var _ = lost = new(Map)
+        {
+            IsMapChecked = false,
+            Write = async ann => await (await ann.MapAsync<Part>(Map)).AddStockAsync("pen", 1),
+            BeforeFailure = _ => lost.Server.GiveAsync("ann", Access.None, Map),
+        };
+        await lost.RunAsync();
+        await using (var ann = await lost.ConnectAnnAsync())
+        {
+            await (await ann.MapAsync<Part>(Map)).PutAsync("cap", new("after the restore"));
+            await ann.SavedAsync(Map);
+        }
+
+        await using var eve = await lost.BringBackAsync();
+
+        Assert.Null(await lost.Server.Parts().GetAsync("cap"));
+        var finding = Assert.Single(await lost.FindingsAsync(RecoveryFindingKind.WriteNotApplied));
+        Assert.Equal(Map, finding.Collection);
+        Assert.Contains("after the restore", finding.Contents);
+    }
+
     private static async Task AssertAdditionCountsOnceAsync(TeamServer server, string name)
     {
         if (name == Map) Assert.Equal(1, (await server.Parts().GetAsync("pen"))!.Stock);

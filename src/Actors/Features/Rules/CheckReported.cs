@@ -8,7 +8,7 @@ namespace Hhs.Actors.Mesh;
 /// <param name="Name">The collection. It is empty for <see cref="CheckOutcome.OverQuota"/> and <see cref="CheckOutcome.OverMergeLimit"/>.</param>
 /// <param name="Outcome">The result.</param>
 /// <param name="Round">
-/// The encoded round of refusals, the held entry's hash, the id of the object over quota, the hashes that a paused device lacks,
+/// The encoded round of refusals, the held entry's hash, the id of the object over quota, the hashes that a device lacks,
 /// or the key of the item whose check has failed, in UTF-8.
 /// </param>
 internal sealed record CheckReported(KeyId Device, string Name, CheckOutcome Outcome, byte[] Round) : ISingletonMessage;
@@ -38,4 +38,7 @@ internal enum CheckOutcome
 
     /// <summary>The user's merges have reached their limit of memory, so an object's entries stay unsaved.</summary>
     OverMergeLimit,
+
+    /// <summary>The device lacks lost entries that its receipts may name, so the recovery must not wait for them.</summary>
+    Lacking,
 }

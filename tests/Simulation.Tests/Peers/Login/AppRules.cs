@@ -43,11 +43,14 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
     public void OnHeld(KeyId device, ContentHash entry) =>
         world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Held, entry.ToBytes()));
 
-    public void OnPaused(KeyId device, Position lacked)
+    public void OnPaused(KeyId device)
     {
         world.Recovery.OnWriteHeld();
-        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, [.. lacked.SelectMany(head => head.ToBytes())]));
+        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Paused, []));
     }
+
+    public void OnLacking(KeyId device, Position lacked) =>
+        world.Server.Logins.Report(new(device, ServerWorld.CollectionName, CheckOutcome.Lacking, [.. lacked.SelectMany(head => head.ToBytes())]));
 
     public void OnHistoryStored()
     {

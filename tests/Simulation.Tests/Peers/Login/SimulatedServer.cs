@@ -145,12 +145,14 @@ internal sealed class SimulatedServer(ServerWorld world) : SimulatedProcess(worl
     protected override PeerEnvironment Configure(PeerEnvironment environment) => environment with
     {
         Rank = CopyRank.Listening,
-        Checks = (target, journal, _) => new LoginRecords(journal).NameOf(target.Id) == ServerWorld.CollectionName
-            ? new(World.IsChecked ? World.Rules : null) { Repair = World.Rules.Repair, WasRestored = WasRestored }
-            : new(Check: null) { WasRestored = WasRestored },
+        Checks = (target, journal, _) => new(World.IsChecked && IsMain(target.Id, journal) ? World.Rules : null)
+        {
+            Repair = merged => { if (IsMain(target.Id, journal) || target.Id == CollectionId) World.Rules.Repair(merged); },
+            WasRestored = () => Host.Recovery.Policy.MayHaveRecords,
+        },
     };
 
-    private bool WasRestored() => Host.Recovery.Policy.MayHaveRecords;
+    private static bool IsMain(ContentHash id, IJournal journal) => new LoginRecords(journal).NameOf(id) == ServerWorld.CollectionName;
 
     protected override void OnStarted()
     {

@@ -53,9 +53,10 @@ internal interface IObjectCheck
     void OnHeld(KeyId device, ContentHash entry);
 
     /// <summary>Tells a device that its writes wait, because of <see cref="IsPaused"/>. An <see cref="ObjectProtocol.Recheck"/> fetches them again.</summary>
-    /// <param name="device">The device.</param>
-    /// <param name="lacked">The lost entries that the device cannot bring back, although its receipts may name them.</param>
-    void OnPaused(KeyId device, Position lacked) { }
+    void OnPaused(KeyId device) { }
+
+    /// <summary>Reports the lost entries that a device cannot bring back, although its receipts may name them.</summary>
+    void OnLacking(KeyId device, Position lacked) { }
 
     /// <summary>Called when entries that were admitted without a check are stored.</summary>
     void OnHistoryStored() { }

@@ -33,6 +33,7 @@ internal sealed class ObjectAdmission(
     private MergeLimit? _merges;   // Null without a quota.
     private RepeatedReplays? _repeats;
     private IgnoredAmounts? _amounts;
+    private ReturningRevocations? _revocations;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -117,7 +118,9 @@ internal sealed class ObjectAdmission(
 
     private void JudgeUnchecked(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit)
     {
+        int firstNew = Replica.Log.Count;
         var judged = local.Judge(offered, admit);
+        _revocations?.Check(firstNew);
         _repeats?.Repair(offered);
         _amounts?.Correct(offered);
         PermissionHeads.MergeIfMany(local, setup.Identity);
@@ -147,11 +150,12 @@ internal sealed class ObjectAdmission(
         if (!mayBeLost && !quota.RequestRoom(device, Replica.Id)) return false;
         if (!_merges!.RequestRoom(entry, device, out var payer)) return false;
 
-        int unstored = local.Unstored.Count;
+        var (unstored, firstNew) = (local.Unstored.Count, Replica.Log.Count);
         var judged = local.Judge([entry], admit);
         if (mayBeLost) quota.AddReturned(local.Unstored.Skip(unstored));
         else quota.Add(local.Unstored.Skip(unstored));
         _merges.Charge(payer, entry);
+        _revocations?.Check(firstNew);
         _repeats?.Repair([entry]);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         return true;
@@ -173,6 +177,7 @@ internal sealed class ObjectAdmission(
             if (rules?.Check is { } check)
                 Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges, Amounts = _amounts };
             if (rules?.Repair is { } repair) _repeats = new(local, setup.Identity, repair);
+            if (rules is { WasRestored: not null, Repair: not null }) _revocations = new(local, setup.Identity, rules.WasRestored, rules.Repair);
             (_quota, _isCheckKnown) = (rules?.Quota, true);
         }
         catch (Exception failure)

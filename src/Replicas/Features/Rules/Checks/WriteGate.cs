@@ -111,6 +111,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         _history.EndRequest(fetched.Peer, fetched.Headers);
         if (fetched.Headers is null) Postpone(fetched.Peer);
+        else if (fetched.Headers.Count == 0) check.OnLacking(fetched.Peer, _history.LackedBy(fetched.Peer));
         RunIfIdle();
     }
 
@@ -284,7 +285,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         RemoveFirst(offer.Device);
         _paused.Add(offer.Device);
         Report(new([], [], []) { Declined = [offer.Entry.Hash] });
-        check.OnPaused(offer.Device, _history.LackedBy(offer.Device));
+        check.OnPaused(offer.Device);
     }
 
     private void AdmitApproved(OfferedEntry offer, KeyId author, IMergeAccount? mergePayer)

@@ -72,7 +72,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
     // Returns the writes that the restored server has saved for a key whose revocation has now come back. Their author may have had no right.
     private List<int> FindVoided()
     {
-        if (!merged.IsHistory || target.Authority is not { } authority) return [];
+        if (target.Authority is not { } authority) return [];
         var lost = _log.MinimalVersionOf(merged.Entries);
         if (!authority.Advances(lost).Any(advance => advance >= merged.Entries[0])) return [];
         var before = _log.MinimalVersionOf(Enumerable.Range(0, merged.Entries[0]));

@@ -24,7 +24,8 @@ internal sealed class IgnoredAmounts(LocalObject local, SecretKey server, Func<b
     /// <summary>Corrects the counters to which the admitted ones among the entries add. Call it before they are stored.</summary>
     public void Correct(IEnumerable<Entry> offered)
     {
-        if (local.Replica.Object is not ReplicatedRecord || !wasRestored() || Record.Counts(Log.FrontierVersion) is not { } counts) return;
+        if (local.Replica.Object is not ReplicatedRecord || !wasRestored() || !Record.IsAdministeredBy(server.KeyId)) return;
+        if (Record.Counts(Log.FrontierVersion) is not { } counts) return;
         int[] entries = [.. offered.Select(entry => Log.TryIndex(entry.Hash, out int index) ? index : 0).Where(entry => entry > 0 && counts(entry))];
         string[] counters = [.. entries.SelectMany(entry => FindDoubtful(entry, counts)).Distinct().Where(counter => HasIgnoredAmount(counter, counts))];
         if (counters.Length == 0) return;
