@@ -33,6 +33,8 @@ internal static class RepairReporter
             $"The write {entries} may count twice, because the server could not write its correction."),
         RepairOutcome.NotApplied => (RecoveryFindingKind.WriteNotApplied,
             $"The saved write {entries} came back, but conflicts with newer data, and does not count."),
+        RepairOutcome.Voided => (RecoveryFindingKind.WriteNotApplied,
+            $"The write {entries} was saved after the restore, but no longer counts, because a lost revocation of its key came back."),
         _ => (RecoveryFindingKind.Other,
             $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it. "
             + "If it adds an item that its author has removed since, that item is back."),

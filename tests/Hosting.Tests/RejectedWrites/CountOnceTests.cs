@@ -221,29 +221,52 @@ public sealed class CountOnceTests
         Assert.Equal(11, (await lost.Server.Parts().GetAsync("pen"))!.Stock);
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
-    public async Task Without_a_check_the_report_names_a_saved_write_that_a_returning_revocation_voids()
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(true), InlineData(false)]
+    public async Task A_saved_write_that_a_returning_revocation_voids_is_reported_and_leaves_its_counter(bool isChecked)
     {
         LostWrites lost = null!;
         await using var _ = lost = new(Map)
         {
-            IsMapChecked = false,
+            IsMapChecked = isChecked,
             Write = async ann => await (await ann.MapAsync<Part>(Map)).AddStockAsync("pen", 1),
             BeforeFailure = _ => lost.Server.GiveAsync("ann", Access.None, Map),
         };
         await lost.RunAsync();
         await using (var ann = await lost.ConnectAnnAsync())
         {
-            await (await ann.MapAsync<Part>(Map)).PutAsync("cap", new("after the restore"));
+            await (await ann.MapAsync<Part>(Map)).UpdateAsync("pen", pen => pen with { Note = "after the restore", Stock = pen.Stock + 10 });
             await ann.SavedAsync(Map);
         }
+        await lost.Server.Parts().AddStockAsync("pen", 100);
 
         await using var eve = await lost.BringBackAsync();
 
-        Assert.Null(await lost.Server.Parts().GetAsync("cap"));
+        Assert.Equal(new("pen", Note: "", Stock: 101), await lost.Server.Parts().GetAsync("pen"));
         var finding = Assert.Single(await lost.FindingsAsync(RecoveryFindingKind.WriteNotApplied));
         Assert.Equal(Map, finding.Collection);
         Assert.Contains("after the restore", finding.Contents);
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(0), InlineData(1)]
+    public async Task The_correction_of_a_voided_addition_does_not_bring_back_the_voided_value_that_it_started_from(int laterAmount)
+    {
+        LostWrites lost = null!;
+        await using var _ = lost = new(Map) { Write = _ => Task.CompletedTask, BeforeFailure = _ => lost.Server.GiveAsync("ann", Access.None, Map) };
+        await lost.RunAsync();
+        await using (var ann = await lost.ConnectAnnAsync())
+        {
+            var parts = await ann.MapAsync<Part>(Map);
+            await parts.PutAsync("pen", new("pen", Stock: 100));
+            await parts.AddStockAsync("pen", 5);
+            await ann.SavedAsync(Map);
+        }
+        await lost.Server.Parts().AddStockAsync("pen", laterAmount);
+
+        await using var eve = await lost.BringBackAsync();
+
+        Assert.Equal(laterAmount, (await lost.Server.Parts().GetAsync("pen"))!.Stock);
     }
 
     private static async Task AssertAdditionCountsOnceAsync(TeamServer server, string name)

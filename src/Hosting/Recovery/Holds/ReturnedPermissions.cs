@@ -2,6 +2,10 @@ using System.Globalization;
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Hosting;
 
@@ -30,7 +34,29 @@ internal sealed class ReturnedPermissions(ILoginHost host)
         if (host.RegistrationOf(name) is null) return;
         var found = await host.FindAsync(name).ConfigureAwait(false);
         if (found.Generation.Number < generation || !host.Recovery.Policy.MayEndRight()) return;
-        if (found.Id is { } id) await (await host.OpenAsync(id).ConfigureAwait(false)).AdvanceReferenceAsync().ConfigureAwait(false);
+        if (found.Id is { } id)
+        {
+            await (await host.OpenAsync(id).ConfigureAwait(false)).AdvanceReferenceAsync().ConfigureAwait(false);
+            ReportVoided(name, id);
+        }
         host.Journal.PutSetting(key, null);
     });
+
+    // The restored server's revocations are concurrent with the returned generation's grants. So they also void the writes that precede them.
+    private void ReportVoided(string name, ContentHash id)
+    {
+        if (!new StoredObjects(host.Journal).TryGet(id, out var stored) || stored is not GuardedObject { Authority: { } authority } source) return;
+        var (log, counts, replays) = (source.Scope.Log, authority.Counts(source.Scope.Log.FrontierVersion), new AcceptedReplays(source));
+        var voided = new SortedSet<int>();
+        foreach (int revocation in authority.RevisingAdvances(DagVersion.Empty, log.FrontierVersion))
+        {
+            var before = log.VersionOf(log.PrevOf(revocation));
+            var counted = authority.Counts(before);
+            voided.UnionWith(log.EntriesIn(before).Where(entry => !counts(entry) && counted(entry)));
+        }
+        voided.RemoveWhere(entry => replays.EntriesOfWrite(entry).Any(counts));
+        LostWriteFindings.Report(host.Recovery, name, [.. WriteListing.Describe(source, voided)], Revoked);
+    }
+
+    private const string Revoked = "the restored server had revoked its key. Its author's device repeats it if she has kept her right";
 }

@@ -243,6 +243,10 @@ public sealed class ObjectAuthority
     /// <inheritdoc cref="ReplicatedObject.IsAdministeredBy"/>
     internal bool IsAdministeredBy(KeyId key) => Rules.RefAdvanceCreators && Find(out var caps) is null && caps.IsCreator(key.ToString());
 
+    /// <summary>Returns true if no other key can change the permissions that apply, as for a collection of an app's server.</summary>
+    internal bool IsAdministeredOnlyBy(KeyId key) =>
+        Rules.RefAdvance.Count == 0 && IsAdministeredBy(key) && Capabilities() is ReplicatedCapabilities { Create.Creators.Count: 1 };
+
     /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if the author's key is not known yet.</summary>
     internal SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
     {

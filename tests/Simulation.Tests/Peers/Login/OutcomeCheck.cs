@@ -76,6 +76,9 @@ internal sealed class OutcomeCheck(ServerWorld world)
         if (world.Workload is ListWorkload) return true;
         // A device's backup can propose a write again in another generation, where it is judged anew.
         if (write.Device.WasRestored && write.ObjectId != world.Server.Id) return true;
+        // A device's backup does not know that the device itself has rejected a transaction since.
+        bool isOwnVerdict = world.Workload.IsFailedPrecondition(rejected.Reason) && !write.Device.ServerReasons.Contains(rejected.Reason);
+        if (write.Device.WasRestored && isOwnVerdict) return true;
         // The server reports its newest entries of the device, which the device's backup can lack.
         return write.Device is { WasRestored: true, WasDemoted: true } && world.Options.WipeOnLostAccess
             && rejected.Reason is OpenResponder.AccessLost or RevokedLoginCloser.Revoked or LogReplay.RightLost;
@@ -97,7 +100,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
         write.IsMadeBy(refusal.Change) && (write.IsForbidden || refusal.Reason != AppRules.Forbidden));
 
     private bool IsOverwritten(TrackedWrite write) => write.OverwrittenBy is { } next
-        && (next.CountIn(_items) > 0 || IsOverwritten(next) || world.Recovery.Names(next, RecoveryFindingKind.WriteNotApplied));
+        && (next.CountIn(_items) > 0 || IsOverwritten(next) || world.Recovery.ListsInLostItem(next));
 
     // The writes of a revoked key can stay in the log without effect. The sync state reports them as ranges of versions.
     private static bool IsReportedAsIgnored(TrackedWrite write, SimulatedDevice device)

@@ -65,6 +65,9 @@ internal class SimulatedDevice : SimulatedProcess
     /// <summary>The refused writes that the user was shown, including the dismissed ones. A lost device may have closed its copy for good.</summary>
     public IEnumerable<RejectedWrite> Refused => IsLost && State is null ? _dismissed : _dismissed.Concat(State!.Refused);
 
+    /// <summary>The reasons of the refusals that the server has sent to this device.</summary>
+    public HashSet<string> ServerReasons { get; } = [];
+
     /// <summary>True if the app can show the collection with its items.</summary>
     public bool IsOpen => IsShown(Collection) && Copy?.Count > 1;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -32,8 +31,7 @@ internal sealed class ObjectAdmission(
     private IWriteQuota? _quota;
     private MergeLimit? _merges;   // Null without a quota.
     private RepeatedReplays? _repeats;
-    private IgnoredAmounts? _amounts;
-    private ReturningRevocations? _revocations;
+    private LostRevocations? _revocations;
 
     /// <inheritdoc cref="ObjectMachine.ReadOnlyReason"/>
     public string? ReadOnlyReason { get; set; }
@@ -120,9 +118,8 @@ internal sealed class ObjectAdmission(
     {
         int firstNew = Replica.Log.Count;
         var judged = local.Judge(offered, admit);
-        _revocations?.Check(firstNew);
         _repeats?.Repair(offered);
-        _amounts?.Correct(offered);
+        _revocations?.Repair(firstNew);
         PermissionHeads.MergeIfMany(local, setup.Identity);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         store(ObjectEffect.Store.AtOnce);
@@ -135,10 +132,10 @@ internal sealed class ObjectAdmission(
             JudgeUnchecked(offered, from, admit);
             return;
         }
-        int taken = 0;
+        var (taken, firstNew) = (0, Replica.Log.Count);
         while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota)) taken++;
         if (taken < offered.Count) Postpone(offered.Skip(taken), from);
-        _amounts?.Correct(offered.Take(taken));
+        _revocations?.Repair(firstNew);
         JudgeUnchecked([], from, admit);
     }
 
@@ -150,12 +147,11 @@ internal sealed class ObjectAdmission(
         if (!mayBeLost && !quota.RequestRoom(device, Replica.Id)) return false;
         if (!_merges!.RequestRoom(entry, device, out var payer)) return false;
 
-        var (unstored, firstNew) = (local.Unstored.Count, Replica.Log.Count);
+        int unstored = local.Unstored.Count;
         var judged = local.Judge([entry], admit);
         if (mayBeLost) quota.AddReturned(local.Unstored.Skip(unstored));
         else quota.Add(local.Unstored.Skip(unstored));
         _merges.Charge(payer, entry);
-        _revocations?.Check(firstNew);
         _repeats?.Repair([entry]);
         if (!judged.IsEmpty) carryOut(new ObjectEffect.Gossip(judged, from));
         return true;
@@ -173,11 +169,10 @@ internal sealed class ObjectAdmission(
         {
             var rules = setup.Checks(Replica.Object, local.Journal, setup.Identity);
             if (rules?.Quota is { } quota) _merges = new(local, quota, setup.Identity.KeyId);
-            if (rules?.WasRestored is { } wasRestored) _amounts = new(local, setup.Identity, wasRestored);
-            if (rules?.Check is { } check)
-                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges, Amounts = _amounts };
             if (rules?.Repair is { } repair) _repeats = new(local, setup.Identity, repair);
             if (rules is { WasRestored: not null, Repair: not null }) _revocations = new(local, setup.Identity, rules.WasRestored, rules.Repair);
+            if (rules?.Check is { } check)
+                Gate = new(local, check, setup, carryOut, commit: () => store(ObjectEffect.Store.AtOnce)) { Merges = _merges, Revocations = _revocations };
             (_quota, _isCheckKnown) = (rules?.Quota, true);
         }
         catch (Exception failure)

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -77,7 +76,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     public MergeLimit? Merges { get; init; }
 
     /// <summary>Corrects the counters of approved entries after a restore; optional.</summary>
-    public IgnoredAmounts? Amounts { get; init; }
+    public LostRevocations? Revocations { get; init; }
 
     /// <summary>True if no entry awaits its verdict.</summary>
     public bool IsEmpty => _queue.IsEmpty;
@@ -291,13 +290,13 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     private void AdmitApproved(OfferedEntry offer, KeyId author, IMergeAccount? mergePayer)
     {
         check.Preview.AroundAdmission(local, setup.Identity);
-        int unstored = local.Unstored.Count;
+        var (unstored, firstNew) = (local.Unstored.Count, local.Replica.Log.Count);
         Finish(offer, offer.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
         offer.Quota?.Add(local.Unstored.Skip(unstored));
         Merges?.Charge(mergePayer, offer.Entry);
         if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && _history.IsConcurrentWithMerge(entry)) Repair([entry], isHistory: false);
-        Amounts?.Correct([offer.Entry]);
+        Revocations?.Repair(firstNew);
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
 

@@ -1,4 +1,3 @@
-using Hhs.Actors.Replay;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
@@ -11,9 +10,12 @@ namespace Hhs.Actors.Objects;
 /// <param name="IsHistory">True for lost history, and false for any other entries.</param>
 internal sealed record MergedEntries(LocalObject Local, SecretKey Server, EarlierVerdicts Verdicts, IReadOnlyList<int> Entries, bool IsHistory)
 {
+    /// <summary>The only fields to repair, which are counters. If there are none, the repair covers all fields of the entries.</summary>
+    public IReadOnlyList<string> Counters { get; init; } = [];
+
+    /// <summary>True if the entries are revocations. They need a repair even if a later entry has already merged the log's heads.</summary>
+    public bool AreRevocations { get; init; }
+
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Replays => Verdicts.Accepted;
-
-    /// <summary>Returns true if a correction has applied the write of an ignored entry again.</summary>
-    public bool IsAppliedAgain(int entry) => Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(Local.Replica.Object!, other));
 }

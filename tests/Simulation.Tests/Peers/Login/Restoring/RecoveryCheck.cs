@@ -30,6 +30,10 @@ internal sealed class RecoveryCheck(ServerWorld world)
     public bool NamesAsRefused(TrackedWrite write) =>
         _findings.Any(finding => finding.Description.Contains("had refused it", StringComparison.Ordinal) && Mentions(finding, write));
 
+    /// <summary>Returns true if the report has the write's value in an item of a lost generation.</summary>
+    public bool ListsInLostItem(TrackedWrite write) =>
+        !write.IsRemoval && _findings.Any(finding => CopiedItemsIn(finding, write.Key).Any(item => write.CountIn(item) > 0));
+
     public bool Lists(string value) => _findings.Any(finding => finding.Contents?.Contains(value, StringComparison.Ordinal) == true);
 
     /// <summary>Runs a check now, or when <see cref="IsOver"/> is true. A restore cancels it.</summary>
@@ -109,13 +113,13 @@ internal sealed class RecoveryCheck(ServerWorld world)
     private bool Mentions(RecoveryFinding finding, TrackedWrite write) =>
         finding.Contents?.Contains(write.Token, StringComparison.Ordinal) == true
         || EntriesOf(write).Any(entry => $"{finding.Description} {finding.Contents}".Contains(entry, StringComparison.Ordinal))
-        || (write.IsAddition && write.CountIn(ItemIn(finding, write.Key)) > 0);
+        || (write.IsAddition && CopiedItemsIn(finding, write.Key).Any(item => write.CountIn(item) > 0));
 
     // A lost generation is reported by its copied items. Their counters include the earlier additions, whose tokens are overwritten.
-    private static Literal? ItemIn(RecoveryFinding finding, string key) =>
-        finding is { Kind: RecoveryFindingKind.WriteNotApplied, Contents: { } contents } && contents.StartsWith($"{key}: {{", StringComparison.Ordinal)
-            ? LiteralReader.ReadTrusted(Encoding.UTF8.GetBytes(contents[(key.Length + 2)..]))
-            : null;
+    private static IEnumerable<Literal> CopiedItemsIn(RecoveryFinding finding, string key) =>
+        from line in finding.Contents?.Split('\n') ?? []
+        where finding.Description.Contains("the history was forgotten", StringComparison.Ordinal) && line.StartsWith($"{key}: {{", StringComparison.Ordinal)
+        select LiteralReader.ReadTrusted(Encoding.UTF8.GetBytes(line[(key.Length + 2)..]));
 
     // A rolled-back transaction is reported by its entry on the server, which is another one than the first after a replay.
     private IEnumerable<string> EntriesOf(TrackedWrite write)

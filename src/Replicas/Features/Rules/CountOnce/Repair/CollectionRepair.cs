@@ -14,11 +14,20 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
 
     public void Run()
     {
-        var ignored = FindIgnored();
-        if (target is ReplicatedRecord record) RepairItems(record, ignored);
+        var (ignored, voided) = (FindIgnored(), FindVoided());
+        if (target is ReplicatedRecord record) RepairItems(record, ignored, voided);
         else RepairLog(ignored);
-        foreach (int entry in FindVoided()) writer.Report(RepairOutcome.NotApplied, entry);
+        foreach (int entry in voided) writer.Report(RepairOutcome.Voided, entry);
     }
+
+    /// <summary>Corrects only the <see cref="MergedEntries.Counters"/>.</summary>
+    public void CorrectCounters()
+    {
+        if (!RepairOf((ReplicatedRecord)target, ignored: []).TryCorrect(merged.Counters)) writer.Report(RepairOutcome.NotCorrected, merged.Entries[^1]);
+    }
+
+    private ItemRepair RepairOf(ReplicatedRecord record, SortedSet<int> ignored) =>
+        new(record, new(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry)), writer);
 
     private void RepairLog(SortedSet<int> ignored)
     {
@@ -33,10 +42,9 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         }
     }
 
-    private void RepairItems(ReplicatedRecord record, SortedSet<int> ignored)
+    private void RepairItems(ReplicatedRecord record, SortedSet<int> ignored, List<int> voided)
     {
-        var saved = new SavedValues(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || merged.IsAppliedAgain(entry));
-        var items = new ItemRepair(record, saved, writer);
+        var items = RepairOf(record, ignored);
         foreach (int entry in ignored)
         {
             bool isApplied = target.Scope.PayloadOf(entry).Text("action") is "set" or "remove" ? items.TryApply(entry) : TryApplyToOrder(entry);
@@ -46,8 +54,17 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         {
             if (!items.TryCorrect(entry)) writer.Report(RepairOutcome.NotCorrected, entry);
         }
+        // A teammate's total can include the amount of a voided addition.
+        foreach (int entry in voided)
+        {
+            var counters = record.FieldsOf([entry]).Where(field => record.HasAmounts(field) && HasLaterWrite(record, field, entry));
+            if (!items.TryCorrect(counters)) writer.Report(RepairOutcome.NotCorrected, entry);
+        }
         RemoveRepeatedKeys(record);
     }
+
+    private bool HasLaterWrite(ReplicatedRecord record, string field, int entry) =>
+        _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field)), _counts).Any(write => _log.Precedes(entry, write));
 
     // Returns the writes that counted in the lost history, and that count neither now nor in another entry.
     private SortedSet<int> FindIgnored()
@@ -79,6 +96,8 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         var counted = authority.Counts(before);
         return [.. _log.EntriesBetween(lost, before).Where(entry => !_counts(entry) && counted(entry) && CountingCopiesOf(entry).Length == 0).Order()];
     }
+
+    private bool IsAppliedAgain(int entry) => merged.Replays.EntriesOfWrite(entry).Any(other => Corrections.IsCorrection(target, other));
 
     private int[] CountingCopiesOf(int entry) =>
         [.. merged.Replays.EntriesOfWrite(entry).Where(other => Corrections.IsCorrection(target, other) || _counts(other))];

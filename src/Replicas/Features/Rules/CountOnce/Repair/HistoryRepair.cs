@@ -24,8 +24,10 @@ internal static class HistoryRepair
     {
         var (target, log, writer) = (merged.Local.Replica.Object!, merged.Local.Replica.Log, new RepairWriter(merged));
         int count = log.Count;
+        bool mayConflict = log.FrontierVersion.Tips.Length > 1 || merged.AreRevocations;
         if (target is ReplicatedSpace space) new SpaceRepair(space, merged, writer).Run();
-        else if (target is GuardedObject collection && log.FrontierVersion.Tips.Length > 1) new CollectionRepair(collection, merged, writer).Run();
+        else if (merged.Counters.Count > 0) new CollectionRepair((GuardedObject)target, merged, writer).CorrectCounters();
+        else if (target is GuardedObject collection && mayConflict) new CollectionRepair(collection, merged, writer).Run();
         if (log.Count > count) writer.Findings.Add(new(RepairOutcome.Corrected, [], null));
         if (!merged.IsHistory) return writer.Findings;
         foreach (int entry in merged.Verdicts.FindRefused(merged.Entries)) writer.Report(RepairOutcome.CountsThoughRefused, entry);

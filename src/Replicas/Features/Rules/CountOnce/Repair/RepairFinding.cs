@@ -15,6 +15,9 @@ internal enum RepairOutcome
     /// <summary>The write does not count.</summary>
     NotApplied,
 
+    /// <summary>The write no longer counts, because a lost revocation of its key has come back.</summary>
+    Voided,
+
     /// <summary>The write counts, although the restored server had refused it, so its author sees it as rejected.</summary>
     CountsThoughRefused,
 }

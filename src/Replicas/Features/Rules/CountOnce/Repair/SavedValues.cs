@@ -27,7 +27,9 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
         var writes = GroupByWrite(additions).Where(copies => copies.Any(isSaved)).ToList();
         if (LatestOf(field) is [_, ..] counts) return [.. counts.Select(SumAfter)];
         if (additions is not [var first, ..] || !ItemNumber.TryRead(record.CandidateOf(first, field).Value, out decimal total)) return [];
-        return [ItemNumber.ToLiteral(total - AmountOf(first) + writes.Sum(copies => AmountOf(copies.First())))];
+        // An ignored addition can have started from a value that is ignored too.
+        decimal initial = !isSaved(first) && ItemNumber.TryRead(InitialValueOf(field), out decimal added) ? added : total - AmountOf(first);
+        return [ItemNumber.ToLiteral(initial + writes.Sum(copies => AmountOf(copies.First())))];
 
         Literal SumAfter(int count)
         {
@@ -42,6 +44,14 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
         }
 
         decimal AmountOf(int entry) => record.AdditionIn(entry, field)!.Value.Amount;
+    }
+
+    // Returns the value that a property had when its item was added.
+    private Literal? InitialValueOf(string field)
+    {
+        var (key, property) = ItemLayout.ParseField(field);
+        var item = CandidatesOf(ItemLayout.Field(key!, "")).LastOrDefault(candidate => candidate.Value is not null)?.Value;
+        return item is null ? null : ItemLayout.ValueOf(item, property, []);
     }
 
     // A modified client can reuse an id for its next additions. The check has approved each of those, so they are separate writes.
