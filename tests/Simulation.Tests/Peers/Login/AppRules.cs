@@ -109,6 +109,7 @@ internal sealed class AppRules(ServerWorld world) : IObjectCheck
         world.Server.Trace($"{(reason is null ? "approves" : $"refuses ({reason})")} '{change.Key}': {change.After}");
         if (reason is null) Approved.Add(change);
         else Refused.Add((change, reason));
+        if (reason is not null) world.Limits.OnRefused(change);
         return reason is null ? null : new(change.Key, reason);
     }
 

@@ -71,7 +71,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
     private bool MayCountAndBeRejected(TrackedWrite write, RejectedWrite rejected)
     {
         // A teammate has brought back the original of a write that the restored server had refused.
-        if (world.Recovery.Names(write)) return true;
+        if (world.Recovery.Names(write) || world.Limits.MayHaveLostRefusal(write)) return true;
         // A rejected move reports the unchanged item, which looks like the item's last write.
         if (world.Workload is ListWorkload) return true;
         // A device's backup can propose a write again in another generation, where it is judged anew.

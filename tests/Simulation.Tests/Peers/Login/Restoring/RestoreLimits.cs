@@ -6,6 +6,19 @@ namespace Hhs.Simulation.Tests.Peers.Login;
 /// <summary>Recognizes the outcomes that only a restore allows. Source: docs/server/restore.md.</summary>
 internal sealed class RestoreLimits(ServerWorld world)
 {
+    // The saved writes that a restored server has refused, with the number of restores at that time.
+    private readonly Dictionary<TrackedWrite, int> _refusedAfterSaving = [];
+
+    public void OnRefused(ItemChange change)
+    {
+        if (world.Backups.RestoreCount == 0) return;
+        foreach (var write in world.Writes.Where(write => world.Saved.WasSaved(write) && write.IsMadeBy(change)))
+            _refusedAfterSaving[write] = world.Backups.RestoreCount;
+    }
+
+    /// <summary>Returns true if a restored server has refused a saved write, and a further restore may have lost that refusal.</summary>
+    public bool MayHaveLostRefusal(TrackedWrite write) => _refusedAfterSaving.TryGetValue(write, out int restores) && restores < world.Backups.RestoreCount;
+
     /// <summary>Returns true if an unsaved write may be rejected because of its key. A restored server has forgotten why it retired a key.</summary>
     public bool MayHaveLostRight(SimulatedDevice device) => device.WasDemoted || (device.WasRetired && world.Backups.RestoreCount > 0);
 
