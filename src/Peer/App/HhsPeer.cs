@@ -266,19 +266,25 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// <returns>
     /// True if everything is in sync. False on a timeout, if the peer is disposed of meanwhile, or if there is no server or peer to sync with.
     /// After a timeout, the sync continues, and <see cref="Connections"/> shows any connection errors.
+    /// If the server is connected, <see cref="Warn"/> gets the reason.
     /// </returns>
-    /// <remarks>It also waits until your attachments are uploaded. It does not wait for the attachments of other users.</remarks>
+    /// <remarks>
+    /// It waits for the writes that were made before the call, so it also ends while you or others keep writing.
+    /// It also waits until your attachments are uploaded. It does not wait for the attachments of other users.
+    /// </remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {
         Lifetime.ThrowIfClosed();
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel, Lifetime.Closing);
         timeout.CancelAfter(within);
+        OnDemandSync? sync = null;
         try
         {
             return await RunAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
         {
+            if (!Lifetime.Closing.IsCancellationRequested) sync?.LogTimeout();
             return false;
         }
 
@@ -286,7 +292,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
         {
             var running = await Lifetime.OpenAsync(cancel);
             running.Guard?.ExemptCurrentTask();
-            return await new OnDemandSync(this, running.Peer, running.Server).RunAsync(endOfWait).ConfigureAwait(false);
+            sync = new(this, running.Peer, running.Server);
+            return await sync.RunAsync(endOfWait).ConfigureAwait(false);
         }
     }
 

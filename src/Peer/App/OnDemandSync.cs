@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -43,6 +42,12 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         return true;
     }
 
+    /// <summary>Logs the reason for a timeout if the server is connected, because no connection shows an error then.</summary>
+    public void LogTimeout() => peer.Loop.Post(() =>
+    {
+        if (server is not null && peer.Login.DescribeObstacle() is { } reason) peer.Replicas.Log($"SyncAsync has timed out: {reason}");
+    });
+
     private List<ContentHash> OtherObjects() =>
         [.. new LocalNames(peer.Journal).All.Where(named => server is null || peer.Login.Find(named.Name) is null).Select(named => named.Id)];
 
@@ -58,8 +63,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             {
                 if (await NeedsOpeningAsync(name).ConfigureAwait(false))
                     await app.ServerCollections.OpenAsync(name, expectedKind: null, cancel).ConfigureAwait(false);
-                while (!await peer.Loop.GetAsync(() => IsSyncedOrClosed(name)).ConfigureAwait(false))
-                    await Task.Delay(RetryInterval / 20, cancel).ConfigureAwait(false);
+                await WaitForGoalAsync(name, cancel).ConfigureAwait(false);
                 return;
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
@@ -74,12 +78,12 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     private Task<bool> NeedsOpeningAsync(string name) => peer.Loop.GetAsync(() =>
         app.ServerCollections.Pending.Contains(name) || (peer.Login.Find(name) is { } open && !peer.Login.States.IsDownloaded(open)));
 
-    private bool IsSyncedOrClosed(string name)
+    private async Task WaitForGoalAsync(string name, CancellationToken cancel)
     {
-        if (peer.Login.Find(name) is not { } collection) return true;
-        var states = peer.Login.States;
-        if (states.IsRefreshing(collection) || states.CurrentStateOf(collection) is not { Status: SyncStatus.Online, Unsaved: 0 } state) return false;
-        return state.Access == Access.None || states.ProgressOf(collection) is { IsSynced: true };
+        var goal = await peer.Loop.GetAsync(() => peer.Login.Find(name) is { } open ? peer.Login.CreateGoal(open) : null).ConfigureAwait(false);
+        if (goal is null) return;
+        while (await peer.Loop.GetAsync(goal.WhyNotSynced).ConfigureAwait(false) is not null)
+            await Task.Delay(RetryInterval / 20, cancel).ConfigureAwait(false);
     }
 
     private async Task SyncWithPeersAsync(ContentHash id, CancellationToken cancel)
@@ -100,11 +104,13 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
         // Returns false if the object has been deleted.
         async Task<bool> WaitForEntriesAsync()
         {
-            if (await WaitWithoutLoadingAsync(id, cancel).ConfigureAwait(false)) return true;
+            var goal = new PeerSyncGoal(peer.Replicas, id);
+            if (await WaitWithoutLoadingAsync(id, goal, cancel).ConfigureAwait(false)) return true;
             // Check that the object still exists, and request it, in one work item of the event loop.
             // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
             if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return false;
-            await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
+            var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = _ => peer.Loop.GetAsync(goal.IsMet) };
+            await wait.WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
             return true;
         }
 
@@ -120,7 +126,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
 
     // Waits until a stored object that the app does not use is in sync. Returns false for any other object.
     // The goal must be met twice in a row, because another peer may be about to join.
-    private async Task<bool> WaitWithoutLoadingAsync(ContentHash id, CancellationToken cancel)
+    private async Task<bool> WaitWithoutLoadingAsync(ContentHash id, PeerSyncGoal goal, CancellationToken cancel)
     {
         for (bool wasSynced = false; ; await Task.Delay(RetryInterval / 10, cancel).ConfigureAwait(false))
         {
@@ -128,6 +134,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             if (progress is null) return false;
             bool isSynced = progress is { IsSynced: true, Untaken: 0 };
             if (isSynced && wasSynced) return true;
+            if (await peer.Loop.GetAsync(goal.IsMet).ConfigureAwait(false)) return true;
             wasSynced = isSynced;
         }
     }

@@ -18,6 +18,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     private readonly SyncedLog _syncedLog;
     private readonly EntryIntake _intake;
     private readonly LoopTimers<ObjectTimer> _timers;
+    private readonly Dictionary<PeerId, ReceivedHeads> _received = [];
     private bool _isCreatedLocally, _isInCommit;
 
     public FullCopyDriver(ContentHash id, OpenObjects objects) : base(id, objects)
@@ -59,6 +60,20 @@ internal sealed class FullCopyDriver : ObjectDriver
         && OpenedDependencies.All(id => Objects.FindOpen(id) is { IsStored: true })
         && Peers.All(connection => UnloadedObject.Supports(connection) && sync.AgreedWith(connection.Peer) is not null);
 
+    /// <summary>Whether a peer has announced its heads, and this copy has all entries that such peers had when they joined.</summary>
+    public bool HasCaughtUp => _received.Count > 0 && _received.Values.All(heads => heads.HasCaughtUp(Loop.Now));
+
+    /// <summary>The peers' latest heads whose entries are all stored here.</summary>
+    public IEnumerable<ContentHash> ReceivedHeads => _received.Values.SelectMany(heads => heads.Latest ?? Position.Empty);
+
+    /// <summary>Returns whether each of the entries is one of the heads, or precedes one of them.</summary>
+    public bool IsIncluded(Position entries, IEnumerable<ContentHash> heads)
+    {
+        var log = Local.Replica.Log;
+        if (!log.TryVersion(Position.Of([.. heads.Distinct()]), out var version)) return false;
+        return entries.All(entry => log.TryIndex(entry, out int index) && log.Includes(version, index));
+    }
+
     public override void Handle(object message, object sender)
     {
         if (message is ObjectProtocol.Apply or ObjectProtocol.ApplyAll or ObjectProtocol.Ask && TryHold(message, sender)) return;
@@ -72,6 +87,7 @@ internal sealed class FullCopyDriver : ObjectDriver
     public override void OnPeerLeft(PeerId peer)
     {
         Machine.PeerLeft(peer);
+        _received.Remove(peer);
         base.OnPeerLeft(peer);
     }
 
@@ -120,7 +136,13 @@ internal sealed class FullCopyDriver : ObjectDriver
         return Substitute is null ? progress : progress with { IsUnderWay = true, Untaken = Local.Durable.Frontier.Count };
     }
 
-    protected override void Step(SyncInput input) => ExecuteAll(_sync.Advance(input));
+    protected override void Step(SyncInput input)
+    {
+        var effects = _sync.Advance(input);
+        if (input is SyncInput.MessageArrived message) UpdateReceived(message.Peer);
+        else if (input is SyncInput.EntriesAdmitted) UpdateReceived();
+        ExecuteAll(effects);
+    }
 
     protected override void Execute(ObjectEffect effect)
     {
@@ -185,6 +207,19 @@ internal sealed class FullCopyDriver : ObjectDriver
         if (Objects.IsOffline) return;
         Sync = new(_syncedLog, Objects.Random, Objects.Sync, Objects.WaitingEntriesBudget);
         ExecuteAll(_sync.Start(Sync.Advance, Loop.Now));
+        UpdateReceived();
+    }
+
+    private void UpdateReceived()
+    {
+        foreach (var connection in Peers) UpdateReceived(connection.Peer);
+    }
+
+    private void UpdateReceived(PeerId peer)
+    {
+        if (Sync?.AnnouncedOn(peer) is not { } announced) return;
+        if (!_received.TryGetValue(peer, out var heads)) _received[peer] = heads = new(Local, Objects.Sync.NativeStageEntries);
+        heads.Update(announced, Loop.Now);
     }
 
     private void Gossip(ObjectProtocol.Judged judged)

@@ -127,6 +127,8 @@ internal abstract class ObjectDriver : ISyncTarget
             Objects.Loading.OnActivity(Id);
             Objects.Hooks?.OnSyncActivity(Id);
         }
+        // This timer also processes the postponed announcement of a throttled peer, which can confirm writes.
+        else if (input is SyncInput.TimerFired { Timer.Kind: SyncTimerKind.Fetch }) Objects.Hooks?.OnSyncActivity(Id);
         // Answer the callers that wait for sync progress in a later work item.
         // An answer resumes its caller synchronously, and the caller's code must not run while the sync state machine is handling an input.
         if (!_waiters.IsEmpty) Loop.Post(() => _waiters.Answer(isTimeUp: false));

@@ -9,11 +9,13 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
 
 namespace Hhs.Peer.Sessions;
 
@@ -73,6 +75,12 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     /// <summary>The penalty points that the remote peer currently has for misbehaviour. See <see cref="PeerSession.PenaltyPoints"/>.</summary>
     public int PenaltyPoints => _session.PenaltyPoints;
+
+    /// <inheritdoc cref="PeerSession.PongCount"/>
+    public long PongCount => _session.PongCount;
+
+    /// <summary>The number of sent and received messages with requested entries or headers. It grows during each download and upload.</summary>
+    public long TransferCount { get; private set; }
 
     public bool TakesPresence => _session.Abilities.TakesPresence;
 
@@ -134,7 +142,11 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
         };
     }
 
-    public virtual void Send(string topic, ReadOnlyMemory<byte> message, Action onSent) => Apply(() => _session.TrySend(topic, message.Span, onSent));
+    public virtual void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
+    {
+        CountTransfer(message.Span);
+        Apply(() => _session.TrySend(topic, message.Span, onSent));
+    }
 
     /// <summary>Sends presence frames, and calls <paramref name="onSent"/> when they have been sent or dropped.</summary>
     public void Send(IReadOnlyList<PresenceFrame> frames, Action onSent) => Apply(() =>
@@ -144,6 +156,9 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 
     /// <summary>Checks that the remote peer still answers, and closes the connection on a timeout. Call it after a network change or a sleep.</summary>
     public void Probe() => Apply(() => _session.Probe(_loop.Now));
+
+    /// <summary>Sends a ping that has no timeout. Its answer raises <see cref="PongCount"/>.</summary>
+    public void SendPing() => Apply(() => _session.Send(new MuxFrame.Ping(0)));
 
     public void Penalize(Reject why, int points)
     {
@@ -225,7 +240,16 @@ internal class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
     }
 
     /// <summary>Passes a sync message of the remote peer to its object.</summary>
-    protected virtual void OnMessage(string topic, ReadOnlyMemory<byte> message) => _joined[topic].OnMessage(Peer, message);
+    protected virtual void OnMessage(string topic, ReadOnlyMemory<byte> message)
+    {
+        CountTransfer(message.Span);
+        _joined[topic].OnMessage(Peer, message);
+    }
+
+    private void CountTransfer(ReadOnlySpan<byte> message)
+    {
+        if (message is [EntriesMessage.Response or EntriesMessage.Headers, ..]) TransferCount++;
+    }
 
     private bool IsReplaced(ISyncTarget joined) => joined is not ArrivingLog && _objects.Has(joined.Id) && TargetOf(joined.Id) != joined;
 

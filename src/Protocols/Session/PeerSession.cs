@@ -87,6 +87,9 @@ internal sealed class PeerSession : SecureLink
     /// <summary>The peer's current penalty points.</summary>
     public int PenaltyPoints => _penalties.Points;
 
+    /// <summary>The number of answered pings.</summary>
+    internal long PongCount { get; private set; }
+
     private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
 
     /// <summary>Describes the peer as a source of attachments. Returns null if the peer does not support attachments or does not sync the object.</summary>
@@ -462,6 +465,7 @@ internal sealed class PeerSession : SecureLink
                 break;
             case MuxFrame.Ping(var number) when Remote!.Kind == PeerKind.Native: Send(new MuxFrame.Pong(number)); break;
             case MuxFrame.Pong(var number):
+                PongCount++;
                 if (Quiet.TryAcknowledge(number, _now)) break;
                 var before = _keepAlive.RoundTrip;
                 _keepAlive.Answered(number, _now);

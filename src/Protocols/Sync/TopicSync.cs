@@ -183,6 +183,9 @@ namespace Hhs.Protocols.Sync;
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
 
+    /// <summary>Returns the last frontier announced on one connection, or null.</summary>
+    internal Position? AnnouncedOn(PeerId id) => _context.Peers.GetValueOrDefault(id)?.Announced;
+
     /// <summary>Like <see cref="AnnouncedBy"/>, for an object that syncs with only one key.</summary>
     internal Position? AnnouncedByLastPeer => _context.Peers.Values.LastOrDefault()?.Announced;
 
@@ -629,5 +632,5 @@ namespace Hhs.Protocols.Sync;
     }
 
     private static readonly TimeSpan FirstFrontierTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan NextStageTimeout = TimeSpan.FromSeconds(3);
+    internal static readonly TimeSpan NextStageTimeout = TimeSpan.FromSeconds(3);
 }

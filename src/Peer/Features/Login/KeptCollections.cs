@@ -41,6 +41,19 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
     /// <summary>The reason why a list or a listed collection does not arrive, or null.</summary>
     public string? Trouble => _awaited.Values.Concat(Listed.Select(TroubleOf)).FirstOrDefault(trouble => trouble is not null);
 
+    /// <summary>The reason why a list is missing on the current connection, or null.</summary>
+    public SyncObstacle? WhyNotListed
+    {
+        get
+        {
+            if (_awaited.ContainsValue(null)) return SyncObstacle.List;
+            return _awaited.Values.FirstOrDefault() is { } trouble ? SyncObstacle.Trouble(trouble) : null;
+        }
+    }
+
+    /// <summary>The trouble to show while a list is overdue, and otherwise null. It outlasts the connection.</summary>
+    public string? Stall { get; set; }
+
     public bool IsListed(string name) => Active.Any(family => family.Listed.Contains(name));
 
     /// <summary>Returns the collections of a family. The first time, it waits for the server's list, but not for the collections.</summary>
@@ -81,6 +94,7 @@ internal sealed class KeptCollections(CollectionTable collections, ServerLink li
                 Signals.SignalStore();
                 break;
         }
+        if (_served is not null && !_awaited.ContainsValue(null)) Stall = null;
     }
 
     /// <summary>Handles a change of a collection's sync state, or its removal.</summary>

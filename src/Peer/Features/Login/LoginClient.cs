@@ -33,7 +33,7 @@ namespace Hhs.Peer.Login;
 /// <para>
 /// <see cref="ServerLink"/> holds the state of the login, and <see cref="CollectionTable"/> holds a <see cref="ServerCollection"/> for each name.
 /// <see cref="CopyLifecycle"/> takes a copy through its phases, and <see cref="SyncStateTracker"/> computes its sync state.
-/// <see cref="LoginHooks"/> connects the client to the reads and writes of objects.
+/// <see cref="LoginHooks"/> connects the client to the reads and writes of objects. <see cref="SyncWatchdog"/> reconnects if the sync stalls.
 /// <see cref="Replayer"/> handles refused writes and retired keys. <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
@@ -72,6 +72,7 @@ internal sealed class LoginClient
         _downloads = new(_collections, _link, objects, _states, Kept);
         StoreStates = new(_collections, _states, Kept, _downloads);
         Order = new(_link, new(_collections, _states, objects), Loop);
+        Watchdog = new(_collections, _link, objects, connections, _states, Kept, Order);
         _decisions = new(objects, _link);
         Subscribe();
         device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
@@ -94,6 +95,8 @@ internal sealed class LoginClient
     public CleanCopies Clean { get; }
 
     public WriteOrder Order { get; }
+
+    public SyncWatchdog Watchdog { get; }
 
     public StoredSchemas Schemas { get; }
 
@@ -218,6 +221,20 @@ internal sealed class LoginClient
         return (collection.Id!.Value, collection.Kind);
     }
 
+    /// <summary>Begins a wait for the sync of a collection.</summary>
+    public CollectionSyncGoal CreateGoal(ServerCollection collection) => new(collection, _link, _objects, _states, Order);
+
+    /// <summary>Says why the store is not synced although the server is connected. Returns null if it is synced, or not connected.</summary>
+    public string? DescribeObstacle()
+    {
+        if (!_link.IsConnected) return null;
+        foreach (var collection in _collections.All)
+        {
+            if (CreateGoal(collection).WhyNotSynced() is { } obstacle) return $"'{collection.Name}': {obstacle.Text}";
+        }
+        return Kept.WhyNotListed?.Text;
+    }
+
     /// <inheritdoc cref="CollectionTable.Find"/>
     public ServerCollection? Find(string name) => _collections.Find(name);
 
@@ -264,6 +281,8 @@ internal sealed class LoginClient
         _mover.Finished += _states.ScheduleRefresh;
         _mover.Failed += RefreshStates;
         Copies.Removed += _states.OnRemoved;
+        _link.Sent += Watchdog.Wake;
+        _states.Changed += Watchdog.OnChanged;
         _states.Changed += Kept.OnChanged;
         _states.Changed += _downloads.OnChanged;
         _states.FoundSaved += Clean.MarkSoon;
@@ -288,6 +307,7 @@ internal sealed class LoginClient
         if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
         if (socket != _link.Socket) return;
         Kept.OnMessage(message);
+        Watchdog.Wake();
         switch (message)
         {
             case null:
@@ -347,6 +367,7 @@ internal sealed class LoginClient
                 return;
             case LoginMessage.Refused refused when Find(refused.Name) is { } collection:
                 Replayers.Of(collection).Add(refused);
+                Watchdog.OnProgress();
                 if (!refused.More && collection.Id is not null) Loop.Post(() => _states.ContinueReplay(collection));
                 return;
             case LoginMessage.Opened opened when Find(opened.Name) is { } collection:
@@ -430,6 +451,7 @@ internal sealed class LoginClient
         _decisions.OnConnected(isNew: Collections.Count == 0);
         _scrubber.StartAll();
         foreach (var collection in _collections.All) collection.OnConnected();
+        Watchdog.OnConnected();
         // If the store is full, the checkpoints stay in memory, so that the sync can continue.
         _objects.InOneCommit(() =>
         {

@@ -20,8 +20,12 @@ internal sealed class LoginHooks(LoginClient login, GenerationMover mover, OpenO
 
     public bool TryHoldRequest(ContentHash id, Action submit) => CollectionOf(id) is { } collection && login.Replayers.Of(collection).TryHold(submit);
 
-    public IReadOnlyList<IObjectCommand> BeforeWrite(LocalObject local, IReadOnlyList<IObjectCommand> commands) =>
-        CollectionOf(local.Replica.Id)?.SigningGrants?.PrepareWrite(local, commands) ?? commands;
+    public IReadOnlyList<IObjectCommand> BeforeWrite(LocalObject local, IReadOnlyList<IObjectCommand> commands)
+    {
+        var collection = CollectionOf(local.Replica.Id);
+        collection?.OnWriting();
+        return collection?.SigningGrants?.PrepareWrite(local, commands) ?? commands;
+    }
 
     public Reject? BeforeUndo(LocalObject local, ObjectProtocol.ApplyAll request)
     {
@@ -34,6 +38,7 @@ internal sealed class LoginHooks(LoginClient login, GenerationMover mover, OpenO
         login.States.ScheduleRefresh(id);
         mover.OnSyncActivity(id);
         login.Order.OnSyncActivity();
+        login.Watchdog.Wake();
     }
 
     public bool TryRelease(ContentHash id) => login.Clean.TryRelease(id);

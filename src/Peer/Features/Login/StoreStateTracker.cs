@@ -22,10 +22,15 @@ internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker 
     {
         var collections = Downloaded();
         var (status, trouble) = states.ConnectionStatus ?? StatusOf(collections);
+        trouble ??= FindStall();
         int unsaved = collections.Sum(collection => collection.Published.Latest?.ReportedUnsaved ?? 0);
         var (total, byName) = downloads.Read();
         return new(status, trouble, unsaved, kept.LoadingCount, RejectedIn(collections)) { Progress = total, Downloads = byName };
     }
+
+    // A collection whose first download has stalled has no state of its own yet.
+    private string? FindStall() =>
+        table.All.FirstOrDefault(collection => collection.Stall is not null) is { } stalled ? $"'{stalled.Name}': {stalled.Stall}" : kept.Stall;
 
     private List<ServerCollection> Downloaded()
     {

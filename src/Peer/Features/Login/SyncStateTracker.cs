@@ -23,7 +23,6 @@ internal sealed class SyncStateTracker(
     StoredSchemas schemas) : ISyncStates
 {
     private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [], _grantPending = [];
-    private readonly HashSet<ServerCollection> _countingFiles = [];
     // The last state of each collection that had nothing to report, with the inputs on which such a state depends.
     private readonly Dictionary<ServerCollection, ((DagVersion Heads, Position Saved, Access Access) Inputs, CopyState State)> _cleanStates = [];
 
@@ -229,7 +228,7 @@ internal sealed class SyncStateTracker(
     /// <summary>Wakes the callers that wait for a collection which is no longer open.</summary>
     public void OnRemoved(ServerCollection collection)
     {
-        _countingFiles.Remove(collection);
+        FileCounts.Remove(collection);
         _cleanStates.Remove(collection);
         Signal(collection);
     }
@@ -238,7 +237,7 @@ internal sealed class SyncStateTracker(
     public void OnUnloading(ServerCollection collection) => _cleanStates.Remove(collection);
 
     /// <summary>Returns whether the published state of a collection is about to be replaced.</summary>
-    public bool IsRefreshing(ServerCollection collection) => _refreshPending.Contains(collection) || _countingFiles.Contains(collection);
+    public bool IsRefreshing(ServerCollection collection) => _refreshPending.Contains(collection) || FileCounts.IsRunning(collection);
 
     /// <summary>Makes sure that a collection's published state does not hide an unsaved write, even if its refresh has not run yet.</summary>
     public void EnsureState(ServerCollection collection)
@@ -251,13 +250,28 @@ internal sealed class SyncStateTracker(
     public SyncState? CurrentStateOf(ServerCollection collection)
     {
         if (collection.State is not { } state) return null;
-        if (ConnectionStatus is var (status, trouble)) return state with { Status = status, Trouble = trouble };
-        if (replayers.Of(collection).Error is { } error) return state with { Trouble = error };
-        if (collection.MayBeOnlyCopy) return state with { Trouble = collection.Answer.Error ?? ServerCollection.OnlyCopy };
-        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Answer.Error };
+        var obstacle = WhyNotOnline(collection);
+        string? trouble = obstacle is { IsTrouble: true } ? obstacle.Text : collection.Stall;
+        if (obstacle is null && trouble is null) return state with { Status = SyncStatus.Online };
+        return state with { Status = ConnectionStatus?.Status ?? SyncStatus.Offline, Trouble = trouble };
     }
 
+    /// <summary>Returns the reason why a collection is not online, or null. This is the first part of <see cref="CollectionSyncGoal.WhyNotSynced"/>.</summary>
+    public SyncObstacle? WhyNotOnline(ServerCollection collection)
+    {
+        if (ConnectionStatus is var (_, trouble)) return trouble is null ? SyncObstacle.Connection : SyncObstacle.Trouble(trouble);
+        if (replayers.Of(collection).Error is { } error) return SyncObstacle.Trouble(error);
+        if (collection.MayBeOnlyCopy) return SyncObstacle.Trouble(collection.Answer.Error ?? ServerCollection.OnlyCopy);
+        if (FindMissingStep(collection) is not { } missing) return null;
+        return collection.Answer.Error is { } reason ? SyncObstacle.Trouble(reason) : missing;
+    }
+
+    /// <summary>Returns false for a closed collection. Timers outlive it, and must not store it again.</summary>
+    public bool IsOpen(ServerCollection collection) => collections.IsOpen(collection);
+
     private EventLoop Loop => objects.Loop;
+
+    private FileCounts FileCounts => field ??= new(this, link, objects, Signal);
 
     private IJournal Journal => objects.Journal;
 
@@ -304,19 +318,20 @@ internal sealed class SyncStateTracker(
         if (collection.Answer.HasFinalReport) return false;   // The last announcement is older than the report.
         var before = collection.Saved;
         if (replica.Sync?.AnnouncedBy(link.Server) is not { } announced || announced.Equals(before)) return false;
-        collection.UpdateSaved(announced, replica.Local.Replica.Log);
+        collection.UpdateSaved(announced, replica.Local.Replica.Log, replica.ReceivedHeads);
         return !collection.Saved.Equals(before);
     }
 
-    // Timers outlive a closed collection, and must not store it again.
-    private bool IsOpen(ServerCollection collection) => collections.IsOpen(collection);
-
-    // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
+    // Apps read Online with no unsaved writes as "everything is saved".
     // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
-    private bool IsOnline(ServerCollection collection) =>
-        collection is { Answer.IsReceived: true, Published.IsCurrent: true, Keys.ReplacedCount: 0 }
-        && collection.Published.Latest?.Access == collection.Access
-        && !copies.IsChanging(collection);
+    private SyncObstacle? FindMissingStep(ServerCollection collection)
+    {
+        if (!collection.Answer.IsReceived) return SyncObstacle.Answer;
+        if (collection.IsMoving) return SyncObstacle.Move;
+        if (!collection.Published.IsCurrent) return SyncObstacle.Heads;
+        if (collection.Keys.ReplacedCount > 0 || collection.Published.Latest?.Access != collection.Access) return SyncObstacle.Grant;
+        return copies.IsChanging(collection) ? SyncObstacle.Erasing : null;
+    }
 
     private void Refresh(ServerCollection collection)
     {
@@ -336,13 +351,17 @@ internal sealed class SyncStateTracker(
     private bool TryFinishDownload(ServerCollection collection)
     {
         var (id, progress) = (collection.Id!.Value, ProgressOf(collection));
-        var state = progress is { IsSynced: true } ? ComputeState(collection) : null;
+        var state = HasCaughtUp(collection) ? ComputeState(collection) : null;
         if (state?.Access == collection.Access) StoreNames(collection);
         // Each entry that arrives causes a refresh. But a large download also waits for a pause, and no event reports that.
         else if (progress is not null && collection is { Answer.IsReceived: true, Access: not Access.None } && _recheckPending.Add(collection))
             Loop.Schedule(RecheckDelay * _recheckPending.Count, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         return state is not null || collection.Published.Latest is not null;
     }
+
+    // A collection that others keep changing may never be in sync.
+    private bool HasCaughtUp(ServerCollection collection) =>
+        ProgressOf(collection) is { IsSynced: true } || objects.FindOpen(collection.Id!.Value) is FullCopyDriver { HasCaughtUp: true };
 
     // Collections that have arrived together wait for their refreshes together. Their names share one commit.
     private void StoreNames(ServerCollection finished)
@@ -351,7 +370,7 @@ internal sealed class SyncStateTracker(
         var arrived = waiting.FindAll(other => !IsDownloaded(other) && HasArrived(other));
         objects.Settings.Write(arrived.Append(finished).Select(each => new LocalNames(Journal).SettingFor(each.Name, each.Id!.Value)));
 
-        bool HasArrived(ServerCollection other) => ProgressOf(other) is { IsSynced: true } && ComputeState(other)?.Access == other.Access;
+        bool HasArrived(ServerCollection other) => HasCaughtUp(other) && ComputeState(other)?.Access == other.Access;
     }
 
     private static bool LacksGrant(ServerCollection collection, CopyState? state) =>
@@ -375,28 +394,14 @@ internal sealed class SyncStateTracker(
         // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
         // that everything is saved.
         if (!state.IsAllSaved && published.Latest is { IsAllSaved: true }) published.ShowUnsaved(state);
-        _countingFiles.Remove(collection);
-        var (hasFiles, isCurrent, number) = (HasFiles(collection), HasServerAnnounced(collection), published.BeginRefresh());
-        if (hasFiles) _ = PublishWithFilesAsync(collection, state, isCurrent, number);
-        else published.TryFinishRefresh(number, state, isCurrent);
-    }
-
-    // Counts the attachments that the server lacks, adds them to Unsaved, and only then publishes the state.
-    // Otherwise the state would say "saved" when the server has an item but not the item's file.
-    private async Task PublishWithFilesAsync(ServerCollection collection, CopyState state, bool isCurrent, int refreshNumber)
-    {
-        _countingFiles.Add(collection);
-        int files = await CountUnsavedFilesAsync(collection).ConfigureAwait(false);
-        await Loop.InvokeAsync(() =>
+        bool isCurrent = HasServerAnnounced(collection);
+        if (HasFiles(collection))
         {
-            if (collection.Published.TryFinishRefresh(refreshNumber, state with { CountedUnsaved = state.CountedUnsaved + files }, isCurrent))
-            {
-                _countingFiles.Remove(collection);
-                // Poll, because no event reports an uploaded file.
-                if (files > 0 && link.IsConnected) Loop.Schedule(SaveDelay, () => ScheduleRefresh(collection.Id!.Value));
-            }
-            Signal(collection);
-        }).ConfigureAwait(false);
+            FileCounts.PublishAfterCount(collection, state, isCurrent);
+            return;
+        }
+        FileCounts.Remove(collection);
+        published.TryFinishRefresh(published.BeginRefresh(), state, isCurrent);
     }
 
     private void Signal(ServerCollection collection)

@@ -25,6 +25,9 @@ internal sealed class WriteOrder(ServerLink link, UnsavedWrites unsaved, EventLo
 
     public UnsavedWrites Unsaved => unsaved;
 
+    /// <summary>Returns whether the server holds a write of a collection until this device releases it.</summary>
+    public bool IsHeld(ServerCollection collection) => _held.ContainsKey(collection);
+
     public void OnHeld(ServerCollection collection, ContentHash entry)
     {
         _held[collection] = entry;

@@ -28,12 +28,15 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     /// <inheritdoc cref="AllowList.UploadOnly"/>
     public Predicate<string> IsUploadOnly { get; set; } = _ => false;
 
+    public Func<MessageLoss?> Loss { get; set; } = () => null;
+
     public static ServerSession Create(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined) =>
         new(owner, peer, frames, origin with { RequestedTopics = [] }, declined);   // As a node does, it leaves the requests to the device.
 
     public override void Send(string topic, ReadOnlyMemory<byte> message, Action onSent)
     {
-        if (IsUploadOnly(topic) && !TopicSubscriptions.IsRequest(message.Span))
+        bool isWithheld = IsUploadOnly(topic) && !TopicSubscriptions.IsRequest(message.Span);
+        if (isWithheld || Loss()?.Sent(topic, message) == true)
         {
             _loop.Post(onSent);
             return;
@@ -44,6 +47,7 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
 
     protected override void OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
+        if (Loss()?.Received(topic) == true) return;
         Received?.Invoke(topic, message);
         base.OnMessage(topic, message);
     }

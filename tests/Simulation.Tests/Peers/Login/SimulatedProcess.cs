@@ -2,6 +2,7 @@ using System.Text;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Peer;
+using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Store;
 using Hhs.Protocols.Tests.Sync;
@@ -33,6 +34,9 @@ internal abstract class SimulatedProcess
 
     /// <summary>Whether this is a device without an open view, which loads the collection only to write or to sync.</summary>
     public bool UnloadsObjects { get; }
+
+    /// <summary>The messages of this process that the server loses. While it is null, a stall fails the run.</summary>
+    public MessageLoss? Loss { get; set; }
 
     /// <summary>The id of the collection; null until this process knows it.</summary>
     public abstract ContentHash? CollectionId { get; }
@@ -140,5 +144,7 @@ internal abstract class SimulatedProcess
         Trace($"logs: {message.Split('\n')[0]}");
         bool isException = message.StartsWith("a step failed", StringComparison.Ordinal) || message.StartsWith("a call failed", StringComparison.Ordinal);
         if (isException) World.Fail("exception", $"{Name}: {message}");
+        bool isStall = message.Contains(SyncWatchdog.NoProgress, StringComparison.Ordinal);
+        if (isStall && Loss is null && this != World.Forger) World.Fail("stall", $"{Name}: {message}");
     }
 }

@@ -53,6 +53,7 @@ internal sealed class SimulatedTransport : ILoginTransport
             _session.BeforeSend = OnSending;
             _session.IsUploadOnly = topic => _allowed.UploadOnly.Contains(topic);
             _session.Received = Socket.OnReceived;
+            _session.Loss = () => Device.Loss;
         });
         Server.Observe(CheckRegularlyAsync());
     }
@@ -71,7 +72,7 @@ internal sealed class SimulatedTransport : ILoginTransport
             Server.Trace($"tells {Device.Name}: {Describe(each)}");
             Check(each);
         }
-        _frames.Send(message);
+        if (Device.Loss?.Login(message) != true) _frames.Send(message);
         return Task.FromResult(true);
     }
 

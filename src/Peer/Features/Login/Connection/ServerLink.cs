@@ -12,6 +12,9 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
 {
     private List<LoginMessage> _outbox = [];
 
+    /// <summary>Raised after messages were sent, which the server may have to answer.</summary>
+    public event Action? Sent;
+
     /// <summary>The protocol version of the server, according to its last welcome.</summary>
     public int ServerVersion { get; private set; } = LoginMessage.FirstVersion;
 
@@ -103,6 +106,7 @@ internal sealed class ServerLink(OpenObjects objects, Connections connections, R
     {
         (var messages, _outbox) = (_outbox, []);
         Socket?.Send(messages, ServerVersion);
+        Sent?.Invoke();
     }
 
     private bool IsServerCurrent => ServerVersion > LoginMessage.FirstVersion;

@@ -8,6 +8,9 @@ namespace Hhs.Peer.Login;
 /// <param name="CountedUnsaved">The number of writes and files that are known to be unsaved.</param>
 internal sealed record CopyState(Access Access, int CountedUnsaved)
 {
+    /// <summary>The number of files in <see cref="CountedUnsaved"/>.</summary>
+    public int UnsavedFiles { get; private init; }
+
     /// <summary>Whether the server may lack an unknown number of writes or files, beyond the counted ones.</summary>
     public bool HasUncounted { get; init; }
 
@@ -26,6 +29,8 @@ internal sealed record CopyState(Access Access, int CountedUnsaved)
 
     /// <summary>The number that apps see. They read 0 as "everything is saved", so an unknown number counts as 1.</summary>
     public int ReportedUnsaved => CountedUnsaved + (HasUncounted ? 1 : 0);
+
+    public CopyState WithUnsavedFiles(int count) => this with { CountedUnsaved = CountedUnsaved + count, UnsavedFiles = count };
 
     /// <summary>Returns a state that does not say that everything is saved.</summary>
     public CopyState WithDoubt() => IsAllSaved ? this with { HasUncounted = true } : this;

@@ -17,10 +17,13 @@ internal sealed class PublishedState
     /// <summary>Begins a refresh, and returns its number. The results of earlier refreshes are discarded from now on.</summary>
     public int BeginRefresh() => ++_refreshNumber;
 
+    /// <summary>Returns whether the result of a refresh would be published.</summary>
+    public bool IsLatestRefresh(int number) => number == _refreshNumber;
+
     /// <summary>Publishes the result of a refresh. Returns false if the refresh is outdated.</summary>
     public bool TryFinishRefresh(int number, CopyState state, bool isCurrent)
     {
-        if (number != _refreshNumber) return false;
+        if (!IsLatestRefresh(number)) return false;
         (Latest, IsCurrent) = (state, isCurrent);
         return true;
     }

@@ -91,6 +91,12 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
 
     public PublishedState Published { get; } = new();
 
+    /// <summary>The trouble to show while the sync makes no progress, and otherwise null. It outlasts the connection.</summary>
+    public string? Stall { get; set; }
+
+    /// <summary>The number of local writes since the store was opened.</summary>
+    public long WriteCount { get; private set; }
+
     /// <summary>The published state as apps see it, without the connection status; null before the first.</summary>
     public SyncState? State => Published.Latest?.ToSyncState();
 
@@ -229,6 +235,8 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
         Receipts.Add(receipt, Id is { } id ? objects.Find(id)?.Local?.Replica.Log : null);
     }
 
+    public void OnWriting() => WriteCount++;
+
     public void OnKeyRetired(LoginMessage.Retired retired)
     {
         if (retired.Writer == Keys.Current.KeyId) Keys.Retire(retired.MayReplay && Access == Access.Write);
@@ -253,20 +261,23 @@ internal sealed class ServerCollection(string name, OpenObjects objects)
     public void AwaitScrub(int run) => ScrubNumber = run;
 
     /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
-    public void UpdateSaved(Position announced, DagLog log)
+    /// <param name="announced">The server's newest heads. In a busy collection, they can always be ahead of the log.</param>
+    /// <param name="log">The collection's log.</param>
+    /// <param name="received">Earlier heads of the server on this connection, which have arrived.</param>
+    public void UpdateSaved(Position announced, DagLog log, IEnumerable<ContentHash>? received = null)
     {
         // Each message and each commit causes several calls.
         if (_lastUpdate.Announced == announced && _lastUpdate.Saved == Saved && _lastUpdate.LogLength == log.Count) return;
-        Saved = FindSaved(announced, log);
+        Saved = FindSaved(announced, log, received ?? []);
         _lastUpdate = (announced, Saved, log.Count);
     }
 
-    private Position FindSaved(Position announced, DagLog log)
+    private Position FindSaved(Position announced, DagLog log, IEnumerable<ContentHash> received)
     {
         // Usually the server's heads are the device's own, or are all still on their way. Both cases need no search for ancestors.
         if (announced.Equals(log.Frontier)) return announced;
-        if (!announced.Any(log.Contains) && Saved.All(log.Contains)) return Saved;
-        ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Where(log.Contains).Distinct()];
+        if (!announced.Any(log.Contains) && Saved.All(log.Contains) && received.All(Saved.Contains)) return Saved;
+        ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Concat(received).Where(log.Contains).Distinct()];
         return log.TryVersion(Position.Of(tips), out var version) ? log.PositionOf(log.MinimalCover(version)) : Saved;
     }
 
