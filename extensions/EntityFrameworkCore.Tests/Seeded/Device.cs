@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Hosting.Tests;
@@ -26,6 +27,8 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
     private readonly DataFolder _folder = new();
     private readonly PortForwarder _network = new();
     private HhsPeer? _peer;
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
 
     public int Worker => worker;
 
@@ -63,7 +66,7 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
         await Watcher.StopAsync();
         if (_peer is not null) await _peer.DisposeAsync();
         Uri server = new($"http://127.0.0.1:{_network.Port}/sync");
-        _peer = new() { Folder = _folder.Path, Server = server, Token = _ => Task.FromResult<string?>($"{worker}"), Warn = _ => { } };
+        _peer = new() { Folder = _folder.Path, Server = server, Token = _ => Task.FromResult<string?>($"{worker}"), Warn = Warnings.Enqueue };
         Rows = _peer.Rows($"workers/{worker}");
         Map = _peer.Map<JsonObject>(Rows.Name);
         await Eventually.Holds(async () => await Record.ExceptionAsync(() => Map.CountAsync()) is null, $"{name} opens its scope");

@@ -106,13 +106,13 @@ internal sealed class Instance : IAsyncDisposable
         builder.Configuration["Hhs:Journal:PostgreSql:ConnectionString"] = new NpgsqlConnectionStringBuilder(server) { Database = store.Name }.ConnectionString;
         var cluster = ClusterNode.Configure(QuickCluster.WithFallback(builder.Configuration.GetSection("Hhs").ToHocon()));
         builder.Services.Configure<HhsOptions>(options => options.Settings = ClusterNode.Join(options.Settings));
-        builder.Services.AddAkka("hhs", akka => akka.AddHocon(cluster, HoconAddMode.Append).WithHhs());
+        builder.Services.AddAkka("hhs", akka => akka.AddHocon(cluster, HoconAddMode.Append).WithHhs()
+            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory().LogLevel = Akka.Event.LogLevel.WarningLevel));
     }
 
     // The test removes a crashed instance itself, so that a slow instance is never removed.
     private static readonly Config QuickCluster = ConfigurationFactory.ParseString(
         """
-        akka.loglevel = OFF
         akka.stdout-loglevel = OFF
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
         akka.cluster {

@@ -203,6 +203,7 @@ internal sealed class SeededRun : IAsyncDisposable
         List<string> lines = [.. _differences, "Steps:", $"{_script}", "Tables:", .. (await Oracle.ReadAsync(_deployment)).Audits.Select(audit => $"{audit}")];
         foreach (var device in _devices)
         {
+            lines.AddRange(device.Warnings.TakeLast(10).Select(warning => $"{device} has logged: {warning}"));
             await Record.ExceptionAsync(async () =>
             {
                 var state = await device.Rows.SyncStatesAsync().FirstAsync();
