@@ -85,6 +85,9 @@ namespace Hhs.Protocols.Sync;
     /// <summary>The number of incoming entries that are not in the replica yet, including those that wait for another object's data.</summary>
     public int PendingEntries => _pending.Count + _pending.Deferred.Count;
 
+    /// <summary>Whether an incoming entry waits for another object's data.</summary>
+    internal bool HasDeferredEntries => _pending.Deferred.Count > 0;
+
     /// <summary>The size in bytes of the downloaded payloads whose entries are not in the replica yet.</summary>
     public int PendingPayloadBytes => _pending.PayloadBytes;
 

@@ -42,6 +42,23 @@ public sealed class StalledSyncTests
     });
 
     [Fact]
+    public void Lost_permissions_show_as_trouble_until_a_reconnect_repairs_them() => Run(() =>
+    {
+        RevokeWhilePermissionsAreLost();
+        Assert.True(_world.RunUntil(45, () => _stalls.Count == 1));
+        Assert.EndsWith(SyncObstacle.Permissions.Text, State.Trouble);
+        AssertRecovers();
+    });
+
+    [Fact]
+    public void A_copy_is_compared_with_a_restored_server_only_after_its_revocations_have_arrived() => Run(() =>
+    {
+        RevokeWhilePermissionsAreLost();
+        Login.States.LostWrites.OnRestored([Collection]);
+        Assert.True(Login.States.LostWrites.MayServerLackWrites(Collection, Login.States.HasServerAnnounced));
+    });
+
+    [Fact]
     public void A_stalled_download_is_noticed_although_the_user_keeps_writing() => Run(() =>
     {
         Ann.Loss = new() { Sent = (_, message) => !EntriesMessage.IsAnnouncement(message.Span) || EntriesMessage.HasEntries(message) };
@@ -185,6 +202,16 @@ public sealed class StalledSyncTests
         Ann.Loss = null;
         Assert.True(_world.RunUntil(4, () => IsSynced));
         Assert.Null(State.Trouble);
+    }
+
+    private void RevokeWhilePermissionsAreLost()
+    {
+        _world.Devices[1].Start();
+        _world.Pass(2);
+        Ann.Loss = new() { Sent = (topic, _) => topic != $"{Collection.Id}" };
+        new ServerSteps(_world, new(0, "demote", Seed: 1)).Run();
+        _world.Pass(ServerSteps.FaultSecondsMax);
+        Assert.True(Login.States.ProgressOf(Collection) is { Behind: 0, Waiting: > 0 });
     }
 
     private Wire SlowDown(int bytesPerSecond)

@@ -49,7 +49,8 @@ internal sealed class LostWriteLister(ServerLink link, OpenObjects objects)
         if (!hasServerAnnounced(collection)) return true;
         if (collection is { Access: not Access.None, IsUnloadedAndClean: false } && SourceOf(collection) is { } source)
         {
-            if (objects.ProgressOf(source.Id) is not { Behind: 0 } || HasUnsavedForeignWrites(collection, source)) return true;
+            // A waiting entry can be the revocation that voids a write.
+            if (objects.ProgressOf(source.Id) is not { Behind: 0, Waiting: 0 } || HasUnsavedForeignWrites(collection, source)) return true;
             TrySend(collection.Name, WriteListing.Describe(source, FindVoided(collection, source, savedBefore)), LostWritesKind.Voided);
         }
         _uncompared.Remove(collection);

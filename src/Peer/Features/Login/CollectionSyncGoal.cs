@@ -65,7 +65,8 @@ internal sealed class CollectionSyncGoal(ServerCollection collection, ServerLink
     private SyncObstacle FindMissingDownload()
     {
         if (collection.Id is null || states.ProgressOf(collection) is not { Peers: > 0 }) return SyncObstacle.Heads;
-        bool hasPermissions = collection.OpenedObjects.Skip(1).All(id => objects.ProgressOf(id) is { IsSynced: true });
-        return hasPermissions ? SyncObstacle.Entries : SyncObstacle.Permissions;
+        if (LoadedCopy is not { } copy) return SyncObstacle.Entries;
+        bool lacksPermissions = copy.Sync is { HasDeferredEntries: true } || ServerCollection.ReadableObjectOf(copy) is null;
+        return lacksPermissions ? SyncObstacle.Permissions : SyncObstacle.Entries;
     }
 }
