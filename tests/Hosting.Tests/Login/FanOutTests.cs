@@ -32,9 +32,11 @@ public sealed class FanOutTests
             builder.Configuration["Hhs:mesh:ping-timeout"] = "1h";
         });
         await using var eve = await UserDevice.LogInAsync(server, "eve");
-        await using var vic = await UserDevice.LogInAsync(server, "vic");
+        var vicsClock = new PausableClock();
+        await using var vic = await UserDevice.LogInAsync(server, "vic", time: vicsClock);
         var (eves, vics) = (await eve.OpenAsync(), await vic.OpenAsync());
         var mayRead = new TaskCompletionSource();
+        vicsClock.Pause();   // Otherwise the device would close its silent connection on a slow machine.
         vic.MayRead = mayRead.Task;
 
         var (random, noise) = (new Random(1), new byte[45_000]);
@@ -48,6 +50,7 @@ public sealed class FanOutTests
 
         Assert.InRange(await vics.CountAsync(), 0, Changes - 1);
         mayRead.SetResult();
+        vicsClock.Resume();
         await Eventually.Holds(async () => await vics.CountAsync() == Changes + 1, "Vic has caught up");
         Assert.Single(vic.Heard.OfType<LoginMessage.Welcome>());
     }

@@ -13,7 +13,7 @@ public sealed class ChurnTests
     public Task Closed_collections_leave_nothing_in_the_store_or_in_memory() => RunAsync(30);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task Very_many_closed_collections_leave_nothing_in_the_store_or_in_memory() => RunAsync(Edition.Of(5_000, inCi: 300));
+    public Task Very_many_closed_collections_leave_nothing_in_the_store_or_in_memory() => RunAsync(Edition.Of(5_000, small: 300));
 
     private static async Task RunAsync(int count)
     {
