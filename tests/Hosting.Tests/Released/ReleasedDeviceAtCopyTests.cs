@@ -5,7 +5,7 @@ using Hhs.Hosting.Tests.Recovery;
 namespace Hhs.Hosting.Tests.Released;
 
 /// <summary>An app that was built with the previous release meets copies of today's server.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ReleasedDeviceAtCopyTests
 {
     [Fact(Timeout = Hang.Test)]
@@ -32,7 +32,7 @@ public sealed class ReleasedDeviceAtCopyTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_released_device_works_at_a_staging_server_and_then_takes_the_original_for_another_login()
+    public async Task A_released_device_works_at_a_staging_server_and_then_refuses_the_original()
     {
         string released = ReleasedProgram.BoardApp();
         using var folder = new DataFolder();
@@ -44,9 +44,7 @@ public sealed class ReleasedDeviceAtCopyTests
 
         using var ann = BoardApp.StartDevice(released, folder.Path, live.App.Address, TeamServer.TokenOf("ann"));
 
-        // The app reads its copy until it has the server's answer, and then ends with the library's refusal.
-        await Eventually.Holds(async () => await Record.ExceptionAsync(() => ann.AskAsync("show")) is not null, "the app's end");
-        await Eventually.Holds(() => ann.Log.Contains("another user is logged in"), "the reason");
+        Assert.Contains("belongs to a staging server", await ann.AskAsync("other-server"));
         Assert.Empty(await live.App.Boards.NamesAsync());
     }
 

@@ -15,6 +15,7 @@ internal static class BoardDevice
             {
                 ["save", .. var titles] => await SaveAsync(titles),
                 ["show"] => string.Join(' ', (await board.ToDictionaryAsync()).Keys.Order(StringComparer.Ordinal)),
+                ["other-server"] => (await hhs.SyncStatesAsync(Name).FirstAsync(state => state.Status == SyncStatus.OtherServer)).Trouble,
                 _ => $"no such command: {line}",
             });
         }
