@@ -1,10 +1,15 @@
-# Shared by .ci/run and .ci/quick.
+# Shared by the scripts in this folder.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 MSBUILDDISABLENODEREUSE=1
 export HHS_LAN=off   # nothing here speaks to the network that the machine is in
 
 say() { echo "ci: $*"; }
 
-count() { grep -c . <<<"$1" || true; }
+# Ends the script after its background jobs.
+fail() {
+  wait
+  say "$1 failed" >&2
+  exit 1
+}
 
 # Compilers run for minutes only. Without profiling themselves, and with room between two collections, they take a third less processor time.
 compile() {
@@ -12,10 +17,48 @@ compile() {
     DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 "$@"
 }
 
-# Takes the folders of suites as one argument, and then filters of xUnit. A theory is listed once, and an inherited test once for each class.
-list_tests() {
-  local suites=$1 suite; shift
-  for suite in $suites; do
-    "$suite/bin/Debug/net10.0/Hhs.${suite##*/}" -noLogo -noColor -list methods "$@" | sed -n '/^Hhs\./p' || return
-  done
+install_packages() {
+  say "install $*"
+  as_root timeout 240 apt-get update -qq &&
+    as_root env DEBIAN_FRONTEND=noninteractive timeout 600 apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi; }
+
+# Tells the tests where .ci/released has put the previous release.
+use_released() {
+  local folder=$PWD/artifacts/released
+  [ -d "$folder" ] || return 0
+  export HHS_RELEASED=$folder/hhs/hhs HHS_RELEASED_APP=$folder/app/Hhs.BoardApp HHS_RELEASED_TAB=$folder/tab/wwwroot
+}
+
+failed_steps=0
+
+count_failure() {
+  say "$1 failed" >&2
+  failed_steps=$((failed_steps + 1))
+}
+
+# Takes a timeout in seconds (0 for none), and a command. After a failure, the next steps still run.
+step() {
+  local limit=$1 started=$SECONDS; shift
+  say "$*"
+  timeout "$limit" "$@" || count_failure "'$*'"
+  say "that took $((SECONDS - started)) s"
+}
+
+test_options=(--no-build --logger trx --logger "console;verbosity=minimal")
+
+# Prints the counts of the trx files, and fails if a test or a step has failed.
+report() {
+  local total executed passed failed skipped=""
+  local counters='s/.*<Counters total="\([0-9]*\)" executed="\([0-9]*\)" passed="\([0-9]*\)".*/\1 \2 \3/p'
+  read -r total executed passed < <(find tests extensions -path '*/TestResults/*.trx' -exec sed -n "$counters" {} + |
+    awk '{ total += $1; executed += $2; passed += $3 } END { print total + 0, executed + 0, passed + 0 }')
+  failed=$((executed - passed))
+  # A run that ended early has failed although no test says so.
+  [ "$failed" != 0 ] || failed=$failed_steps
+  [ "$total" = "$executed" ] || skipped=", $((total - executed)) skipped"
+  echo "$passed passed, $failed failed$skipped"
+  [ "$failed" = 0 ]
 }

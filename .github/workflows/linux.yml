@@ -7,10 +7,10 @@ on:
   pull_request:
   workflow_call:
     inputs:
-      all-shares:
-        description: Afterwards run all tests of Category=Release in full size, but not those of Category=Soak
-        type: boolean
-        default: false
+      suite:
+        description: Run .ci/release-tests for this suite instead of .ci/run
+        type: string
+        default: ''
 
 permissions:
   contents: read
@@ -21,7 +21,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ inputs.all-shares && 360 || 120 }}
+    timeout-minutes: ${{ inputs.suite && 360 || 100 }}
     container:
       image: buildpack-deps:bookworm-scm
       # Some tests make networks and mount small disks. Without these rights they would skip themselves.
@@ -35,7 +35,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0   # the number of commits is the version, and chooses the share of tests. One share builds an earlier commit
+          fetch-depth: 0   # the number of commits is the version, and .ci/released builds an earlier commit
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
@@ -43,24 +43,23 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - name: .ci/run
+      - uses: mamba-org/setup-micromamba@v2   # .ci/install gets MySQL with it
+        with:
+          init-shell: none
+      - run: .ci/run
+        if: ${{ !inputs.suite }}
+      - name: .ci/release-tests
+        if: inputs.suite
         env:
-          SINCE: ${{ github.event.pull_request.base.sha || github.event.before }}
-        # A forced push or a schedule gives no commit of this clone. Then the recent commits count.
-        run: if git cat-file -e "$SINCE^{commit}" 2>/dev/null; then .ci/run "$SINCE"; else .ci/run; fi
-      - name: All tests of Category=Release
-        if: inputs.all-shares
+          SUITE: ${{ inputs.suite }}
+          HHS_SOAK: 'off'   # those tests need an idle machine, or more time than a job has
         run: |
-          apt-get install -y -qq --no-install-recommends firefox-esr webkit2gtk-driver xvfb   # .ci/run installs them only for their share
-          .ci/released
-          export HHS_RELEASED=$PWD/artifacts/released/hhs/hhs HHS_RELEASED_TAB=$PWD/artifacts/released/tab/wwwroot
-          export HHS_RELEASED_APP=$PWD/artifacts/released/app/Hhs.BoardApp
           export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
-          dotnet test --no-build --logger trx --filter 'Category=Release&Category!=Soak'
+          .ci/release-tests "$SUITE"
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: results-linux
+          name: results-linux-${{ job.check_run_id }}
           path: |
             tests/*/TestResults/*.trx
             extensions/*/TestResults/*.trx

@@ -14,9 +14,27 @@ env:
 
 jobs:
   release-tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        suite:
+          - tests/Actors.Tests
+          - tests/Browser.Tests
+          - tests/Cluster.Tests
+          - tests/Fuzz.Tests
+          - tests/Hosting.Tests
+          - tests/Model.Tests
+          - tests/Network.Tests
+          - tests/Node.Tests
+          - tests/Packages.Tests
+          - tests/Peer.Tests
+          - tests/Simulation.Tests
+          - extensions/EntityFrameworkCore.Tests
+          - extensions/Sql.Tests
+          - wine
     uses: ./.github/workflows/linux.yml
     with:
-      all-shares: true
+      suite: ${{ matrix.suite }}
 
   # Each run takes the next 10,000 seeds of each kind, and tries the first ones. A failure prints its seed.
   seeds:
@@ -33,6 +51,7 @@ jobs:
           - { kind: a server with checks, first: 610000000, count: 1000 }
           - { kind: a server that erases, first: 710000000, count: 1000 }
           - { kind: users with several devices, first: 810000000, count: 1000 }
+          - { kind: a copy of the server, first: 910000000, count: 1000 }
     runs-on: ubuntu-latest
     timeout-minutes: 240
     steps:

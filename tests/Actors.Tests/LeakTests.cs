@@ -45,7 +45,6 @@ public sealed class LeakTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task Starting_and_stopping_a_node_50_times_frees_its_port_and_leaks_no_memory()
     {
         var address = Loopback;
@@ -63,7 +62,6 @@ public sealed class LeakTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task Passivating_and_waking_an_object_100_times_always_resumes_sync_and_leaks_no_memory()
     {
         await using var alice = await HhsNode.StartAsync(new() { Listen = [Loopback], Objects = Hasty });

@@ -20,7 +20,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task The_tracker_gets_one_announcement_with_all_nodes_and_it_is_updated_when_a_node_dies_or_leaves()
     {
         var (tracker, address) = await TrackAsync();

@@ -4,7 +4,7 @@ using Hhs.Actors.Tests;
 namespace Hhs.Cluster.Tests;
 
 /// <summary>A map lives at one node of a cluster, and both nodes add to its numbers.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class CounterPropertyTests
 {
     [Fact(Timeout = Hang.Test)]

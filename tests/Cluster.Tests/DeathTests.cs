@@ -13,7 +13,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class DeathTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task When_a_node_dies_subscribers_to_its_objects_get_an_error_and_permissions_objects_are_followed_to_their_new_node()
     {
         await using var cluster = await TestCluster.OfAsync(3);

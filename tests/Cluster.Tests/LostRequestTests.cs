@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class LostRequestTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_lost_query_is_retried_and_a_lost_write_is_not()
     {
         using var system = ActorSystem.Create("lost", Remote);

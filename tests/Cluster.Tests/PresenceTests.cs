@@ -6,7 +6,7 @@ namespace Hhs.Cluster.Tests;
 
 public sealed class PresenceTests
 {
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_cluster_node_refuses_presence_as_unsupported()
     {
         var cancel = TestContext.Current.CancellationToken;

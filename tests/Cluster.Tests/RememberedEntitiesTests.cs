@@ -9,7 +9,6 @@ namespace Hhs.Cluster.Tests;
 /// <summary>Objects that sharding remembers, in the nodes' own database.</summary>
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class RememberedEntitiesTests(SharedPostgres postgres)
 {
     // A slow machine is no failed write: a shard that gave up would lose what waits for it.

@@ -4,7 +4,7 @@ using Hhs.Actors.Tests;
 
 namespace Hhs.Cluster.Tests;
 
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class TransferTests
 {
     [Fact(Timeout = Hang.Test)]

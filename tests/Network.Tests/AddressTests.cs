@@ -4,7 +4,6 @@ namespace Hhs.Network.Tests;
 
 /// <summary>Nodes are reached from another machine: at the addresses that they print, by names, and after a link was down.</summary>
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class AddressTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-addresses-").FullName;

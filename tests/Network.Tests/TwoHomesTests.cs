@@ -10,7 +10,7 @@ public sealed class TwoHomesTests
     [Fact(Timeout = Hang.Test)]
     public Task Devices_on_two_separate_networks_sync_through_a_relay_that_sees_no_plaintext() => SyncAsync(null);
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Compatibility")]
     public Task Devices_on_two_separate_networks_sync_through_a_relay_if_the_dialling_one_runs_an_earlier_release() => SyncAsync(ReleasedProgram.Any());
 
     private static async Task SyncAsync(string? released)

@@ -9,7 +9,7 @@ using Hhs.Model.Json;
 namespace Hhs.Node.Tests;
 
 /// <summary>Ann and Bob edit one text, and reach each other only through the node of a released version.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ReleasedBetweenTests
 {
     [Theory(Timeout = Hang.Test)]

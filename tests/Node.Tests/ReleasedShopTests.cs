@@ -5,7 +5,7 @@ using Hhs.Actors.Settings;
 namespace Hhs.Node.Tests;
 
 /// <summary>A released version joins a typed space, shows it, and sells from it.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ReleasedShopTests
 {
     [Fact(Timeout = Hang.Test)]

@@ -19,7 +19,7 @@ public sealed class ReleasedStoreTests : IDisposable
     [Fact(Timeout = Hang.Test)]
     public Task The_store_of_the_previous_release_opens_with_all_its_data() => AssertUnchangedAsync("c818b2a0");
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test)]
     [InlineData("0e7bc9d"), InlineData("6171b5a"), InlineData("3dc5460f"), InlineData("b3dc385e"), InlineData("0bc3fe50")]
     public Task The_store_of_an_older_release_opens_with_all_its_data(string release) => AssertUnchangedAsync(release);
 

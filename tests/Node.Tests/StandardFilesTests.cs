@@ -38,7 +38,7 @@ public sealed class StandardFilesTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData("serve --listen ws://127.0.0.1:0 >/dev/full 2>/dev/full")]
     [InlineData("serve --listen ws://127.0.0.1:0 <&- >&- 2>&-")]
     public async Task A_node_keeps_running_when_its_output_streams_are_full_or_closed(string command)

@@ -22,11 +22,10 @@ internal sealed class ScriptCheckout : IDisposable
     }
 
     /// <summary>Runs shell commands that must succeed, and returns the lines of their output.</summary>
-    public string[] Run(string script, params string[] input)
+    public string[] Run(string script)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the script is for a Unix shell");
-        Write("input", string.Concat(input.Select(line => line + "\n")));
-        var start = new ProcessStartInfo("bash", ["-ec", $"unset HHS_SHARE; exec <input; {script}"])
+        var start = new ProcessStartInfo("bash", ["-ec", script])
         {
             WorkingDirectory = _folder.FullName, RedirectStandardOutput = true,
         };

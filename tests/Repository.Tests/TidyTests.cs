@@ -177,14 +177,15 @@ public sealed partial class TidyTests
             .Select(f => Path.GetDirectoryName(f)!.Replace('\\', '/')[(prefix.Length - 1)..].TrimStart('/'))
             .Select(folder => folder.StartsWith("Features/", StringComparison.Ordinal) ? string.Join('/', folder.Split('/')[..2]) : folder)
             .Where(folder => folder.Length > 0).Distinct().Some();
+        string[] listed = [.. Repository.Read("tests/README.md").Split('`').Where(name => name.StartsWith($"{project}/", StringComparison.Ordinal))];
         var found = new List<string>();
         foreach (string folder in folders)
         {
             string suite = project == "Replicas" ? "Actors" : project;   // Replicas needs a driver, so it is tested over a node
-            bool isListed = ChangedFolderTests.Rows.Any(row => $"{prefix}{folder}/".StartsWith(row[0], StringComparison.Ordinal));
+            bool isListed = listed.Any(name => $"{project}/{folder}/".StartsWith($"{name}/", StringComparison.Ordinal));
             if (!isListed && !Repository.Sources($"tests/{suite}.Tests/{folder}").Any()) found.Add($"{prefix}{folder}");
         }
-        NoneOf(found, "add a folder of the same name to the project's suite, or name the folder's tests in .ci/test-folders.txt");
+        NoneOf(found, "add a folder of the same name to the project's suite, or name the folder's tests in tests/README.md");
     }
 
     private static IEnumerable<string> NoWarnWithoutComment(string file)

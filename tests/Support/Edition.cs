@@ -1,8 +1,7 @@
 namespace Hhs.Tests;
 
-/// <summary>Size of a test of <c>Category=Release</c>: whole before a release, and smaller when it has its turn in CI.</summary>
+/// <summary>The size of a test of <c>Category=Release</c>: whole, or small if <c>HHS_SMALL=1</c> asks for a shorter run.</summary>
 internal static class Edition
 {
-    /// <remarks>.ci/run sets the variable.</remarks>
-    public static int Of(int whole, int inCi) => Environment.GetEnvironmentVariable("HHS_SHARE") is { Length: > 0 } ? inCi : whole;
+    public static int Of(int whole, int small) => Environment.GetEnvironmentVariable("HHS_SMALL") == "1" ? small : whole;
 }

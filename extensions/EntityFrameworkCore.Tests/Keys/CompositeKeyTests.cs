@@ -32,7 +32,7 @@ public sealed class CompositeKeyTests
         await phone.SeesAsync(second, "quantity", "9");
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_line_that_returns_with_other_values_or_after_a_restore_gets_no_old_edit()
     {
         using var database = new TestDatabase(Provider.Sqlite);

@@ -1,7 +1,7 @@
 namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 /// <summary>Runs this folder's tests on the databases that they leave out.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class KeyProviderTests
 {
     [Theory(Timeout = Hang.Test), InlineData(Provider.Postgres), InlineData(Provider.MySql)]

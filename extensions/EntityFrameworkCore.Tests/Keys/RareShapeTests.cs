@@ -5,7 +5,7 @@ using Hhs.Hosting;
 namespace Hhs.EntityFrameworkCore.Tests.Keys;
 
 /// <summary>The less common ways to map nested objects, and composite keys with a tenant and a type of the app.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class RareShapeTests
 {
     [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]

@@ -12,7 +12,7 @@ public sealed class MaintenanceTests
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_row_that_left_the_scope_of_an_offline_device_leaves_its_files_after_the_schedule(Provider provider)
     {
         await using var app = await CareApp.StartAsync(provider, rows => rows.CompareEvery = TimeSpan.FromMilliseconds(500), maintainsItself: true);
@@ -36,7 +36,7 @@ public sealed class MaintenanceTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     [InlineData(Provider.MySql)]
@@ -62,7 +62,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task Only_a_changed_scope_that_is_due_is_forgotten_and_only_old_receipts_are_pruned()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);
@@ -80,7 +80,7 @@ public sealed class MaintenanceTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task Maintenance_does_not_erase_the_evidence_of_a_restore()
     {
         await using var app = await CareApp.StartAsync(Provider.Sqlite);

@@ -1,7 +1,7 @@
 namespace Hhs.EntityFrameworkCore.Tests.Mapping;
 
 /// <summary>Runs this folder's tests on MySQL.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class MySqlMappingTests
 {
     [Fact(Timeout = Hang.Test)]

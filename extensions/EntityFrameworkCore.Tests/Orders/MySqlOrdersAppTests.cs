@@ -1,7 +1,7 @@
 namespace Hhs.EntityFrameworkCore.Tests.Orders;
 
 /// <summary>Runs this folder's test on MySQL.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class MySqlOrdersAppTests
 {
     [Fact(Timeout = Hang.Test)]

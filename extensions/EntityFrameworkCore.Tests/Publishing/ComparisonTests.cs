@@ -60,7 +60,7 @@ public sealed class ComparisonTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task Rows_that_cannot_be_published_are_logged_once_and_block_no_other_row()
     {
         using var database = new TestDatabase(Provider.Sqlite);
@@ -87,7 +87,7 @@ public sealed class ComparisonTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task An_outage_blocks_no_opening_of_a_published_scope_is_logged_once_and_is_made_up_for()
     {
         using var database = new TestDatabase(Provider.Sqlite);
@@ -128,7 +128,7 @@ public sealed class ComparisonTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_request_waits_for_a_foreign_lease_and_publishing_the_id_does_not_touch_an_offline_edit(Provider provider)
     {
         using var database = new TestDatabase(provider);
@@ -160,7 +160,7 @@ public sealed class ComparisonTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_write_that_a_device_saves_during_a_comparison_is_not_overwritten_with_an_older_value()
     {
         using var database = new TestDatabase(Provider.Sqlite);

@@ -58,7 +58,7 @@ public sealed class InterceptorTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_transaction_is_published_after_its_commit_and_a_rollback_is_not_compared(Provider provider)
     {
         using var database = new TestDatabase(provider);
@@ -98,7 +98,7 @@ public sealed class InterceptorTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task An_ambient_transaction_is_published_when_it_completes()
     {
         using var database = new TestDatabase(Provider.Postgres);
@@ -122,7 +122,7 @@ public sealed class InterceptorTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task Thousands_of_rows_in_one_save_of_a_pooled_context_reach_the_device()
     {
         using var database = new TestDatabase(Provider.Sqlite);
@@ -157,7 +157,7 @@ public sealed class InterceptorTests
     }
 
     [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_query_for_former_scopes_that_fails_or_hangs_does_not_stop_the_save(bool fails)
     {
         using var database = new TestDatabase(Provider.Sqlite);
@@ -174,7 +174,7 @@ public sealed class InterceptorTests
         released.TrySetResult();
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_save_on_one_instance_reaches_the_devices_of_both()
     {
         using var database = new TestDatabase(Provider.Postgres);

@@ -54,14 +54,14 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite, true)]
     [InlineData(Provider.Postgres, false)]
     public Task Each_database_can_be_restored_with_the_app_stopped_or_running(Provider provider, bool isRunning) =>
         Restored_tables_pause_the_sync_and_their_lost_writes_are_reported(provider, isRunning);
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task An_operator_with_only_the_log_and_SQL_can_read_the_lost_writes_and_resume(Provider provider)
@@ -90,7 +90,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task After_a_restore_of_both_stores_the_writes_that_early_and_late_devices_bring_back_are_reported(Provider provider)
@@ -128,7 +128,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_restore_to_before_a_forgetting_reports_the_rows_that_differ(Provider provider)
@@ -156,7 +156,7 @@ public sealed class RestoreTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_lost_write_is_reported_even_if_it_lost_a_conflict_in_the_map(Provider provider)
@@ -183,7 +183,7 @@ public sealed class RestoreTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task Two_instances_report_a_lost_write_once_and_resume_together()
     {
         using var database = new TestDatabase(Provider.Postgres);

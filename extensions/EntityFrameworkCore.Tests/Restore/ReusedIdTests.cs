@@ -1,7 +1,7 @@
 namespace Hhs.EntityFrameworkCore.Tests.Restore;
 
 /// <summary>Restored tables give out ids for the second time.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class ReusedIdTests
 {
     [Theory(Timeout = Hang.Test)]

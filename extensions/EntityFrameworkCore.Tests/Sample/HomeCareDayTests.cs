@@ -33,12 +33,12 @@ public sealed class HomeCareDayTests : IAsyncDisposable
     [InlineData(Provider.Postgres)]
     public async Task The_whole_day_with_many_kills_a_restore_of_the_tables_and_a_lost_store_loses_no_write_without_a_report(Provider provider)
     {
-        await WorkAsync(provider, conflicts: Edition.Of(6, inCi: 3));
+        await WorkAsync(provider, conflicts: Edition.Of(6, small: 3));
         await UseTheConsoleClientAsync();
         await KillBetweenTheTwoCommitsAsync();
         string?[] points =
             ["before-commit/7", "leased/1", "published/2", null, "before-commit/1", "after-commit/1", "after-commit/2", "after-commit/13", null, null];
-        foreach (string? point in points.Take(Edition.Of(points.Length, inCi: 4))) await KillInABacklogAsync(point);
+        foreach (string? point in points.Take(Edition.Of(points.Length, small: 4))) await KillInABacklogAsync(point);
         await RestoreTheTablesAsync();
         await LoseTheStoreAsync();
     }

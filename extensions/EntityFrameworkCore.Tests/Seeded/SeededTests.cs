@@ -10,7 +10,7 @@ public sealed class SeededTests
 
     public static TheoryData<int> SeedsForTwoInstances => [.. Seeds];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(Setting("HHS_FIRST_SEED") ?? 100, Setting("HHS_SEED_COUNT") ?? Edition.Of(30, inCi: 2));
+    private static IEnumerable<int> Seeds => Enumerable.Range(Setting("HHS_FIRST_SEED") ?? 100, Setting("HHS_SEED_COUNT") ?? Edition.Of(30, small: 2));
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(Provider.Postgres, 2, 4)]

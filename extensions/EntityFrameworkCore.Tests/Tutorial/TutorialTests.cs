@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 namespace Hhs.EntityFrameworkCore.Tests.Tutorial;
 
 /// <summary>The steps of docs/start/efcore-tutorial.md. Each offline run of the client waits for its timeout.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class TutorialTests : IDisposable
 {
     private readonly TestDatabase _database = new(Provider.Sqlite);

@@ -4,10 +4,10 @@ namespace Hhs.EntityFrameworkCore.Tests.Values;
 
 public sealed class SqliteAppCodeTests(PlantHost host) : AppCodeTests(host, Provider.Sqlite);
 
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class PostgresAppCodeTests(PlantHost host) : AppCodeTests(host, Provider.Postgres);
 
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class MySqlAppCodeTests(PlantHost host) : AppCodeTests(host, Provider.MySql);
 
 /// <summary>One server for all tests of a class. Each test has its own user.</summary>

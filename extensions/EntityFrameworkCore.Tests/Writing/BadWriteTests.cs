@@ -43,8 +43,8 @@ public sealed class BadWriteTests
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
-    [InlineData(Provider.Postgres, Traits = ["Category", "Long", "Category", "Release"])]
-    [InlineData(Provider.MySql, Traits = ["Category", "Long", "Category", "Release"])]
+    [InlineData(Provider.Postgres, Traits = ["Category", "Long"])]
+    [InlineData(Provider.MySql, Traits = ["Category", "Long"])]
     public async Task An_overdue_write_is_refused_only_if_another_row_of_its_table_was_saved_and_never_for_a_missing_migration(Provider provider)
     {
         using var database = new TestDatabase(provider);

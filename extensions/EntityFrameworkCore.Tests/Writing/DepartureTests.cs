@@ -4,7 +4,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class DepartureTests
 {
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_user_can_refer_to_only_500_of_the_rows_that_one_write_took_out_of_her_scope()
     {
         using var database = new TestDatabase(Provider.Sqlite);

@@ -8,7 +8,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class FileTests
 {
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     [InlineData(Provider.MySql)]

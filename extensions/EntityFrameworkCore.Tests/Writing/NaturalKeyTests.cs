@@ -2,7 +2,7 @@ namespace Hhs.EntityFrameworkCore.Tests.Writing;
 
 public sealed class NaturalKeyTests
 {
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Sqlite)]
     [InlineData(Provider.Postgres)]
     public async Task A_text_key_that_returns_with_other_values_gets_no_old_edit_or_deletion(Provider provider)

@@ -13,7 +13,7 @@ public sealed class SeededRoundTests
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task No_SQL_edit_is_lost_duplicated_or_misplaced_in_many_more_random_histories()
     {
-        string chosen = Environment.GetEnvironmentVariable("HHS_SEEDS") ?? $"1000,{Edition.Of(2000, inCi: 200)}";
+        string chosen = Environment.GetEnvironmentVariable("HHS_SEEDS") ?? $"1000,{Edition.Of(2000, small: 200)}";
         int[] seeds = [.. chosen.Split(',').Select(number => int.Parse(number, null))];
         foreach (int[] some in Enumerable.Range(seeds[0], seeds[1]).Chunk(100)) await RunAsync(some[0], some.Length);
     }

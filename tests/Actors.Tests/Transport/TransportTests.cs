@@ -94,7 +94,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Theory]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Keep_alive_closes_a_peer_that_answers_no_ping_but_not_a_connection_paused_by_back_pressure(bool dialledSidePauses)

@@ -6,7 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ChangesTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task JavaScript_loops_over_changes_skip_redundant_iterations_and_keep_running_after_site_data_is_cleared()
     {
         var page = await chromium.OpenAsync(await chromium.StartAsync());

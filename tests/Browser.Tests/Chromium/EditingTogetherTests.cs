@@ -18,9 +18,9 @@ public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixtu
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
     [MemberData(nameof(Seeds))]
     public Task Two_editors_converge_after_long_typing_even_if_the_tabs_that_hold_their_stores_are_killed(int seed) =>
-        RunAsync(seed, actions: Edition.Of(200, inCi: 50), killsAll: true);
+        RunAsync(seed, actions: Edition.Of(200, small: 50), killsAll: true);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(2, Edition.Of(3, inCi: 1))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(2, Edition.Of(3, small: 1))];
 
     private async Task RunAsync(int seed, int actions, bool killsAll)
     {

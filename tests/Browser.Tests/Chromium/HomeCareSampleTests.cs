@@ -47,7 +47,7 @@ public sealed class HomeCareSampleTests(ChromiumFixture chromium) : IClassFixtur
     }
 
     // The sample's server has the tutorial's table, scopes and login.
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task The_tutorials_page_keeps_the_focus_and_half_typed_text_when_other_rows_change_and_saves_only_the_finished_note()
     {
         const string Tutorial = "docs/start/efcore-tutorial.md", First = "[placeholder='Visit:1']";

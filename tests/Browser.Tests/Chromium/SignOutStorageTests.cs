@@ -37,7 +37,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
         same([await outcome(h.signOut()), await hasFiles()], ['NotStored', true]);
         """);
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public Task Signing_out_succeeds_in_a_browser_whose_OPFS_never_worked()
     {
         _failsInWorker = true;
@@ -50,7 +50,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
             """);
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task A_page_that_fell_back_to_memory_refuses_to_sign_out_while_stored_writes_cannot_be_checked()
     {
         await RunAsync("""
@@ -69,7 +69,7 @@ public sealed class SignOutStorageTests(ChromiumFixture chromium) : IClassFixtur
             """);
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task A_deletion_that_failed_at_sign_out_is_not_retried_on_the_data_of_a_later_login()
     {
         await RunAsync("const h = await open(); await h.map('boards/a'); breakOpfs(); same(await outcome(h.signOut()), 'NotStored');");

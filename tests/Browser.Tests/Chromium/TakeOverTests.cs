@@ -82,7 +82,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
         Assert.Null(await page.EvaluateExpressionAsync<string?>("h.notKept"));
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task A_tab_takes_over_even_if_its_preloaded_worker_hangs_and_a_write_made_meanwhile_counts_once()
     {
         var browser = await chromium.StartAsync();
@@ -179,7 +179,7 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
         Assert.Equal("old,still", await older.EvaluateFunctionAsync<string>("async () => { await set.add('still'); return (await set.all()).sort().join(); }"));
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test)]
     public async Task Tabs_opened_before_and_after_site_data_is_cleared_share_one_store()
     {
         var browser = await chromium.StartAsync();

@@ -5,7 +5,7 @@ using Hhs.Browser.Tests.Chromium;
 namespace Hhs.Browser.Tests.Engines;
 
 /// <summary>A page in Firefox and in WebKit writes, reloads, syncs with a node, and types beside Chromium.</summary>
-/// <remarks>One test for each browser: .ci/run names them, and installs a browser only when its test has its turn.</remarks>
+/// <remarks>.ci/release-tests installs these browsers.</remarks>
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class EngineTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {

@@ -16,7 +16,7 @@ public sealed class WebKitKillTests
         Assert.SkipWhen(Site.Folder is null, "the tab's files are not built");
         await using var site = await Site.StartAsync(before: AnswerAsync);
         await using var browser = new WebKit();
-        for (int kills = 0; kills <= Edition.Of(5, inCi: 2); kills++)
+        for (int kills = 0; kills <= Edition.Of(5, small: 2); kills++)
         {
             await browser.StartWithoutDriverAsync(new(site.Address, "writer"));
             string report = await _reports.Reader.ReadAsync().AsTask().WaitAsync(Hang.Wait);

@@ -6,7 +6,7 @@ using static Hhs.Browser.Tests.Chromium.CheckedSite;
 namespace Hhs.Browser.Tests.Released;
 
 /// <summary>A page of an earlier release meets today's server. <c>HHS_RELEASED_TAB</c> names the published <c>wwwroot</c> of the previous release.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class OutdatedPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     private static string? ReleasedFolder => Environment.GetEnvironmentVariable("HHS_RELEASED_TAB") is { Length: > 0 } folder ? folder : null;

@@ -16,7 +16,6 @@ public sealed class BootstrapTests(SharedPostgres postgres)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task Nodes_without_seeds_form_a_cluster_by_discovery_but_a_single_node_never_forms_one()
     {
         using var data = new DataFolder();

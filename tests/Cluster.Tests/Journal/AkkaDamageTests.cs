@@ -122,7 +122,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 }
 
-[Trait("Category", "Long"), Trait("Category", "Release")]   // every run of CI has them on PostgreSQL
+[Trait("Category", "Long")]
 public sealed class AkkaOnSqliteDamageTests() : AkkaDamageTests(new AkkaSqlite());
 
 [Collection(PostgresCollection.Name)]

@@ -80,10 +80,9 @@ public abstract class AkkaFencingTests : FencingContract, IDisposable
     }
 }
 
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class AkkaOnSqliteFencingTests() : AkkaFencingTests(new AkkaSqlite());
 
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class AkkaOnPostgresFencingTests(SharedPostgres shared) : AkkaFencingTests(new AkkaPostgres(shared));

@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Tests.Journal;
 
 /// <summary>On PostgreSQL, a scrub deletes the events, and leaves the rewriting of Akka's table to the operator.</summary>
 [Collection(PostgresCollection.Name)]
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class AkkaOnPostgresScrubTests(SharedPostgres shared)
 {
     [Fact]

@@ -41,10 +41,9 @@ public abstract class AkkaPersistenceJournalTests(AkkaDatabase database) : Share
     }
 }
 
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class AkkaOnSqliteTests() : AkkaPersistenceJournalTests(new AkkaSqlite());
 
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class AkkaOnPostgresTests(SharedPostgres shared) : AkkaPersistenceJournalTests(new AkkaPostgres(shared));

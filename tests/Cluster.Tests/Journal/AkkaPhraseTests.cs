@@ -26,7 +26,6 @@ public sealed class AkkaOnSqlitePhraseTests : PhraseContract
 
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class AkkaOnPostgresPhraseTests(SharedPostgres shared) : PhraseContract
 {
     private readonly AkkaPostgres _database = new(shared);

@@ -40,7 +40,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_node_that_cannot_reach_the_holder_of_the_lease_is_not_ready_even_before_it_is_removed()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -52,7 +51,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_minority_must_end_even_if_it_holds_the_lease()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -92,7 +90,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_node_on_a_copy_of_the_database_forms_a_cluster_and_does_not_dial_the_holder_in_the_copy()
     {
         using var original = new TcpListener(IPAddress.Loopback, 0);
@@ -105,7 +102,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task A_second_cluster_on_the_same_store_ends()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -120,7 +116,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task During_an_outage_of_the_database_a_majority_removes_a_dead_holder_and_then_takes_the_lease()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -136,7 +131,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task One_of_two_nodes_waits_for_the_database_when_the_other_dies_during_an_outage()
     {
         await using var cluster = new LeasedCluster(postgres);
@@ -152,7 +146,6 @@ public sealed class LeaseTests(SharedPostgres postgres)
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
     public async Task With_a_strategy_that_the_app_sets_last_the_first_seed_forms_the_cluster_without_a_lease()
     {
         await using var cluster = new LeasedCluster(postgres);

@@ -8,8 +8,7 @@ namespace Hhs.Cluster.Tests.Partitions;
 /// <summary>Both sides of a cut live and are written to. What either acknowledged is never lost, and no log forks.</summary>
 /// <remarks>The third node is the minority. Times that are printed are for the hasty settings of <see cref="PartitionCluster"/>.</remarks>
 [Collection(AloneCollection.Name)]
-[Trait("Category", "Long")]
-[Trait("Category", "Release"), Trait("Category", "Soak")]
+[Trait("Category", "Long"), Trait("Category", "Alone")]
 public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<PartitionCluster>
 {
     [Fact(Timeout = Hang.Test)]
@@ -27,6 +26,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task The_database_refuses_writes_of_a_node_that_is_cut_off_from_the_cluster_once_the_majority_has_taken_over()
     {
         await cluster.WholeAsync(slow: 2);
@@ -46,6 +46,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task A_node_that_can_receive_but_not_send_exits_and_the_majority_takes_over()
     {
         await cluster.WholeAsync();
@@ -59,6 +60,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task Network_cuts_shorter_than_the_failure_detectors_timeout_remove_no_node()
     {
         await cluster.WholeAsync();
@@ -78,6 +80,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task An_unreachable_database_removes_no_node_from_the_cluster()
     {
         await cluster.WholeAsync();
@@ -100,6 +103,7 @@ public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<Par
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task A_paused_node_acknowledges_only_stored_writes_and_exits_after_it_resumes()
     {
         await cluster.WholeAsync();

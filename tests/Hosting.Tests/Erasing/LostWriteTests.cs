@@ -32,7 +32,7 @@ public sealed class LostWriteTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task After_a_deletion_the_report_lists_only_writes_that_the_server_certainly_lacked_until_the_next_deletion(bool isCertain)
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -54,7 +54,7 @@ public sealed class LostWriteTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_device_that_returns_after_the_recovery_lists_its_lost_writes_before_it_is_wiped(bool isRevoked)
     {
         await using var server = await new RestorableServer { WipesOnLostAccess = true }.StartAsync();
@@ -76,7 +76,7 @@ public sealed class LostWriteTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("ann"), InlineData("eve")]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_saved_write_whose_authors_right_has_ended_too_early_is_listed_by_her_device_or_a_teammates(string returning)
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -94,7 +94,7 @@ public sealed class LostWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_viewer_sends_lost_writes_back_before_Keep_removes_its_copy()
     {
         string[] kept = ["a"];
@@ -113,7 +113,7 @@ public sealed class LostWriteTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_device_that_has_compared_its_copies_is_not_asked_at_later_forgettings()
     {
         await using var server = await new RestorableServer().StartAsync();

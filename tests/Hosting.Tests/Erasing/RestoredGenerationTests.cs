@@ -91,7 +91,7 @@ public sealed class RestoredGenerationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task The_restored_servers_edit_of_a_text_moves_to_the_returning_generation()
     {
         await using var server = await new RestorableServer { Collections = hhs => hhs.AddMaps<Card>("boards").AddTexts("notes") }.StartAsync();
@@ -115,7 +115,7 @@ public sealed class RestoredGenerationTests
 
     [Theory(Timeout = Hang.Test)]
     [InlineData(false), InlineData(true)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_device_brings_a_name_back_that_was_deleted_and_used_again(bool isForgotten)
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -135,7 +135,7 @@ public sealed class RestoredGenerationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_late_edit_of_an_item_that_the_returning_generation_has_erased_is_listed()
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -170,7 +170,7 @@ public sealed class RestoredGenerationTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task If_the_record_is_too_short_for_a_devices_generation_its_unconfirmed_writes_are_listed_as_uncertain()
     {
         await using var server = await new RestorableServer().StartAsync();

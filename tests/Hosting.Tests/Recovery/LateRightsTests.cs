@@ -9,7 +9,7 @@ namespace Hhs.Hosting.Tests.Recovery;
 public sealed class LateRightsTests
 {
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_key_that_was_revoked_in_the_old_generation_is_revoked_in_the_returned_one_when_the_recovery_ends()
     {
         await using var server = await new RestorableServer().StartAsync();

@@ -34,7 +34,7 @@ public sealed class RecoveryEndTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task An_empty_store_waits_for_the_devices_that_a_mark_names()
     {
         await using var server = await new RestorableServer().StartAsync();

@@ -148,7 +148,7 @@ public sealed class RepeatedDecisionTests : IAsyncDisposable
 
     // The server waits ten seconds for the newer generation.
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_history_is_forgotten_again_if_the_record_arrives_after_the_recovery()
     {
         var ann = await StartWithAsync("ann");

@@ -31,7 +31,7 @@ public sealed class RestoreNoticeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_device_that_is_closed_directly_after_its_write_still_proves_the_restore()
     {
         await using var server = await new RestorableServer().StartAsync();
@@ -115,7 +115,7 @@ public sealed class RestoreNoticeTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long")]
     public async Task A_second_restore_during_a_recovery_waits_again_for_the_devices_that_had_synced()
     {
         await using var server = await new RestorableServer().StartAsync();

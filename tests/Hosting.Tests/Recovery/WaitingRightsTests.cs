@@ -182,7 +182,7 @@ public sealed class WaitingRightsTests : IAsyncLifetime
     }
 
     // The sign-out waits three seconds before it refuses.
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
     public async Task A_denied_device_cannot_sign_out_during_a_recovery_and_gets_no_list_that_lacks_its_copy()
     {
         _app.Kept = ["a"];

@@ -78,7 +78,7 @@ public sealed class CountOnceTests
         Assert.Equal(5, (await eve.Shop().ReadAsync(shop => shop.Orders))["1"]!.Count);
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Map), InlineData(Shops.Name)]
     public async Task An_addition_counts_once_if_a_second_restore_loses_the_correction_and_a_device_brings_it_back(string name)
     {
@@ -100,7 +100,7 @@ public sealed class CountOnceTests
         else Assert.StartsWith("108 left", await lost.Server.Shop().SummaryAsync());
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Map), InlineData(Shops.Name)]
     public async Task An_addition_counts_once_if_the_server_crashes_after_any_commit_while_it_gets_the_original_back(string name)
     {
@@ -121,7 +121,7 @@ public sealed class CountOnceTests
         Assert.Equal([false, true], hadOriginal.Order());
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Map), InlineData(Shops.Name)]
     public async Task An_addition_counts_once_if_one_instance_has_saved_its_replay_and_another_gets_the_original_back(string name)
     {

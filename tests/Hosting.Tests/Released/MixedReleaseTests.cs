@@ -3,7 +3,7 @@ using Hhs.Hosting.Tests.Login;
 namespace Hhs.Hosting.Tests.Released;
 
 /// <summary>An app that was built with the previous release shares a checked board with one that was built today.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class MixedReleaseTests
 {
     [Theory(Timeout = Hang.Test)]

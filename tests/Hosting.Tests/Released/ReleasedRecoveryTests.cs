@@ -3,7 +3,7 @@ using Hhs.Hosting.Tests.Login;
 namespace Hhs.Hosting.Tests.Released;
 
 /// <summary>A server of the previous release is restored from a backup, and upgraded before its recovery or in the middle of it.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ReleasedRecoveryTests
 {
     [Theory(Timeout = Hang.Test)]

@@ -4,7 +4,7 @@ using Hhs.Peer;
 namespace Hhs.Hosting.Tests.Released;
 
 /// <summary>A device writes a transaction, while the server or another device is of the previous release.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Compatibility")]
+[Trait("Category", "Long"), Trait("Category", "Compatibility")]
 public sealed class ReleasedTransactionTests
 {
     public sealed record Card(string Title);

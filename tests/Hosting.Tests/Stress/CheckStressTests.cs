@@ -33,7 +33,7 @@ public sealed partial class CheckStressTests : IDisposable
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public Task Under_stress_no_write_checked_by_the_server_is_lost_or_repeated_across_many_restarts() =>
-        RunAsync(restarts: Edition.Of(12, inCi: 3), writes: 6);
+        RunAsync(restarts: Edition.Of(12, small: 3), writes: 6);
 
     private async Task RunAsync(int restarts, int writes)
     {

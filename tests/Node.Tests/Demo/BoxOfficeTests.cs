@@ -7,7 +7,6 @@ public sealed class BoxOfficeTests
 {
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    [Trait("Category", "Release")]
     public async Task The_box_office_demo_accounts_for_every_lost_sale_when_offline_offices_sell_the_same_seats()
     {
         int seed = Random.Shared.Next(1_000_000);

@@ -5,7 +5,6 @@ namespace Hhs.Node.Tests.Demo;
 
 /// <summary>The scenarios that spaces are for, over sockets and disks, with a process killed between any two steps. They share processes and a space, and no member.</summary>
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class SpaceScenarioTests : IAsyncLifetime
 {
     private readonly DataFolder _data = new();

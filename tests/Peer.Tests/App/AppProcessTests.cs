@@ -13,7 +13,7 @@ public sealed class AppProcessTests : Apps
     public Task An_app_that_is_killed_while_writing_keeps_every_completed_write() => KillAsync(3);
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
-    public Task Many_kills_of_an_app_lose_no_completed_write() => KillAsync(Edition.Of(50, inCi: 15));
+    public Task Many_kills_of_an_app_lose_no_completed_write() => KillAsync(Edition.Of(50, small: 15));
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_suspended_app_keeps_its_folder_and_syncs_both_ways_when_it_wakes()

@@ -42,7 +42,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     [MemberData(nameof(Kinds))]
     public async Task Random_typing_in_several_text_editors_converges_to_the_same_text_for_many_seeds(bool isPrivate, bool isNested)
     {
-        for (int seed = 100; seed < 100 + Edition.Of(100, inCi: 15); seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
+        for (int seed = 100; seed < 100 + Edition.Of(100, small: 15); seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
     }
 
     [Theory(Timeout = Hang.Test)]

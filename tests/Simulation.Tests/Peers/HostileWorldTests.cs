@@ -28,7 +28,7 @@ public class HostileWorldTests
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(1_000)]
     public void Only_members_can_read_an_encrypted_object_for_many_seeds(int first) =>
-        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, count: 1));
+        Parallel.For(first, first + Edition.Of(40, small: 8), seed => Run(Plan.FirstWithDiary + seed, count: 1));
 
     [Theory, Trait("Category", "Long")]
     [InlineData("late-texts ex-manager late-texts late-texts")]
@@ -46,7 +46,7 @@ public class HostileWorldTests
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(0)]
     public void Encrypted_texts_stay_complete_and_secret_for_many_seeds(int first) =>
-        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithFamily + seed, count: 1));
+        Parallel.For(first, first + Edition.Of(40, small: 8), seed => Run(Plan.FirstWithFamily + seed, count: 1));
 
     [Theory]
     [InlineData("hhs/set_v1@d3c0937?")]

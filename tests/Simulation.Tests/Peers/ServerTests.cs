@@ -14,21 +14,21 @@ public class ServerTests
     [InlineData(Plan.FirstWithServer + 10)]
     [InlineData(Plan.FirstWithGenerations + 10)]
     public void In_a_simulation_of_devices_and_a_server_each_write_counts_once_or_is_rejected_with_many_seeds(int first) =>
-        RunSeeds(first, Edition.Of(290, inCi: 40));
+        RunSeeds(first, Edition.Of(290, small: 40));
 
     [Fact, Trait("Category", "Long")]
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow() => RunSeeds(Plan.FirstWithSeveralDevices, 6);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void Users_with_several_devices_read_write_and_replay_only_as_their_rights_allow_with_many_seeds() =>
-        RunSeeds(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, inCi: 30));
+        RunSeeds(Plan.FirstWithSeveralDevices + 6, Edition.Of(294, small: 30));
 
     [Fact, Trait("Category", "Long")]
     public void Nothing_that_happens_on_a_copy_of_the_server_changes_the_original() => RunSeeds(Plan.FirstWithCopy, 6);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void Nothing_that_happens_on_a_copy_of_the_server_changes_the_original_with_many_seeds() =>
-        RunSeeds(Plan.FirstWithCopy + 6, Edition.Of(194, inCi: 15));
+        RunSeeds(Plan.FirstWithCopy + 6, Edition.Of(194, small: 15));
 
     [Fact, Trait("Category", "Long")]
     public void A_simulation_with_a_server_is_deterministic_for_a_given_seed()

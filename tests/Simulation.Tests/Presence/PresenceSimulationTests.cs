@@ -11,7 +11,7 @@ public sealed class PresenceSimulationTests
     public void Each_peer_eventually_sees_exactly_the_peers_that_are_present() => Run(first: 1, count: 8);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Each_peer_eventually_sees_exactly_the_present_peers_for_many_seeds() => Run(first: 1000, count: Edition.Of(500, inCi: 100));
+    public void Each_peer_eventually_sees_exactly_the_present_peers_for_many_seeds() => Run(first: 1000, count: Edition.Of(500, small: 100));
 
     private static void Run(int first, int count)
     {

@@ -126,7 +126,7 @@ public sealed class BatchTests
             .Edit("Line:1", new { position = first }, new { position = second }).Edit("Line:2", new { position = second }, new { position = first });
     }
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
     [InlineData(Provider.Postgres)]
     public async Task Concurrent_orders_each_get_the_next_number_and_never_oversell(Provider provider)
     {

@@ -22,7 +22,7 @@ public sealed class QueryPropertyTests : TwoNodes
     [Trait("Category", "Release")]
     public async Task Random_queries_and_live_queries_match_LINQ_for_many_seeds()
     {
-        for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 6); seed++)
+        for (int seed = 100; seed < 100 + Edition.Of(60, small: 6); seed++)
         {
             await AnswersAsync(seed, rounds: 30);
             await LiveAsync(seed, changes: 100);

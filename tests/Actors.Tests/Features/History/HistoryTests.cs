@@ -195,7 +195,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [InlineData(/* isPrivate */ true, /* isNested */ true)]
     public async Task Replaying_the_changes_of_a_random_history_rebuilds_the_text_for_many_seeds(bool isPrivate, bool isNested)
     {
-        for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 10); seed++) await CheckRandomAsync(seed, isPrivate, isNested);
+        for (int seed = 100; seed < 100 + Edition.Of(60, small: 10); seed++) await CheckRandomAsync(seed, isPrivate, isNested);
     }
 
     [Fact(Timeout = Hang.Test)]

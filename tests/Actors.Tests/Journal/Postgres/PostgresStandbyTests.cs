@@ -14,7 +14,6 @@ namespace Hhs.Actors.Tests.Journal.Postgres;
 /// <summary>Servers with standbys, and what stands between a node and its server.</summary>
 [Collection(PostgresCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class PostgresStandbyTests(SharedPostgres shared)
 {
     private readonly string _schema = SharedPostgres.NewSchema();

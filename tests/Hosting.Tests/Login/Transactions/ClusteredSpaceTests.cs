@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Hhs.Hosting.Tests.Login.Transactions;
 
 /// <summary>Two instances over PostgreSQL serve one space. One of them runs the space, and the other forwards to it.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class ClusteredSpaceTests
 {
     private readonly SecretKey _identity = SecretKey.Generate(SystemRandom.Instance);

@@ -24,7 +24,7 @@ public sealed class ApprovedItemTests
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData("map"), InlineData("list"), InlineData("log"), InlineData("space")]
     public Task Devices_read_only_items_that_the_server_check_approved_after_random_raw_writes_for_many_seeds(string kind) =>
-        RunAsync(kind, firstSeed: 1000, seeds: Edition.Of(40, inCi: 3));
+        RunAsync(kind, firstSeed: 1000, seeds: Edition.Of(40, small: 3));
 
     private async Task RunAsync(string kind, int firstSeed, int seeds)
     {

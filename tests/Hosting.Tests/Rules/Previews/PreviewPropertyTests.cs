@@ -25,7 +25,7 @@ public sealed class PreviewPropertyTests
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void The_result_shown_to_the_server_check_equals_the_actual_merge_for_many_seeds()
     {
-        foreach (var run in (Action<PreviewedRecord>[])[RunHonestDevices, RunForger, RunCounter]) ForSeeds(1000, Edition.Of(1000, inCi: 100), run);
+        foreach (var run in (Action<PreviewedRecord>[])[RunHonestDevices, RunForger, RunCounter]) ForSeeds(1000, Edition.Of(1000, small: 100), run);
     }
 
     private static void ForSeeds(int first, int count, Action<PreviewedRecord> run)

@@ -22,7 +22,7 @@ public sealed class PrivateHistoryTests
     [InlineData(1_000)]
     public void Members_of_an_encrypted_object_with_all_entries_see_the_same_rights_and_text_in_hundreds_of_random_histories(int first)
     {
-        int count = Edition.Of(400, inCi: 80), readers = Enumerable.Range(first, count).Sum(Run);
+        int count = Edition.Of(400, small: 80), readers = Enumerable.Range(first, count).Sum(Run);
         Assert.True(readers > count * 7 / 4, $"{readers} readers");
     }
 

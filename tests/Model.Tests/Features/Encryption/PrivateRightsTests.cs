@@ -25,7 +25,7 @@ public sealed class PrivateRightsTests
     [InlineData(10_000)]
     public void Validity_and_rights_in_encrypted_objects_match_the_reference_implementation_in_thousands_of_random_histories(int first)
     {
-        for (int seed = first; seed < first + Edition.Of(3_000, inCi: 300); seed++) Run(seed);
+        for (int seed = first; seed < first + Edition.Of(3_000, small: 300); seed++) Run(seed);
     }
 
     [Fact, Trait("Category", "Long")]
@@ -38,7 +38,7 @@ public sealed class PrivateRightsTests
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void Restoring_writes_of_removed_members_and_closing_invitations_gives_nobody_new_access_in_hundreds_of_random_histories()
     {
-        for (int seed = 10_000; seed < 10_000 + Edition.Of(500, inCi: 60); seed++) Decide(seed);
+        for (int seed = 10_000; seed < 10_000 + Edition.Of(500, small: 60); seed++) Decide(seed);
     }
 
     // Managers and guests act on earlier versions, and now and then the owner brings back late texts, or closes what is spent.

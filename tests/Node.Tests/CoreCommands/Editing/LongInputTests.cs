@@ -2,7 +2,6 @@ namespace Hhs.Node.Tests.Commands;
 
 /// <summary>More than one operation holds, and what is told of it when it is stopped.</summary>
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
 public sealed class LongInputTests
 {
     [Fact(Timeout = Hang.Test)]

@@ -80,7 +80,7 @@ public sealed class PostgresTablesTests
         Assert.Contains("Much", (await folder.HhsAsync("show", name)).Output, StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]   // SpaceTablesTests has it on SQLite
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]   // SpaceTablesTests has it on SQLite
     public async Task A_PostgreSQL_transaction_is_applied_or_refused_as_one_synced_transaction()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -26,7 +26,7 @@ public sealed class CounterOracleTests
     [InlineData(/* isPrivate */ true, /* first */ 10_000, /* seeds */ 30)]
     public void A_counter_equals_its_last_assignment_plus_all_later_and_concurrent_additions_in_many_long_histories(bool isPrivate, int first, int seeds)
     {
-        foreach (int seed in Enumerable.Range(first, Edition.Of(seeds, inCi: seeds / 10))) new History(seed, isPrivate).Run(steps: 150);
+        foreach (int seed in Enumerable.Range(first, Edition.Of(seeds, small: seeds / 10))) new History(seed, isPrivate).Run(steps: 150);
     }
 
     private sealed class Write(ContentHash entry, bool isCount, decimal value, IEnumerable<Write> seen)

@@ -24,7 +24,7 @@ public sealed class PatchOracleTests
     [Fact]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public void Undo_redo_revert_and_restore_match_a_reference_model_in_many_random_histories() => Run(1_000, Edition.Of(3_600, inCi: 200));
+    public void Undo_redo_revert_and_restore_match_a_reference_model_in_many_random_histories() => Run(1_000, Edition.Of(3_600, small: 200));
 
     private static void Run(int first, int count)
     {

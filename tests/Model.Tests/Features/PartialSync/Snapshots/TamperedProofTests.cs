@@ -108,7 +108,7 @@ public sealed class TamperedProofTests
     public void A_fuzzed_snapshot_proof_is_either_refused_or_shows_only_true_data() => Fuzz(0, 6_000);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void A_fuzzed_snapshot_proof_is_either_refused_or_shows_only_true_data_in_a_long_run() => Fuzz(1_000, Edition.Of(1_000_000, inCi: 100_000));
+    public void A_fuzzed_snapshot_proof_is_either_refused_or_shows_only_true_data_in_a_long_run() => Fuzz(1_000, Edition.Of(1_000_000, small: 100_000));
 
     private static void Fuzz(int first, int count)
     {
