@@ -32,7 +32,7 @@ export class Login {
   }
 
   /** The server has the runtime, but a worker has to come from the page's own origin. */
-  get runtime() { return new URL(this.#url).origin === location.origin ? this.#url : undefined; }
+  get runtime() { return this.#isOwnOrigin ? this.#url : undefined; }
 
   /** The store of the user who is logged in, or else of the one who was. */
   async findStore() {
@@ -67,12 +67,28 @@ export class Login {
   async askAccess(names) {
     if (!this.#asked.user) return undefined;
     if (names.length === 0) return {};
-    const headers = this.#headers.authorization ? this.#headers : { 'hhs-pass': this.#pass };
-    const request = { method: 'POST', headers, body: JSON.stringify(names), redirect: 'manual' };
-    const answer = await fetch(this.#url, request), { user, collections } = parse(await answer.text());
+    const answer = await this.#post(JSON.stringify(names)), { user, collections } = parse(await answer.text());
     if (user !== this.user) throw new Error(`${this.#url} answers ${answer.status} to a POST, and does not name this user`);
     return collections;
   }
+
+  /**
+   * Common firewall rules refuse `text/plain`, which is the default type. So that is sent only if the CORS policy may lack `Content-Type`.
+   * @param {string} body
+   * @returns {Promise<Response>}
+   */
+  async #post(body) {
+    const headers = this.#headers.authorization ? this.#headers : { 'hhs-pass': this.#pass };
+    const request = { method: 'POST', headers, body, redirect: 'manual' };
+    try {
+      return await fetch(this.#url, { ...request, headers: { ...headers, 'content-type': 'application/json' } });
+    } catch (failure) {
+      if (this.#isOwnOrigin) throw failure;
+      return fetch(this.#url, request);
+    }
+  }
+
+  get #isOwnOrigin() { return new URL(this.#url).origin === location.origin; }
 
   get #store() { return `${this.#key} ${this.user}`; }
 
@@ -196,10 +212,10 @@ export class Login {
 
   async #ask() {
     this.#askedAt = Date.now();
-    let answer;
+    let answer, signal;
     try {
       const token = await this.#token?.(), headers = this.#headers = token ? { authorization: `Bearer ${token}` } : {};
-      const signal = AbortSignal.timeout(remembered.get(this.#key) ? CheckMs : FirstMs);   // without a store to fall back on, a slow answer is worth more
+      signal = AbortSignal.timeout(remembered.get(this.#key) ? CheckMs : FirstMs);   // without a store to fall back on, a slow answer is worth more
       answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal });
       const isRedirected = answer.type === 'opaqueredirect';
       if (isRedirected || [401, 403].includes(answer.status)) return { isExpired: true, isRedirected, why: 'nobody is logged in: log in first' };
@@ -215,17 +231,20 @@ export class Login {
       this.#pass = pass;
       return { user, key, since, expiresIn, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
-      const isOutage = !!answer || (failure?.name !== 'TimeoutError' && await this.#hasHiddenAnswer());
+      const hasTimedOut = !!signal?.aborted;   // not by the error's name, because the token function can time out too
+      const isOutage = !!answer || (!hasTimedOut && await this.#hasHiddenAnswer());
       return { isOutage, why: `nobody is logged in here, and the server cannot be asked: ${failure?.message}` };
     }
   }
 
   /** A token function that throws, and an answer without CORS headers, look like a missing network. A request without either tells them apart. */
   async #hasHiddenAnswer() {
-    const canBeHidden = !!this.#token || !this.runtime;
+    const canBeHidden = !!this.#token || !this.#isOwnOrigin;
     if (!this.#isRequired || this.#isConfirmed || !canBeHidden) return false;
-    const request = { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(CheckMs) };
-    return fetch(this.#url, request).then(() => true, () => false);
+    const request = { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(CheckMs) };
+    // 'cors' fails without CORS headers. 'no-cors' fails with Cross-Origin-Resource-Policy, and must follow a redirect, whose target can fail.
+    const answers = [fetch(this.#url, { ...request, mode: 'cors', redirect: 'manual' }), fetch(this.#url, { ...request, mode: 'no-cors' })];
+    return Promise.any(answers).then(() => true, () => false);
   }
 }
 

@@ -48,7 +48,7 @@ app.UseForwardedHeaders(new()
 });
 app.UseCors().UseAuthentication().UseAuthorization();
 app.MapHhs("/sync", AccessOf).RequireAuthorization()
-    .RequireCors(cors => cors.WithOrigins(config["OtherOrigin"]!).WithHeaders("Authorization"));
+    .RequireCors(cors => cors.WithOrigins(config["OtherOrigin"]!).WithHeaders("Authorization", "Content-Type"));
 
 app.MapHealthChecks("/ready");
 app.MapGet("/", () => Results.Content("<!DOCTYPE html>", "text/html"));
