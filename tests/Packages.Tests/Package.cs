@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 
 namespace Hhs.Packages.Tests;
@@ -26,6 +28,29 @@ internal sealed class Package(string file)
         }
     }
 
+    public bool IsLibrary => Files.Contains(LibraryPath);
+
+    /// <summary>The assemblies that the library's <c>InternalsVisibleTo</c> attributes name.</summary>
+    public IEnumerable<string> ReadFriends()
+    {
+        using var zip = ZipFile.OpenRead(file);
+        using var entry = zip.GetEntry(LibraryPath)!.Open();
+        using var bytes = new MemoryStream();
+        entry.CopyTo(bytes);
+        bytes.Position = 0;
+        using var library = new PEReader(bytes);
+        var metadata = library.GetMetadataReader();
+        foreach (var attribute in metadata.GetAssemblyDefinition().GetCustomAttributes().Select(metadata.GetCustomAttribute))
+        {
+            if (attribute.Constructor.Kind != HandleKind.MemberReference) continue;
+            var type = (TypeReferenceHandle)metadata.GetMemberReference((MemberReferenceHandle)attribute.Constructor).Parent;
+            if (metadata.GetString(metadata.GetTypeReference(type).Name) != "InternalsVisibleToAttribute") continue;
+            var arguments = metadata.GetBlobReader(attribute.Value);
+            arguments.Offset = 2;   // after the prolog
+            yield return arguments.ReadSerializedString()!;
+        }
+    }
+
     public string Read(string path)
     {
         using var zip = ZipFile.OpenRead(file);
@@ -36,6 +61,8 @@ internal sealed class Package(string file)
     /// <summary>What the editor shows for a type of the library.</summary>
     public string SummaryOf(string type) => ((string?)XElement.Parse(Read($"lib/net10.0/{Id}.xml"))
         .Descendants("member").SingleOrDefault(m => (string?)m.Attribute("name") == $"T:{type}")?.Element("summary") ?? "").Trim();
+
+    private string LibraryPath => $"lib/net10.0/{Id}.dll";
 
     private static XElement Xml(string file, Predicate<string> which)
     {

@@ -24,7 +24,23 @@ public sealed partial class PackageTests(Packed packed)
         string version = $"{series}.{packed.Commits}-{Packed.Suffix}";
         Assert.All(packed.Packages.Values, package => Assert.Equal(version, package.Text("version")));
         var ours = packed.Packages.Values.SelectMany(package => package.Dependencies).Where(needed => packed.Packages.ContainsKey(needed.Key));
-        Assert.All(ours, needed => Assert.Equal(version, needed.Value));
+        Assert.All(ours, needed => Assert.Equal($"[{version}]", needed.Value));
+    }
+
+    [Fact]
+    public void A_package_that_sees_the_internals_of_another_requires_its_exact_version_directly_or_through_exact_dependencies()
+    {
+        // The tool has no dependencies, because it contains its libraries.
+        var libraries = packed.Packages.Values.Where(package => package.IsLibrary).ToDictionary(package => package.Id, StringComparer.Ordinal);
+        var uses = libraries.Values
+            .SelectMany(owner => owner.ReadFriends().Where(libraries.ContainsKey).Select(user => (User: user, Owner: owner.Id)))
+            .ToList();
+        Assert.Contains(("Hhs.EntityFrameworkCore", "Hhs.Replicas"), uses);
+        Assert.All(uses, use => Assert.Contains(use.Owner, PinnedBy(use.User)));
+
+        IEnumerable<string> PinnedBy(string id) => libraries[id].Dependencies
+            .Where(needed => libraries.TryGetValue(needed.Key, out var other) && needed.Value == $"[{other.Text("version")}]")
+            .SelectMany(needed => PinnedBy(needed.Key).Append(needed.Key));
     }
 
     [Theory]
@@ -85,11 +101,11 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Files", "CsvHelper", "ExcelDataReader", "Hhs.Actors")]
     [InlineData("Hhs.Sql", "Hhs.Actors", "Microsoft.Data.Sqlite", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("hhs")]
-    public void Each_package_has_exactly_the_expected_dependencies_without_upper_version_bounds(string id, params string[] needed)
+    public void Each_package_has_exactly_the_expected_dependencies_and_no_upper_bound_on_third_party_versions(string id, params string[] needed)
     {
         var dependencies = packed.Packages[id].Dependencies;
         Assert.Equal(needed, dependencies.Keys.Order(StringComparer.Ordinal));
-        Assert.All(dependencies.Values, range => Assert.Matches(AtLeast(), range));
+        Assert.All(dependencies.Keys.Except(packed.Packages.Keys), other => Assert.Matches(AtLeast(), dependencies[other]));
     }
 
     [Theory]
