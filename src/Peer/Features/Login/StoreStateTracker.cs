@@ -23,7 +23,7 @@ internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker 
         var collections = Downloaded();
         var (status, trouble) = states.ConnectionStatus ?? StatusOf(collections);
         trouble ??= FindStall();
-        int unsaved = collections.Sum(collection => collection.Published.Latest?.ReportedUnsaved ?? 0);
+        int unsaved = collections.Sum(UnsavedIn);
         var (total, byName) = downloads.Read();
         return new(status, trouble, unsaved, kept.LoadingCount, RejectedIn(collections)) { Progress = total, Downloads = byName };
     }
@@ -31,6 +31,14 @@ internal sealed class StoreStateTracker(CollectionTable table, SyncStateTracker 
     // A collection whose first download has stalled has no state of its own yet.
     private string? FindStall() =>
         table.All.FirstOrDefault(collection => collection.Stall is not null) is { } stalled ? $"'{stalled.Name}': {stalled.Stall}" : kept.Stall;
+
+    // A collection's first state waits until its files are counted. Meanwhile the store must not say that everything is saved.
+    private int UnsavedIn(ServerCollection collection)
+    {
+        if (collection.Published.Latest is { } latest) return latest.ReportedUnsaved;
+        if (!states.HasFiles(collection)) return 0;
+        return states.ComputeState(collection)?.WithDoubt().ReportedUnsaved ?? 0;
+    }
 
     private List<ServerCollection> Downloaded()
     {
