@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { isCurrent } from 'hhs-actors';
 import { useAll, useSync, useUnsavedKeys } from 'hhs-actors/react';
 import { inSpanish } from './refusals.js';
 
@@ -9,7 +10,8 @@ import { inSpanish } from './refusals.js';
 export function Carer({ name, hhs, rows }) {
   const visits = useAll(rows.table('Visit'), { orderBy: 'start', take: 100 }) ?? [];
   const clients = useAll(rows.table('Client')) ?? new Map();
-  const { status, unsaved, rejected, trouble } = useSync(rows);
+  const sync = useSync(rows);
+  const { status, unsaved, rejected, trouble } = sync;
   const unsavedKeys = useUnsavedKeys(rows);
   const [isSpanish, setSpanish] = useState(navigator.language.startsWith('es'));
   const [problem, setProblem] = useState(''), fail = error => setProblem(error.message);
@@ -18,7 +20,7 @@ export function Carer({ name, hhs, rows }) {
   const shared = { rows, unsavedKeys, refusals, fail };
   return <main>
     <h2>{name}</h2>
-    <p role="status">{status}, {unsaved} unsaved {trouble}</p>
+    <p role="status">{isCurrent(sync) ? `${status}, ${unsaved} unsaved` : 'starting…'} {trouble}</p>
     <label><input type="checkbox" onChange={event => hhs.goOnline(!event.target.checked).catch(fail)} />Work offline</label>
     <label><input type="checkbox" checked={isSpanish} onChange={() => setSpanish(!isSpanish)} />Refusals in Spanish</label>
     <button onClick={() => hhs.signOut().catch(fail)}>Log out</button>

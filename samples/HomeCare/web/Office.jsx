@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'react';
+import { isCurrent } from 'hhs-actors';
 import { useSync } from 'hhs-actors/react';
 import { call, logIn } from './api.js';
 
@@ -11,14 +12,15 @@ const callAsOffice = async (method, url, body) => call(method, url, { token: awa
 export function Office({ rows }) {
   const [{ carers, visits }, setTables] = useState({ carers: [], visits: [] });
   const [problem, setProblem] = useState(''), fail = error => setProblem(error.message);
-  const { status, unsaved } = useSync(rows);
+  const sync = useSync(rows);
+  const isSaving = isCurrent(sync) && sync.unsaved > 0;
 
   const load = async () => {
     setTables({ carers: (await call('GET', '/demo')).carers, visits: await callAsOffice('GET', '/visits') });
     setProblem('');
   };
   const send = (method, url, body) => callAsOffice(method, url, body).then(load).catch(fail);
-  useEffect(() => { if (unsaved === 0) load().catch(fail); }, [status, unsaved]);
+  useEffect(() => { if (!isSaving) load().catch(fail); }, [sync.status, isSaving]);
 
   return <aside>
     <h2>The office</h2>

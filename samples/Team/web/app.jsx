@@ -35,8 +35,9 @@ function Board({ me, hhs, board }) {
   const { access, status, unsaved, rejected } = sync;
   const [problem, setProblem] = useState(''), fail = error => setProblem(error.message);
   const logOut = async () => {
-    if (unsaved > 0 && !confirm('Lose your unsaved changes?')) return;
-    await hhs.signOut({ lose: unsaved > 0 });   // first: it deletes this browser's copy, or refuses
+    const lose = isCurrent(sync) && unsaved > 0;
+    if (lose && !confirm('Lose your unsaved changes?')) return;
+    await hhs.signOut({ lose });   // first: it deletes this browser's copy, or refuses
     localStorage.removeItem('me');
     await call('POST', '/logout').catch(() => showLogin('Your cards are deleted here, but the server could not end your login.'));
   };

@@ -2,8 +2,9 @@
 
 import { Feed, HhsError } from './link.js';
 import { reused } from './live.js';
+import { UnknownUnsaved } from './stored-results.js';
 
-/** @typedef {import('./link.js').Link & { isSignedOut?: boolean }} Link */
+/** @typedef {import('./link.js').Link & { isSignedOut?: boolean, isErased?: boolean }} Link */
 /** @typedef {import('./hhs.js').StoreSyncState} StoreSyncState */
 
 /**
@@ -37,18 +38,19 @@ export async function* listen(link, args, signal) {
  * @param {AbortSignal} signal
  */
 export async function followStoreSync(link, report, signal) {
-  let rejected;
+  let rejected, lastUnsaved = UnknownUnsaved;
   try {
     for await (const { message, isLatest } of listen(link, { as: 'storeSync' }, signal)) {
       if (!isLatest || signal.aborted) continue;
       const { status, trouble, unsaved, loading, progress } = message;
       const downloads = Object.fromEntries(message.downloads.map((/** @type {{ name: string }} */ { name, ...its }) => [name, its]));
       rejected = reused(rejected, message.rejected);
+      lastUnsaved = unsaved;
       report({ status, trouble, unsaved, loading, rejected, progress, downloads });
     }
   } catch (failure) {
     if (!link.ending.aborted && !link.isSignedOut) reportError(failure);
   }
   if (!link.isSignedOut || signal.aborted) return;
-  report({ status: 'signedOut', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
+  report({ status: 'signedOut', trouble: null, unsaved: link.isErased ? 0 : lastUnsaved, loading: 0, rejected: [], progress: null, downloads: {} });
 }

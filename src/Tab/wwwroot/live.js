@@ -38,6 +38,7 @@ class Live {
       if (!this.#subscribers.delete(subscriber) || this.#subscribers.size > 0) return;
       this.#following?.abort();
       [this.#following, this.#error] = [null, null];   // the next subscriber tries again
+      if (this.#object.forgetsValue) this.#value = undefined;
     };
   };
 

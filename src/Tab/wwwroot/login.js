@@ -198,6 +198,7 @@ export class Login {
   async #end(then) {
     if (this.#link.isSignedOut) return then?.();
     this.#link.isSignedOut = true;
+    this.#link.isErased = !!then || storesToErase().includes(this.#store);   // otherwise unsaved writes wait for the user's next login
     await this.#link.close().then(then).finally(() => this.#onSignedOut.forEach(told => setTimeout(told)));
   }
 

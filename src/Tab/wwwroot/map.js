@@ -66,10 +66,10 @@ export class ReplicatedMap extends ReplicatedObject {
   }
 
   /**
-   * The keys are never stored results, because an old set would claim that later writes are saved.
+   * The keys are never stored results, nor kept without a subscriber, because an old set would claim that later writes are saved.
    * @returns {import('./hhs.js').Live<ReadonlySet<string>>}
    */
-  unsavedKeys() { return live({ place: this.place, watch: (_, { signal }) => this.#watchUnsaved(signal) }); }
+  unsavedKeys() { return live({ place: this.place, forgetsValue: true, watch: (_, { signal }) => this.#watchUnsaved(signal) }); }
 
   /**
    * The peer tells only the keys that have come and gone.

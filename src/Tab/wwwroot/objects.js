@@ -3,6 +3,7 @@
 import { cleared, Feed, HhsError, newStamp, watched } from './link.js';
 import { reused } from './live.js';
 import { presenceOf } from './presence.js';
+import { UnknownUnsaved } from './stored-results.js';
 import { StoredState } from './stored-state.js';
 import { stepsOf } from './undo.js';
 
@@ -100,10 +101,16 @@ export class ReplicatedObject {
   /** Tells the state of the sync with the app's server, now and after each change of it. Answers a function that ends it. */
   onSync(told) {
     const ending = new AbortController();
-    this.#followSync(told, ending.signal)
+    let lastUnsaved = UnknownUnsaved;
+    const report = state => {
+      lastUnsaved = state.unsaved;
+      told(state);
+    };
+    const signedOut = () => this.#link.isErased ? SignedOut : { ...SignedOut, unsaved: lastUnsaved };
+    this.#followSync(report, ending.signal)
       .catch(failure => failure.code === 'Dropped' ? ending.signal.aborted || told({ ...Dropped, trouble: failure.message }) : Promise.reject(failure))
       .catch(failure => this.#link.ending.aborted || this.#link.isSignedOut || reportError(failure))
-      .then(() => { if (this.#link.isSignedOut && !ending.signal.aborted) told(SignedOut); });
+      .then(() => { if (this.#link.isSignedOut && !ending.signal.aborted) told(signedOut()); });
     return () => ending.abort();
   }
 

@@ -2,7 +2,7 @@
 
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import { live } from './live.js';
-import { markOutdated } from './stored-results.js';
+import { markOutdated, UnknownUnsaved } from './stored-results.js';
 import { undoOfExactly } from './undo.js';
 
 /** What `object.all()` or `map.find(query)` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
@@ -52,10 +52,9 @@ export function useMap(hhs, name, options) {
 
 /** The state of the sync of an object, or of the whole store, with the app's server. */
 export function useSync(object) {
-  const [told, tell] = useState();
-  useEffect(() => object?.onSync(state => tell({ object, state })), [object]);
-  if (told && told.object === object) return told.state;
-  return object?.maps ? StoreNotYet : NotYet;
+  const store = useMemo(() => syncStoreOf(object), [object]);
+  const state = useSyncExternalStore(store.subscribe, store.read, () => undefined);
+  return state ?? (object?.maps ? StoreNotYet : NotYet);
 }
 
 /**
@@ -70,8 +69,28 @@ export function useUnsavedKeys(map) {
   return keys;
 }
 
-const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
-const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: 0, loading: 0, rejected: [], progress: null, downloads: {} });
+/**
+ * Has a state only while it is subscribed, because an old state would claim that later writes are saved.
+ * @param {{ onSync: (report: (state: object) => void) => () => void } | null | undefined} object
+ */
+function syncStoreOf(object) {
+  let state;
+  /** @param {() => void} onChange */
+  const subscribe = onChange => {
+    const stop = object?.onSync(now => {
+      state = now;
+      onChange();
+    });
+    return () => {
+      stop?.();
+      state = undefined;
+    };
+  };
+  return { subscribe, read: () => state };
+}
+
+const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: UnknownUnsaved, rejected: [] });
+const StoreNotYet = Object.freeze({ status: 'offline', trouble: null, unsaved: UnknownUnsaved, loading: 0, rejected: [], progress: null, downloads: {} });
 [NotYet, StoreNotYet].forEach(markOutdated);
 const never = () => () => {};
 const Nobody = Object.freeze([]);

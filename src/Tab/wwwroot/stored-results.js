@@ -16,6 +16,9 @@ const ReadAttempts = 3, RetryMs = 20;
  * @property {(stored: any) => object} [fromStored]
  */
 
+/** The value of `unsaved` while the number is unknown, as in the runtime. Apps read anything that is not above 0 as "everything is saved". */
+export const UnknownUnsaved = 1;
+
 const outdated = new WeakSet();
 
 /**

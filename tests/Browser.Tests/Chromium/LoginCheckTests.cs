@@ -67,6 +67,29 @@ public sealed class LoginCheckTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_unsaved_write_does_not_show_as_saved_to_a_returning_subscriber_or_after_the_login_has_ended()
+    {
+        await StartAsync();
+        await RunAsync("""
+            await begin({ requireLogin: true });
+            h.onSync(now => window.storeState = now);
+            const keys = board.unsavedKeys(), stop = keys.subscribe(() => {});
+            await until(() => keys.value?.size === 0);
+            stop();
+            await h.goOnline(false);
+            await board.add({ title: 'unsaved' });
+            window.keyCount = await new Promise(done => keys.subscribe(now => now && done(now.size)));
+            await until(() => state.unsaved > 0 && window.storeState?.unsaved > 0);
+            """);
+        App.ExpireCookies();
+        await RunAsync("""
+            dispatchEvent(new Event('focus'));
+            await until(() => state.status === 'signedOut' && storeState.status === 'signedOut');
+            same([keyCount, state.unsaved > 0, storeState.unsaved > 0], [1, true, true]);
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task With_requireLogin_no_answer_counts_as_offline_and_an_outage_closes_no_confirmed_store()
     {
         const string Open = "const outcome = options => hhs.open({ server: '/sync', requireLogin: true, ...options }).then(() => 'open', ({ code }) => code);";

@@ -191,6 +191,7 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
 
         // The first tab has the store's files open.
         await RunAsync(isOnline ? first : second, $"await h.signOut({(isOnline ? "" : "{ lose: true }")}); same(!!isSignedOut, false);");
+        await RunAsync(second, "await until(() => state.status === 'signedOut'); same(state.unsaved, 0);");
         foreach (var tab in (IPage[])[first, second]) await RunAsync(tab, """
             await until(() => isSignedOut && state.status === 'signedOut' && cards.value === undefined);
             same([await search('secret'), await search('hhs login'), await board.all().catch(({ code }) => code)], [[], [], 'Closed']);

@@ -208,6 +208,29 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
             """);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("{}")]
+    [InlineData("{ maps() {} }")]
+    public Task UseSync_reports_nothing_unsaved_only_after_its_current_subscription_has_said_so(string members) => AssertAsync($$"""
+        const source = () => ({ ...{{members}}, onSync(report) { this.report = report; return () => { this.report = null; }; } });
+        const first = source(), second = source(), { box, root, render } = mount(), shown = new Set();
+        const Status = ({ step, object }) => {
+          const state = hooks.useSync(object), { unsaved, rejected } = state;
+          const text = `${step} ${unsaved > 0 ? 'waiting' : 'saved'} ${rejected.length} ${hhs.isCurrent(state)}`;
+          shown.add(text);
+          return text;
+        };
+        for (const [step, object] of [null, first, second, first, undefined, first].entries()) {
+          render(e(Status, { step, object }));
+          await until(() => box.textContent.startsWith(step) && (!object || object.report));
+          same([...shown].filter(text => text.startsWith(step)), [`${step} waiting 0 false`]);
+          if (object !== first) continue;
+          first.report({ unsaved: 0, rejected: [] });
+          await until(() => box.textContent === `${step} saved 0 true`);
+        }
+        root.unmount();
+        """);
+
     private static async Task<string> CompileAsync(string jsx)
     {
         string[] command =
