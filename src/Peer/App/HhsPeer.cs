@@ -75,8 +75,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable
     /// </summary>
     public Func<CancellationToken, Task<string?>>? Token { get; init; }
 
-    /// <summary>Whether reads and writes fail after the <see cref="Server"/> answers "not logged in", until the store's user logs in again.</summary>
+    /// <summary>Whether reads and writes fail after the <see cref="Server"/> answers without a user, until the store's user logs in again.</summary>
     /// <remarks>
+    /// Redirects and error pages count too. An outage (408, 429, 5xx) counts only while it lasts, and until the server has named the user to this peer.
     /// By default, reads and writes continue, and sync after that user's next login.
     /// They always fail while the server reports that another user is logged in.
     /// </remarks>

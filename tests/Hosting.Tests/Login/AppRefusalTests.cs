@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Peer;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -11,7 +12,7 @@ namespace Hhs.Hosting.Tests.Login;
 public sealed partial class AppRefusalTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-app").FullName;
-    private volatile string _token = TeamServer.TokenOf("ann");
+    private volatile string? _token = TeamServer.TokenOf("ann");   // null makes the callback throw
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -63,6 +64,80 @@ public sealed partial class AppRefusalTests : IDisposable
         Assert.Equal(["first", "offline"], await server.TitlesAsync());
     }
 
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData("", 301, 302, 303, 307, 308, 401, 403)]
+    [InlineData("<html>", 200, 400, 404)]
+    [InlineData("null", 200)]
+    [InlineData("""{ "user": null, "key": 1 }""", 200)]
+    public async Task RequireLogin_refuses_after_a_redirect_or_another_page_even_offline_until_the_next_login(string body, params int[] statuses)
+    {
+        var proxy = new Proxy();
+        await using var server = await StartWithCardAsync(proxy);
+        foreach (int status in statuses)
+        {
+            proxy.Answer = Results.Text(body, statusCode: status);
+            Assert.Equal(1, await RestartAndCountAsync(server, requireLogin: false));
+            await RefusedAsync(body.Length == 0 ? "nobody is logged in" : $"answers {status}", RestartAndCountAsync(server));
+            proxy.IsDown = true;
+            await RefusedAsync("nobody is logged in", RestartAndCountAsync(server));
+            (proxy.IsDown, proxy.Answer) = (false, null);
+            Assert.Equal(1, await RestartAndCountAsync(server));
+        }
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
+    [InlineData(408)]
+    [InlineData(429)]
+    [InlineData(502)]
+    [InlineData(null)]
+    public async Task RequireLogin_refuses_during_an_outage_of_the_server_or_the_token_provider_but_not_offline(int? status)
+    {
+        var proxy = new Proxy();
+        await using var server = await StartWithCardAsync(proxy);
+        if (status is null) _token = null;
+        else proxy.Answer = Results.Text("<html>", statusCode: status);
+        Assert.Equal(1, await RestartAndCountAsync(server, requireLogin: false));
+        await RefusedAsync("your login cannot be checked", RestartAndCountAsync(server));
+
+        proxy.IsDown = true;
+        await using var app = Start(server, requireLogin: true);
+        var board = app.Map("boards/a", RefusalJson.Default.Card);
+        Assert.Equal(1, await board.CountAsync());
+        proxy.IsDown = false;
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => board.CountAsync()) is HhsException, "a dial meets the outage");
+
+        (proxy.Answer, _token) = (null, TeamServer.TokenOf("ann"));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(1, await board.CountAsync());
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task RequireLogin_keeps_a_confirmed_login_during_an_outage_but_not_after_another_page()
+    {
+        var proxy = new Proxy();
+        await using var server = await StartWithCardAsync(proxy);
+        await using var app = Start(server, requireLogin: true);
+        var board = app.Map("boards/a", RefusalJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await ReconnectAsync(503);
+        await board.AddAsync(new("during the outage"));
+        await ReconnectAsync(404);
+        await RefusedAsync("answers 404", board.CountAsync());
+
+        proxy.Answer = null;
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(2, await board.CountAsync());
+        Assert.Equal(["during the outage", "first"], await server.TitlesAsync());
+
+        async Task ReconnectAsync(int status)
+        {
+            proxy.Answer = Results.StatusCode(status);
+            var peer = (await app.Lifetime.OpenAsync(Cancel)).Peer;
+            await peer.Loop.InvokeAsync(peer.Login.Reconnect);
+            await Eventually.Holds(() => peer.Login.Error?.Contains($" {status}", StringComparison.Ordinal) == true, $"the status {status}");
+        }
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("token", "does not accept your token")]
     [InlineData("server", "cannot be reached")]
@@ -101,14 +176,24 @@ public sealed partial class AppRefusalTests : IDisposable
         return server;
     }
 
+    private async Task<int> RestartAndCountAsync(TeamServer server, bool requireLogin = true)
+    {
+        await using var app = Start(server, requireLogin);
+        return await app.Map("boards/a", RefusalJson.Default.Card).CountAsync();
+    }
+
     private HhsPeer Start(TeamServer server, bool requireLogin = false) => new()
     {
-        Folder = _folder, Server = server.Address, Token = _ => Task.FromResult<string?>(_token), RequireLogin = requireLogin, LoginTimeout = Hang.Wait,
+        Folder = _folder, Server = server.Address, RequireLogin = requireLogin, LoginTimeout = Hang.Wait,
+        Token = _ => Task.FromResult<string?>(_token ?? throw new IOException("the provider is down")),
     };
 
     private sealed class Proxy : IStartupFilter
     {
         public bool IsDown { get; set; }
+
+        /// <summary>The proxy's own answer to each request, or null to forward them.</summary>
+        public IResult? Answer { get; set; }
 
         public bool DropsUpgrade { get; init; }
 
@@ -122,7 +207,7 @@ public sealed partial class AppRefusalTests : IDisposable
                 return Task.Delay(Timeout.Infinite, http.RequestAborted);
             }
             if (DropsUpgrade) http.Request.Headers.Remove("Upgrade");
-            if (!IsDown) return rest(http);
+            if (!IsDown) return Answer?.ExecuteAsync(http) ?? rest(http);
             http.Abort();
             return Task.CompletedTask;
         }));

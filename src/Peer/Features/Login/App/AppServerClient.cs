@@ -1,12 +1,9 @@
 using System.Net;
 using System.Net.WebSockets;
 using System.Runtime.Versioning;
-using System.Text.Json;
 using Hhs.Actors.Mesh;
-using Hhs.Model.Identity;
 using Hhs.Peer.Login;
 using Hhs.Peer.Sessions;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.App;
 
@@ -72,10 +69,12 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         {
             if (!AcceptIfNewest(requestNumber)) return;
             peer.Login.Start(SocketAddress, response.Welcome);
-            if (response.IsRefused) OnLoginRefused(peer);
-            else if (response.Welcome is null) peer.Login.ReportFailure(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {response.Why}");
+            if (response.Welcome is not null) return;
+            _guard.OnNoUser(response);
+            if (response.Outcome == LoginOutcome.NotLoggedIn) peer.Login.Expire(response.Why);
+            else peer.Login.ReportFailure(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {response.Why}");
         }).ConfigureAwait(false);
-        return response.IsRefused || response.Welcome is not null;
+        return response.Outcome is LoginOutcome.LoggedIn or LoginOutcome.NotLoggedIn;
     }
 
     /// <summary>Asks the server again if the last attempt to log in or to connect has failed. Call it before a call that needs the server.</summary>
@@ -89,30 +88,34 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     public async Task<IFrameTransport> ConnectAsync(LoopPeer peer, bool mayRetry = true)
     {
         int requestNumber = Interlocked.Increment(ref _requests);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-        deadline.CancelAfter(WebSocketFrames.ConnectTimeout);
+        using var deadline = CreateDeadline(CancellationToken.None);
+        string? bearer = await GetBearerHeaderForDialAsync(peer, requestNumber, deadline.Token).ConfigureAwait(false);
         var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
         socket.Options.SetRequestHeader("User-Agent", UserAgent);
-        if (await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false) is { } bearer) socket.Options.SetRequestHeader("Authorization", bearer);
+        if (bearer is not null) socket.Options.SetRequestHeader("Authorization", bearer);
         try
         {
             await socket.ConnectAsync(SocketAddress, _http, deadline.Token).ConfigureAwait(false);
             peer.Loop.Post(() => AcceptIfNewest(requestNumber));
             return new WebSocketFrames(socket);
         }
-        catch (WebSocketException) when (IsRefusal(socket.HttpStatusCode))
+        catch (WebSocketException) when (LoginAnswer.RefusalOf(socket.HttpStatusCode) is { } refusal)
         {
-            peer.Loop.Post(() => { if (AcceptIfNewest(requestNumber)) OnLoginRefused(peer); });
+            peer.Loop.Post(() => OnDialFailed(peer, requestNumber, refusal, refusal.Why));
             throw;
         }
         catch (Exception failure) when (failure is WebSocketException or OperationCanceledException)
         {
-            if (socket.HttpStatusCode == HttpStatusCode.TooManyRequests) throw new IOException("it answers 429: there are too many connections", failure);
+            bool isLimited = socket.HttpStatusCode == HttpStatusCode.TooManyRequests;
+            if (isLimited && !_guard.NeedsConfirmation) throw new IOException(TooManyConnections, failure);
             // A plain HTTP request distinguishes a server that is down from one that is busy, or from a proxy that blocks only WebSockets.
             var response = await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false);
             bool mayBeBusy = failure is OperationCanceledException && response.Welcome is not null;
             if (mayBeBusy && mayRetry) return await ConnectAsync(peer, mayRetry: false).ConfigureAwait(false);
-            throw new IOException(ReportFailure(peer, requestNumber, response), failure);
+            string socketError = isLimited ? TooManyConnections : NoWebSockets;
+            string why = response.Welcome is null ? response.Why : socketError;
+            peer.Loop.Post(() => OnDialFailed(peer, requestNumber, response, why));
+            throw new IOException(why, failure);
         }
     }
 
@@ -129,48 +132,81 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         return request == _newestAnswered;
     }
 
-    private void OnLoginRefused(LoopPeer peer)
+    // Runs on the event loop.
+    private void OnDialFailed(LoopPeer peer, int requestNumber, LoginAnswer answer, string why)
     {
-        _guard.OnNotLoggedIn();
-        peer.Login.Expire(TokenRefused);
+        if (requestNumber < _newestAnswered) return;
+        // After a mere failure, an earlier request may still report who is logged in.
+        if (answer.Outcome is LoginOutcome.LoggedIn or LoginOutcome.NotLoggedIn) _newestAnswered = requestNumber;
+        if (answer.Welcome is null) _guard.OnNoUser(answer);
+        else if (peer.Login.CheckOwner(answer.Welcome)) peer.Login.ReportFailure(SyncStatus.Offline, why);
+        if (answer.Outcome == LoginOutcome.NotLoggedIn) peer.Login.Expire(why);
     }
 
-    // Returns a message that explains why the WebSocket could not connect, given the response to a plain request.
-    private string ReportFailure(LoopPeer peer, int requestNumber, (LoginMessage.Welcome? Welcome, bool IsRefused, string Why) response)
+    private async Task<LoginAnswer> RequestLoginAsync(CancellationToken cancel)
     {
-        if (response is { Welcome: null, IsRefused: false }) return response.Why;
-        peer.Loop.Post(() =>
-        {
-            if (!AcceptIfNewest(requestNumber)) return;
-            if (response.Welcome is null) OnLoginRefused(peer);
-            else if (peer.Login.CheckOwner(response.Welcome)) peer.Login.ReportFailure(SyncStatus.Offline, NoWebSockets);
-        });
-        return response.IsRefused ? TokenRefused : NoWebSockets;
-    }
-
-    private async Task<(LoginMessage.Welcome? Welcome, bool IsRefused, string Why)> RequestLoginAsync(CancellationToken cancel)
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
-        deadline.CancelAfter(WebSocketFrames.ConnectTimeout);
+        using var deadline = CreateDeadline(cancel);
+        var (isSent, isAnswered) = (false, false);
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
-            request.Headers.Add("User-Agent", UserAgent);
-            if (await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false) is { } bearer) request.Headers.Add("Authorization", bearer);
-            using var response = await _http.SendAsync(request, deadline.Token).ConfigureAwait(false);
-            if (IsRefusal(response.StatusCode)) return (null, true, TokenRefused);
-            using var json = JsonDocument.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(deadline.Token).ConfigureAwait(false));
-            return (new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!)), false, "");
+            string? bearer = await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false);
+            isSent = true;
+            using var response = await GetAsync(bearer, deadline.Token).ConfigureAwait(false);
+            isAnswered = true;
+            return await LoginAnswer.ReadAsync(response, deadline.Token).ConfigureAwait(false);
         }
         // Catch every exception type, because the app's token callback runs in this block and can throw anything.
         catch (Exception failure) when (!cancel.IsCancellationRequested)
         {
-            return (null, false, failure switch
-            {
-                JsonException or KeyNotFoundException => "the response is not that of a MapHhs endpoint",
-                OperationCanceledException when deadline.IsCancellationRequested => "there was no answer in time",
-                _ => failure.Message,
-            });
+            string why = failure is OperationCanceledException && deadline.IsCancellationRequested ? "there was no answer in time" : failure.Message;
+            if (!isSent && _guard.NeedsConfirmation) isAnswered = await AnswersWithoutTokenAsync(cancel).ConfigureAwait(false);
+            return new(isAnswered ? LoginOutcome.Outage : LoginOutcome.Offline, why);
+        }
+    }
+
+    // A token callback throws without a network, but it may also throw because nobody is logged in.
+    private async Task<bool> AnswersWithoutTokenAsync(CancellationToken cancel)
+    {
+        using var deadline = CreateDeadline(cancel);
+        try
+        {
+            using var response = await GetAsync(bearer: null, deadline.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or ObjectDisposedException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private async Task<HttpResponseMessage> GetAsync(string? bearer, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
+        request.Headers.Add("User-Agent", UserAgent);
+        if (bearer is not null) request.Headers.Add("Authorization", bearer);
+        return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel).ConfigureAwait(false);
+    }
+
+    private CancellationTokenSource CreateDeadline(CancellationToken cancel)
+    {
+        var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
+        deadline.CancelAfter(WebSocketFrames.ConnectTimeout);
+        return deadline;
+    }
+
+    private async Task<string?> GetBearerHeaderForDialAsync(LoopPeer peer, int requestNumber, CancellationToken cancel)
+    {
+        try
+        {
+            return await GetBearerHeaderAsync(cancel).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (_guard.NeedsConfirmation)
+        {
+            bool isAnswered = await AnswersWithoutTokenAsync(CancellationToken.None).ConfigureAwait(false);
+            var answer = new LoginAnswer(isAnswered ? LoginOutcome.Outage : LoginOutcome.Offline, failure.Message);
+            peer.Loop.Post(() => OnDialFailed(peer, requestNumber, answer, answer.Why));
+            throw;
         }
     }
 
@@ -185,10 +221,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         return $"Bearer {text.Trim()}";
     }
 
-    private static bool IsRefusal(HttpStatusCode status) => (int)status is 302 or 401 or 403;
-
     private const string UserAgent = "Hhs.Peer";   // Firewalls such as AWS WAF answer 403 to a request without a user agent.
     private const string NoAnswerYet = "the server has not answered yet";
     private const string NoWebSockets = "the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets";
-    private const string TokenRefused = "the server does not accept your token: log in again";
+    private const string TooManyConnections = "it answers 429: there are too many connections";
 }
