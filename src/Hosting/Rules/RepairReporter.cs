@@ -37,6 +37,6 @@ internal static class RepairReporter
             $"The write {entries} was saved after the restore, but no longer counts, because a lost revocation of its key came back."),
         _ => (RecoveryFindingKind.Other,
             $"The saved write {entries} came back and counts, but the restored server had refused it. Its author sees it as rejected, and may repeat it. "
-            + "If it adds an item that its author has removed since, that item is back."),
+            + "If its author has since changed or removed the item, that later change wins."),
     };
 }

@@ -27,8 +27,14 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     /// <summary>Ann's offline writes.</summary>
     public required Func<UserDevice, Task> Write { get; init; }
 
+    /// <summary>Ann's next offline writes, which the server does not get before the restore.</summary>
+    public Func<UserDevice, Task>? WriteUnsent { get; init; }
+
     /// <summary>Eve's writes after she has seen Ann's. The backup lacks them too.</summary>
     public Func<UserDevice, Task>? BeforeFailure { get; init; }
+
+    /// <summary>While true, the check fails for a part named "postponed". That write and the later ones stay unsaved.</summary>
+    public bool PostponesWrites { get; set; }
 
     /// <summary>Whether the map has a check. The other collections always have one.</summary>
     public bool IsMapChecked { get; init; } = true;
@@ -44,15 +50,18 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
         await Server.Shop().RestockAsync(10);
         await (await SyncAsync("eve", _ofEve)).DisposeAsync();
         var ofAnn = new MemoryFile();
+        byte[] sent;
         await using (var offline = await SyncAsync("ann", ofAnn))
         {
             await offline.LeaveAsync();
             _beforeWrites = await offline.Peer.Loop.GetAsync<byte[]>(() => [.. ofAnn.Bytes]);
             await Write(offline);
+            sent = await offline.Peer.Loop.GetAsync<byte[]>(() => [.. ofAnn.Bytes]);
+            if (WriteUnsent is not null) await WriteUnsent(offline);
             _withoutReceipt = await offline.Peer.Loop.GetAsync<byte[]>(() => [.. ofAnn.Bytes]);
         }
         var backup = await BackUpAsync();
-        await using (UserDevice ann = await ConnectAnnAsync(), eve = await SyncAsync("eve", _ofEve))
+        await using (UserDevice ann = await SyncAsync("ann", new() { Bytes = sent }), eve = await SyncAsync("eve", _ofEve))
         {
             var id = eve.IdOf(name);
             await ReceiveAllAsync(eve);
@@ -66,7 +75,10 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     }
 
     /// <summary>Connects Ann's device as it was before it got its receipt, and waits for the verdicts.</summary>
-    public Task<UserDevice> ConnectAnnAsync() => SyncAsync("ann", new() { Bytes = [.. _withoutReceipt] });
+    public Task<UserDevice> ConnectAnnAsync() => SyncAsync("ann", CopyStoreOfAnn());
+
+    /// <summary>Returns a copy of that device's store.</summary>
+    public MemoryFile CopyStoreOfAnn() => new() { Bytes = [.. _withoutReceipt] };
 
     /// <summary>Connects Eve's device as it was at the failure, and waits until it and the server have the same entries.</summary>
     /// <param name="instance">Another instance of the cluster, to which Eve connects.</param>
@@ -122,7 +134,8 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
         foreach (var folder in _folders) folder.Dispose();
     }
 
-    private async Task<UserDevice> SyncAsync(string user, MemoryFile file, TeamServer? instance = null)
+    /// <summary>Starts a device, and waits for the verdicts on its writes.</summary>
+    public async Task<UserDevice> SyncAsync(string user, MemoryFile file, TeamServer? instance = null)
     {
         var device = await UserDevice.LogInAsync(instance ?? Server, user, new FileJournal(file));
         await device.Peer.Login.OpenAsync(name, default);
@@ -132,7 +145,11 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
 
     private string? CheckSale(SpaceChange<Shop> change) => Judge(change.AddedTo(change.Members.Sales).Any(sale => sale!.Buyer == "bad"));
 
-    private string? CheckPart(Change<Part> change) => Judge(change.After is { Name: "bad" } && change.Before?.Name != "bad");
+    private string? CheckPart(Change<Part> change)
+    {
+        if (PostponesWrites && change.After is { Name: "postponed" }) throw new IOException("Not now.");
+        return Judge(change.After is { Name: "bad" } && change.Before?.Name != "bad");
+    }
 
     private string? Judge(bool isBad) => _isStrict && isBad ? "No." : null;
 

@@ -206,7 +206,7 @@ internal sealed class Replayer(ServerCollection collection, OpenObjects objects,
         _lastReplayed = replacement.Added is [.., var last] ? last.Entry : default;
         collection.OnReplayed(dismissedUpTo, writer.Rejected);
         views.Detach();
-        views.Attach(objects.Reopen(driver, replacement.Added, () => connections.RestartSync(driver.Id)).Machine, writer.Replayed);
+        views.Attach(objects.Reopen(driver, replacement.Added, () => connections.RestartSync(driver.Id)).Machine, writer.VisibleReplays());
         return null;
     }
 

@@ -70,6 +70,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     // Returns the write for the new object, or null if there is none.
     private WriteIntent? Rebase(WriteIntent intent, ReplicatedRecord record, DagVersion before)
     {
+        if (intent is RemovalEcho && Withdrawals.IsKey(intent.Key)) return null;   // Its refusal was erased with the history.
         var target = (ReplicatedRecord)writer.Target;
         var current = ItemHistory.FieldsOf(target, target.View(writer.At), intent.Key).Read();
         if (WhyRejected(intent, current is not null, record, before) is { } reason)

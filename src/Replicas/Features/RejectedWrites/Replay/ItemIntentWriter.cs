@@ -39,7 +39,7 @@ internal static class ItemIntentWriter
         }
     }
 
-    /// <summary>Removes the items that exist. An item whose addition was refused needs no removal.</summary>
+    /// <summary>Removes the items that exist. <see cref="WithdrawalWriter"/> handles an item whose addition was refused.</summary>
     public static void Remove(IEnumerable<WriteIntent> intents, ReplayWriter writer)
     {
         var view = ((ReplicatedRecord)writer.Target).View(writer.At);

@@ -27,6 +27,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     private readonly UndoFilter _undoFilter = new(undos);
     private readonly UnseenValues _unseen = new(plan.Source, writer);
     private readonly RejectedAdditions _rejectedAdditions = new(plan.Source, writer);
+    private readonly WithdrawalWriter _withdrawals = new(plan, undos, writer);
     // For each original so far, the version of the copy that takes its place as a predecessor.
     private readonly Dictionary<int, DagVersion> _successors = [];
     // The entries of the copy that may be replays, by the id of their write. A copy of this store, or a restored server, may have written them.
@@ -115,7 +116,10 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         var filtered = _undoFilter.Filter(entry, writeId, [.. intents.Select(intent => _unseen.Mark(entry, intent))]);
         // A transaction is never saved in parts, so its replay leaves nothing to write.
         var open = filtered.Where(intent => !doneKeys.Contains(intent.Key) && !(intent.IsInTransaction && replays.Count > 0));
+        var withdrawals = _withdrawals.Prepare(entry, intents, refusals.ConvertAll(refusal => refusal.Key));
+        withdrawals.RemoveAll(each => doneKeys.Contains(each.Item) || doneKeys.Contains(each.Key));
         WriteOrReject(entry, open, refusals, reasonForAll);
+        if (reasonForAll is null) _withdrawals.Write(withdrawals);
         _undoFilter.Record(writeId, filtered, writer.HasRejected);
         replays.AddRange(writer.Replayed[OldLog.HashOf(entry)].Skip(replays.Count));
     }

@@ -17,6 +17,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     private readonly Dictionary<ContentHash, IReadOnlyList<ContentHash>> _replayed = [];
     private readonly List<RejectedWrite> _rejected = [];
     private readonly HashSet<string> _rejectedKeys = new(StringComparer.Ordinal);   // Those of the current original.
+    private readonly HashSet<ContentHash> _withdrawals = [];
     private List<ContentHash> _written = [];
     private string _nonce = "";
     private RefusalDetail? _transactionDetail;
@@ -44,6 +45,10 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
 
     /// <summary>If the current original is a transaction, the reason for which its first intent was rejected. Otherwise null.</summary>
     public string? TransactionRejection { get; private set; }
+
+    /// <summary>Returns <see cref="Replayed"/> without the <see cref="Withdrawals"/>, which a user can neither see nor undo.</summary>
+    public Dictionary<ContentHash, IReadOnlyList<ContentHash>> VisibleReplays() =>
+        _replayed.ToDictionary(each => each.Key, IReadOnlyList<ContentHash> (each) => [.. each.Value.Where(entry => !_withdrawals.Contains(entry))]);
 
     /// <summary>Starts the replay of one original entry.</summary>
     /// <param name="original">The entry's hash.</param>
@@ -84,6 +89,7 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     {
         _written.Add(entry);
         Log.TryIndex(entry, out int index);
+        if (Withdrawals.IsWithdrawal(Target.Scope.PayloadOf(index))) _withdrawals.Add(entry);
         At = Log.MinimalVersionOf([.. At.Tips, index]);
         // Queries are faster on the log's own instance of the latest version.
         if (IsAtHeads) At = Log.FrontierVersion;

@@ -38,6 +38,9 @@ internal sealed class AcceptedHistory
     /// <summary>True if no receipt names an entry that the log lacks.</summary>
     public bool IsEmpty => _accepted.Count == 0;
 
+    /// <summary>True if <see cref="OnMerged"/> was ever called for this object.</summary>
+    public bool HasMerged => _merged is not null;
+
     private string Prefix => CheckKeys.Receipts(_local.Replica.Id);
 
     private string MergedKey => Prefix + "merged";

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -295,10 +296,14 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         check.Preview.AroundAdmission(local, setup.Identity);
         offer.Quota?.Add(local.Unstored.Skip(unstored));
         Merges?.Charge(mergePayer, offer.Entry);
-        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && _history.IsConcurrentWithMerge(entry)) Repair([entry], isHistory: false);
+        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && NeedsRepair(entry)) Repair([entry], isHistory: false);
         Revocations?.Repair(firstNew);
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }
+
+    // A withdrawal can follow the merge, if its device has replayed it with a new key.
+    private bool NeedsRepair(int approved) =>
+        _history.HasMerged && (_history.IsConcurrentWithMerge(approved) || Withdrawals.IsWithdrawal(Target.Scope.PayloadOf(approved)));
 
     private void AdmitHistory(OfferedEntry offer)
     {
@@ -318,7 +323,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         var returned = _returned;
         _returned = [];
         // A space orders each new transaction after all others, so only a map or list must remember the merge.
-        bool hasMerged = Target is ReplicatedRecord && local.Replica.Log.FrontierVersion.Tips.Length > 1;
+        // The author of a refused write has gone on without it, even if the server has none of those entries yet.
+        bool hasMerged = Target is ReplicatedRecord && (local.Replica.Log.FrontierVersion.Tips.Length > 1 || _verdicts.FindRefused(returned).Any());
         check.Preview.AfterHistory(local, setup.Identity);
         Repair(returned, isHistory: true);
         if (hasMerged) _history.OnMerged();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
@@ -28,6 +29,9 @@ internal sealed class EarlierVerdicts(LocalObject local)
     /// <summary>The index of the log by write id.</summary>
     public AcceptedReplays Accepted => field ??= new(local.Replica.Object!);
 
+    /// <summary>The refusals of all devices. Only a repair needs them, so they are loaded at the first use.</summary>
+    public RefusalIndex Refused => Indexes.GetValue(local, LoadIndex);
+
     /// <summary>Returns the proposal with the refusals that follow from earlier verdicts, or unchanged if there are none.</summary>
     /// <exception cref="InvalidOperationException">The entry repeats a write that is admitted, but not stored yet.</exception>
     public ProposedWrite ApplyTo(ProposedWrite proposal, Entry entry, KeyId device)
@@ -57,6 +61,7 @@ internal sealed class EarlierVerdicts(LocalObject local)
             byte[] stored = ToBytes(part, entries);
             // Memory comes first, because a write that throws may have been stored all the same.
             ReadInto(ReasonsOf(device), stored);
+            if (Indexes.TryGetValue(local, out var index)) AddTo(index, stored);
             settings.Add(new(PrefixOf(device) + part.Root, stored));
         }
         local.Journal.PutSettings(settings);
@@ -65,11 +70,23 @@ internal sealed class EarlierVerdicts(LocalObject local)
     /// <summary>Returns those entries of the log whose writes the server has refused to any device.</summary>
     public IEnumerable<int> FindRefused(IEnumerable<int> entries)
     {
-        var reasons = new Dictionary<(string WriteId, string Key), ItemRefusal>();
-        foreach (var (_, stored) in local.Journal.Settings(CheckKeys.RefusedWrites(local.Replica.Id))) ReadInto(reasons, stored.ToArray());
-        var ids = reasons.Where(refusal => AlreadySaved.EntryIn(refusal.Value.Reason) is null).Select(refusal => refusal.Key.WriteId).ToHashSet();
+        var ids = Refused.Ids;
         var scope = local.Replica.Object!.Scope;
         return ids.Count == 0 ? [] : entries.Where(entry => ids.Contains(WriteIdOf(scope.PayloadOf(entry), scope.Log.HashOf(entry))));
+    }
+
+    private static RefusalIndex LoadIndex(LocalObject target)
+    {
+        var index = new RefusalIndex();
+        foreach (var (_, stored) in target.Journal.Settings(CheckKeys.RefusedWrites(target.Replica.Id))) AddTo(index, stored.ToArray());
+        return index;
+    }
+
+    private static void AddTo(RefusalIndex index, byte[] stored)
+    {
+        var reasons = new Dictionary<(string, string), ItemRefusal>();
+        ReadInto(reasons, stored);
+        foreach (var ((writeId, _), refusal) in reasons) index.Add(writeId, refusal);
     }
 
     private byte[] ToBytes(RefusalRound part, IReadOnlyDictionary<ContentHash, Entry> entries)
@@ -127,6 +144,9 @@ internal sealed class EarlierVerdicts(LocalObject local)
     }
 
     private string PrefixOf(KeyId device) => $"{CheckKeys.RefusedWrites(local.Replica.Id)}{device}/";
+
+    // An object has several instances of this class, and the repairs of each must see the new refusals.
+    private static readonly ConditionalWeakTable<LocalObject, RefusalIndex> Indexes = [];
 
     // A detail follows its refusal under an id that no write has, so that earlier releases never find it.
     private const string NoWrite = "";

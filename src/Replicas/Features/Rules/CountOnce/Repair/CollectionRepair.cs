@@ -26,8 +26,13 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         if (!RepairOf((ReplicatedRecord)target, ignored: []).TryCorrect(merged.Counters)) writer.Report(RepairOutcome.NotCorrected, merged.Entries[^1]);
     }
 
-    private ItemRepair RepairOf(ReplicatedRecord record, SortedSet<int> ignored) =>
-        new(record, new(record, merged.Replays, entry => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry)), writer);
+    private ItemRepair RepairOf(ReplicatedRecord record, SortedSet<int> ignored)
+    {
+        var refused = new RefusedItems(record, merged.Verdicts, IsSaved);
+        return new(record, new(record, merged.Replays, IsSaved, refused), refused, writer);
+
+        bool IsSaved(int entry) => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry);
+    }
 
     private void RepairLog(SortedSet<int> ignored)
     {

@@ -24,7 +24,8 @@ internal static class HistoryRepair
     {
         var (target, log, writer) = (merged.Local.Replica.Object!, merged.Local.Replica.Log, new RepairWriter(merged));
         int count = log.Count;
-        bool mayConflict = log.FrontierVersion.Tips.Length > 1 || merged.AreRevocations;
+        bool isWithdrawal = merged.Entries is [var only] && Withdrawals.IsWithdrawal(target.Scope.PayloadOf(only));
+        bool mayConflict = log.FrontierVersion.Tips.Length > 1 || merged.AreRevocations || isWithdrawal;
         if (target is ReplicatedSpace space) new SpaceRepair(space, merged, writer).Run();
         else if (merged.Counters.Count > 0) new CollectionRepair((GuardedObject)target, merged, writer).CorrectCounters();
         else if (target is GuardedObject collection && mayConflict) new CollectionRepair(collection, merged, writer).Run();

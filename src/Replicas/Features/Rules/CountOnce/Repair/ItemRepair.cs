@@ -6,7 +6,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Replay;
 
 /// <summary>Writes the <see cref="SavedValues"/> of a map's or list's items where the present values differ. Real conflicts stay.</summary>
-internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, RepairWriter writer)
+internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, RefusedItems refused, RepairWriter writer)
 {
     private readonly DagLog _log = record.Scope.Log;
     private readonly HashSet<string> _corrected = new(StringComparer.Ordinal);
@@ -19,8 +19,8 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Rep
         return TryWrite(transaction ?? writes.Operations(), Corrections.NonceFor(record, ignored));
     }
 
-    /// <summary>Corrects those fields of an entry that have concurrent writes.</summary>
-    public bool TryCorrect(int entry) => TryCorrect(FieldsOf(entry).Where(HasConcurrentWrites));
+    /// <summary>Corrects those fields of an entry that have concurrent writes, and takes back the withdrawn writes of its items.</summary>
+    public bool TryCorrect(int entry) => TryCorrect(FieldsOf(entry).Where(HasConcurrentWrites).Union(refused.WithdrawnFieldsFor(entry)));
 
     public bool TryCorrect(IEnumerable<string> fields) => TryWrite(Plan(fields, isForced: false).Operations(), Corrections.Nonce);
 

@@ -19,16 +19,20 @@ internal sealed class RepeatedTransactions(ReplicatedSpace space, List<int[]> re
     private readonly Settlement _now = space.Settle(space.Scope.Log.FrontierVersion);
     private readonly Dictionary<string, Int128> _excess = new(StringComparer.Ordinal);   // By counter: repeated amounts, plus earlier corrections.
     private readonly Dictionary<(string Member, string Field), Literal?> _values = [];   // The fields as they would be without the repetitions.
-    private readonly HashSet<(string Member, string Field)> _repeatedFields = [];
+    private readonly HashSet<(string Member, string Field)> _doubtfulFields = [];
     private readonly List<(string Member, Literal.Map Operation)> _corrections = [];
+
+    /// <summary>The refused transactions. Their writes are taken back too, where they have overwritten later ones.</summary>
+    public RefusedTransactions Refused { get; init; } = new(space, new());
 
     /// <summary>Writes the corrections, and reports the transactions that need more and have an entry from the given log index on.</summary>
     public void TakeBack(int reportFrom)
     {
         var copiesOf = repeated.SelectMany(copies => copies, (copies, entry) => (entry, copies)).DistinctBy(each => each.entry).ToDictionary();
         var seen = new HashSet<int[]>();
-        foreach (int entry in OrderFrom([.. copiesOf.Keys]).Where(IsLive))
+        foreach (int entry in OrderFrom([.. copiesOf.Keys, .. Refused.WithNewerEntries()]).Where(IsLive))
         {
+            if (RetriedBy(entry) is { } retried) AddValuesOf(retried);
             var copies = copiesOf.GetValueOrDefault(entry);
             if (Corrections.IsCorrection(space, entry)) AddAmountsOf(entry);
             else if (copies is null || seen.Add(copies)) AddValuesOf(entry);
@@ -59,6 +63,12 @@ internal sealed class RepeatedTransactions(ReplicatedSpace space, List<int[]> re
 
     private bool IsLive(int entry) => !_now.State.Open.ContainsKey(entry) && !_now.State.Others.Contains(entry);
 
+    private int? RetriedBy(int entry)
+    {
+        if (!ContentHash.TryParse(space.Scope.PayloadOf(entry).Text("transaction"), out var transaction)) return null;
+        return Corrections.IsCorrection(space, entry) && Log.TryIndex(transaction, out int retried) ? retried : null;
+    }
+
     // Returns the end of the space's order that includes all given entries.
     private Stack<int> OrderFrom(HashSet<int> entries)
     {
@@ -81,9 +91,13 @@ internal sealed class RepeatedTransactions(ReplicatedSpace space, List<int[]> re
 
     private void AddValuesOf(int entry)
     {
-        foreach (var (member, operation) in OperationsOf(entry).Where(each => StateOf(each.Member) is RecordState))
+        foreach (var (member, operation) in OperationsOf(entry))
         {
-            foreach (string field in RecordPayloads.FieldsOf(operation)) _values[(member, field)] = (operation["fields"] as Literal.Map)?[field];
+            foreach (var (field, value) in MemberValues.WrittenBy(operation, StateOf(member)))
+            {
+                if (Refused.TryAdd(entry, member, field)) _values[(member, field)] = value;
+                else _doubtfulFields.Add((member, field));
+            }
         }
     }
 
@@ -93,7 +107,7 @@ internal sealed class RepeatedTransactions(ReplicatedSpace space, List<int[]> re
         AddAmountsOf(entry);
         var operations = OperationsOf(entry).ToList();
         foreach (var (member, operation) in operations.Where(each => StateOf(each.Member) is RecordState))
-            _repeatedFields.UnionWith(RecordPayloads.FieldsOf(operation).Select(field => (member, field)));
+            _doubtfulFields.UnionWith(RecordPayloads.FieldsOf(operation).Select(field => (member, field)));
         return operations.TrueForAll(each => StateOf(each.Member) is CounterState or RecordState || ElementsOf(each.Member) is not null);
     }
 
@@ -112,10 +126,10 @@ internal sealed class RepeatedTransactions(ReplicatedSpace space, List<int[]> re
     {
         foreach (var (member, excess) in _excess.Where(counter => counter.Value != 0))
             _corrections.Add((member, CounterPayloads.Add(long.CreateSaturating(-excess))));
-        foreach (var (member, field) in _repeatedFields)
+        foreach (var (member, field) in _doubtfulFields)
         {
-            if (!_values.TryGetValue((member, field), out var value) || Equals(value, ((RecordState)StateOf(member)!).Value(field))) continue;
-            _corrections.Add((member, value is null ? RecordPayloads.Remove(field) : RecordPayloads.Set((field, value))));
+            if (!_values.TryGetValue((member, field), out var value) || Equals(value, MemberValues.Read(StateOf(member)!, field))) continue;
+            _corrections.Add((member, MemberValues.Write(StateOf(member)!, field, value)));
         }
     }
 

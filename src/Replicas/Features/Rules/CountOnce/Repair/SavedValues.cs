@@ -10,7 +10,8 @@ namespace Hhs.Actors.Replay;
 /// <param name="record">The map or list.</param>
 /// <param name="replays">The index of the log by write id.</param>
 /// <param name="isSaved">Returns true for an entry that counts, or that is ignored although it was saved.</param>
-internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays replays, Func<int, bool> isSaved)
+/// <param name="refused">The refused writes that have come back. The withdrawn ones are left out.</param>
+internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays replays, Func<int, bool> isSaved, RefusedItems refused)
 {
     private readonly DagLog _log = record.Scope.Log;
 
@@ -20,15 +21,16 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
     /// <summary>Returns the values of a property, with the winner last. The list is empty if the property's field needs no correction.</summary>
     public Literal[] ValuesOf(string field)
     {
-        if (!record.HasAmounts(field)) return [.. CandidatesOf(field).Select(candidate => candidate.Value ?? ItemLayout.Absent)];
+        if (!record.HasAmounts(field)) return PlainValuesOf(field);
         // The totals that additions have stored are useless here, because they can include an amount twice.
         int[] all = [.. _log.EntriesWith(record.FieldTag(field)).Order().Where(entry => !Corrections.IsCorrection(record, entry))];
         int[] additions = [.. all.Where(entry => record.AdditionIn(entry, field) is not null)];
-        var writes = GroupByWrite(additions).Where(copies => copies.Any(isSaved)).ToList();
+        var writes = GroupByWrite(additions).Where(copies => copies.Any(copy => Counts(copy, field))).ToList();
         if (LatestOf(field) is [_, ..] counts) return [.. counts.Select(SumAfter)];
         if (additions is not [var first, ..] || !ItemNumber.TryRead(record.CandidateOf(first, field).Value, out decimal total)) return [];
         // An ignored addition can have started from a value that is ignored too.
-        decimal initial = !isSaved(first) && ItemNumber.TryRead(InitialValueOf(field), out decimal added) ? added : total - AmountOf(first);
+        bool isStartUnknown = !isSaved(first) || refused.HasWithdrawn(field);
+        decimal initial = isStartUnknown && ItemNumber.TryRead(InitialValueOf(field), out decimal added) ? added : total - AmountOf(first);
         return [ItemNumber.ToLiteral(initial + writes.Sum(copies => AmountOf(copies.First())))];
 
         Literal SumAfter(int count)
@@ -45,6 +47,14 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
 
         decimal AmountOf(int entry) => record.AdditionIn(entry, field)!.Value.Amount;
     }
+
+    private Literal[] PlainValuesOf(string field)
+    {
+        Literal[] values = [.. CandidatesOf(field).Select(candidate => candidate.Value ?? ItemLayout.Absent)];
+        return values.Length == 0 && refused.HasWithdrawn(field) && InitialValueOf(field) is { } initial ? [initial] : values;
+    }
+
+    private bool Counts(int entry, string field) => isSaved(entry) && !refused.IsWithdrawn(entry, field);
 
     // Returns the value that a property had when its item was added.
     private Literal? InitialValueOf(string field)
@@ -64,18 +74,20 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
     {
         bool isCounter = record.HasAmounts(field);
         var latest = _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field)), IsSavedValue);
-        int[] current = [.. latest.Where(entry => !latest.Any(other => other != entry && Replaces(other, entry)))];
+        int[] current = [.. latest.Where(entry => !latest.Any(other => other != entry && Replaces(other, entry, field)))];
         return current.Length > 0 ? current : [.. latest];
 
-        bool IsSavedValue(int entry) => !Corrections.IsCorrection(record, entry) && isSaved(entry) && (!isCounter || record.AdditionIn(entry, field) is null);
+        bool IsSavedValue(int entry) =>
+            !Corrections.IsCorrection(record, entry) && Counts(entry, field) && (!isCounter || record.AdditionIn(entry, field) is null);
     }
 
-    private bool Replaces(int later, int earlier)
+    private bool Replaces(int later, int earlier, string field)
     {
         // A replay differs from its original if it was written without a refused write. Its device has gone on from the replay.
         if (WriteIds.Of(record, later) == WriteIds.Of(record, earlier)) return WriteIds.InReplay(record.Scope.PayloadOf(earlier)) is null;
         if (CopiesOf(earlier).Any(copy => _log.Precedes(copy, later))) return true;
-        // A refused write has no replay. But the next write of the same key was made after it, although it does not follow it in the log.
+        if (refused.Replaces(later, earlier, field)) return true;
+        // A rejected write has no replay. But the next write of the same key was made after it, although it does not follow it in the log.
         var (laterStamp, earlierStamp) = (record.Scope.StampOf(later), record.Scope.StampOf(earlier));
         return record.AuthorOf(later) == record.AuthorOf(earlier) && laterStamp?.Time > earlierStamp?.Time;
     }

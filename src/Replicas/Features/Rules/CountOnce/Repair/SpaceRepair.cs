@@ -21,7 +21,9 @@ internal sealed class SpaceRepair(ReplicatedSpace space, MergedEntries merged, R
             bool isRetried = reason is SettledReason.NotAllowed && writer.TryWrite(retry, Corrections.Nonce);
             if (!isRetried) writer.Report(RepairOutcome.NotApplied, entry);
         }
-        if (FindRepeated() is [_, ..] repeated) new RepeatedTransactions(space, repeated, writer).TakeBack(reportFrom: merged.Entries[0]);
+        var (repeated, refused) = (FindRepeated(), new RefusedTransactions(space, merged.Verdicts.Refused));
+        if (repeated.Count + refused.Entries.Length > 0)
+            new RepeatedTransactions(space, repeated, writer) { Refused = refused }.TakeBack(reportFrom: merged.Entries[0]);
         if (_log.Count > count) ServerSeals.SealHeads(merged.Local, merged.Server);
     }
 
