@@ -36,7 +36,7 @@ internal sealed class OutcomeCheck(ServerWorld world)
 
     private void CheckMissing(TrackedWrite write, RejectedWrite? rejected)
     {
-        if (world.Recovery.Names(write) || world.Saved.HadNoCopy(write) || world.Limits.IsRemovalOfReturnedItem(write)) return;
+        if (world.Recovery.Names(write) || world.Saved.HadNoCopy(write)) return;
         if (world.Limits.MayBeVoided(write) && (rejected is not null || world.Devices.Any(device => IsReportedAsIgnored(write, device)))) return;
         if (world.Saved.MustSurvive(write)) world.Fail("saved", $"{write} was saved, but neither counts nor is in the report. {rejected?.Reason}");
         else if (write.Device.IsLost) return;

@@ -26,10 +26,6 @@ internal sealed class RecoveryCheck(ServerWorld world)
     public bool Names(TrackedWrite write, RecoveryFindingKind? kind = null) => _findings.Any(finding =>
         finding.NeedsReview && (kind ?? finding.Kind) == finding.Kind && Mentions(finding, write));
 
-    /// <summary>Returns true if the report says that the write counts, although the restored server had refused it.</summary>
-    public bool NamesAsRefused(TrackedWrite write) =>
-        _findings.Any(finding => finding.Description.Contains("had refused it", StringComparison.Ordinal) && Mentions(finding, write));
-
     /// <summary>Returns true if the report has the write's value in an item of a lost generation.</summary>
     public bool ListsInLostItem(TrackedWrite write) =>
         !write.IsRemoval && _findings.Any(finding => CopiedItemsIn(finding, write.Key).Any(item => write.CountIn(item) > 0));

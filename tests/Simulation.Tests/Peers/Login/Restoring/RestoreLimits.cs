@@ -32,10 +32,6 @@ internal sealed class RestoreLimits(ServerWorld world)
     public bool HasLostItem(TrackedWrite write, RejectedWrite rejected) => rejected.Reason == "the item no longer exists"
         && world.Writes.Any(earlier => IsOverwrittenBy(earlier, write) && world.Recovery.Names(earlier, RecoveryFindingKind.WriteNotApplied));
 
-    /// <summary>Returns true if a removal was never sent, because its item was rejected, and the report says that this item has come back.</summary>
-    public bool IsRemovalOfReturnedItem(TrackedWrite write) => write.IsRemoval && world.Writes.Any(earlier =>
-        IsOverwrittenBy(earlier, write) && world.Recovery.NamesAsRefused(earlier));
-
     /// <summary>Returns true if a device cannot know a write's outcome, because the forgotten history had entries of its key that it lacks.</summary>
     public static bool IsUncertain(SimulatedDevice device, RejectedWrite? rejected) =>
         device.WasRestored && rejected?.Reason.Contains("unknown whether", StringComparison.Ordinal) == true;
