@@ -32,6 +32,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly ProgressWaiters _waiters;
     // Peer messages that arrived while the object is being passivated. They are handed to the passivation actor.
     private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _lateMessages = [];
+    // The peers that have joined during the passivation. The state machine knows at most an earlier join of theirs.
+    private readonly HashSet<PeerId> _latePeers = [];
     private readonly HashSet<PeerId> _partialPeers = [];   // The peers that hold or have requested a partial copy.
     // Entries with tracing enabled that this node has not yet announced to any peer. Their announcement gets a trace span.
     private readonly List<ContentHash> _unannounced = [];
@@ -208,7 +210,11 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     // Peer messages that arrive before PeerLeft are buffered, and then passed to the passivation actor.
     private void Leaving()
     {
-        Receive<MeshProtocol.PeerJoined>(joined => { _peers.Add(joined, Now); });
+        Receive<MeshProtocol.PeerJoined>(joined =>
+        {
+            _peers.Add(joined, Now);
+            _latePeers.Add(joined.Peer);
+        });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
             if (!_lateMessages.TryGetValue(message.Peer, out var messages)) _lateMessages.Add(message.Peer, messages = []);
@@ -218,8 +224,10 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             _peers.Remove(left.Peer);
             _lateMessages.Remove(left.Peer, out var messages);
-            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.EncodeFrontier(_replica.Id, frontier)] : [];
-            left.Next?.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
+            bool isLate = _latePeers.Remove(left.Peer);
+            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier && !isLate ? [AgreeingPeers.EncodeFrontier(_replica.Id, frontier)] : [];
+            var handed = new PassivationProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]);
+            left.Next?.Tell(handed with { IsGreeted = !isLate && _machine.HasGreeted(left.Peer) }, Self);
             messages?.ForEach(message => message.Release());
             LeaveIfNoPeers();
         });

@@ -21,6 +21,7 @@ internal sealed class HandOver
     {
         public TimeSpan Since { get; } = since;
         public bool Joined { get; set; }
+        public bool IsGreeted { get; set; }
         public IReadOnlyList<ReadOnlyMemory<byte>>? Earlier { get; set; }
         public List<MeshProtocol.TopicMessage> Later { get; } = [];
     }
@@ -29,6 +30,9 @@ internal sealed class HandOver
     public bool HasPending => _pending.Count > 0;
 
     public bool IsPending(string topic, PeerId peer) => _pending.ContainsKey((topic, peer));
+
+    /// <summary>Returns true if the previous actor of an unfinished hand-over has reported that it sent the peer its frontier.</summary>
+    public bool IsGreeted(string topic, PeerId peer) => _pending.GetValueOrDefault((topic, peer)) is { IsGreeted: true };
 
     /// <summary>
     /// Records one half of a hand-over: the peer's session now sends to this actor.
@@ -48,6 +52,7 @@ internal sealed class HandOver
     {
         var pending = GetOrAdd(handed.Topic, handed.Peer, now);
         pending.Earlier = [.. pending.Earlier ?? [], .. handed.Messages];
+        pending.IsGreeted = handed.IsGreeted;
         return TakeIfComplete(handed.Topic, handed.Peer);
     }
 

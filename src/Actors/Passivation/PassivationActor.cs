@@ -58,7 +58,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private readonly HashSet<ContentHash> _active = [];   // Empty unless summaries are read on demand.
     private readonly SummaryReads _reads = new();
     private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _lastAnnounced = [];
-    private readonly HashSet<(ContentHash Id, PeerId Peer)> _ungreeted = [];   // The devices that have joined, and have not been told the heads.
+    private readonly HashSet<(ContentHash Id, PeerId Peer)> _ungreeted = [];   // The native peers that have joined, and have not been told the heads.
     private readonly HandOver _handOver = new();
     private readonly Participants _participants = new();
     private readonly AgreeingPeers _agreeing = new();
@@ -98,7 +98,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         {
             if (!_participants.Any(query.Id, _peers.ContainsKey)) Sender.Tell(new PassivationProtocol.NobodyTakesPart(query.Id));
         });
-        Receive<PassivationProtocol.HandedOver>(handed => ContinueHandOver(handed.Topic, handed.Peer, _handOver.OnHandedOver(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(OnHandedOver);
         Receive<MeshProtocol.PeerJoined>(OnJoined);
         Receive<MeshProtocol.PeerLeft>(OnLeft);
         Receive<MeshProtocol.TopicMessage>(message =>
@@ -204,14 +204,14 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         _agreeing.MarkUnknown(id, joined.Peer);
         if (_setup.IsShared || _setup.IsOnDemand || joined.IsLogin) _participants.Joined(id, joined.Peer);
         ReadIfUnknown(id)?.Add(joined);
+        // The previous actor has sent no frontier if it was already leaving or had stopped. So only its report counts.
+        bool isGreeted = joined.Before is not null && _handOver.IsGreeted(joined.Topic, joined.Peer);
+        if (joined.Kind == PeerKind.Native && !isGreeted) _ungreeted.Add((id, joined.Peer));
         if (joined.Before is not null)
         {
-            // The object's previous actor was already syncing with this peer, and has sent it the frontier.
-            // So only the peer's held messages remain to be processed.
             ContinueHandOver(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
-        if (joined.IsLogin) _ungreeted.Add((id, joined.Peer));
         // If the object is active, the actor that next handles its sync messages will announce the frontier to this peer.
         if (_passivated.TryGetValue(id, out var passivated)) Greet(id, joined, passivated);
     }
@@ -222,6 +222,12 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         else if (joined.Kind == PeerKind.Native && passivated.Frontier is { } frontier && (!passivated.IsLarge || frontier.Equals(joined.PeerHeads)))
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
+    }
+
+    private void OnHandedOver(PassivationProtocol.HandedOver handed)
+    {
+        if (handed.IsGreeted && _handOver.IsPending(handed.Topic, handed.Peer)) _ungreeted.Remove((ContentHash.Parse(handed.Topic), handed.Peer));
+        ContinueHandOver(handed.Topic, handed.Peer, _handOver.OnHandedOver(handed, Now));
     }
 
     private void ContinueHandOver(string topic, PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
@@ -286,6 +292,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             Charge(peer, why, MalformedPenalty);
             return;
         }
+        bool hadAgreed = !_agreeing.IsUnknown(id, peer);
         if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.MarkUnknown(id, peer);
         if (!_passivated.TryGetValue(id, out var passivated))
         {
@@ -295,7 +302,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
         switch (message)
         {
-            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(passivated.Frontier): _agreeing.MarkAgreeing(id, peer); break;
+            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(passivated.Frontier):
+                OnEqualFrontier(id, peer, frontier, isRepeat: hadAgreed);
+                break;
             // A device repeats the heads of a large copy with the root added, so that an active object would answer. One answer is enough.
             case SyncMessage.NewFrontier(_, var frontier) when IsLargeFrontierWithRoot(id, passivated, frontier) && _lastAnnounced.ContainsKey((id, peer)):
                 break;
@@ -330,6 +339,17 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private static bool IsLargeFrontierWithRoot(ContentHash id, PassivatedObject passivated, Position theirs) =>
         passivated is { IsLarge: true, Frontier: { } ours } && theirs.Equals(Position.Of([.. ours, id]));
 
+    // A device repeats its heads until it has heard the same from the server. Other peers' repeats get no answer, or two nodes would never stop.
+    private void OnEqualFrontier(ContentHash id, PeerId peer, Position frontier, bool isRepeat)
+    {
+        _agreeing.MarkAgreeing(id, peer);
+        if (!_peers.TryGetValue(peer, out var known)) return;
+        bool isWaiting = isRepeat && known.IsLogin && MayAnnounceAgain(id, peer);
+        if (isWaiting || _ungreeted.Contains((id, peer))) AnnounceFrontier(id, peer, known.Session, frontier);
+    }
+
+    private bool MayAnnounceAgain(ContentHash id, PeerId peer) => !_lastAnnounced.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery;
+
     private void OnDifferentFrontier(ContentHash id, PeerId peer, PassivatedObject passivated, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
         // A peer that is merely behind needs only this node's frontier, so the object can stay passivated until the peer requests entries.
@@ -339,8 +359,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         bool canAnnounce = isNative && passivated is { IsLarge: false, Frontier: not null };
         bool behind = canAnnounce && IsKnown(id, theirs);
         if (!behind) HoldAndWake(id, peer, WakeCause.Announced, bytes, isFrontier);
-        else if (!_lastAnnounced.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery)
-            AnnounceFrontier(id, peer, _peers[peer].Session, passivated.Frontier!);
+        else if (MayAnnounceAgain(id, peer)) AnnounceFrontier(id, peer, _peers[peer].Session, passivated.Frontier!);
     }
 
     private bool IsKnown(ContentHash id, Position theirs)

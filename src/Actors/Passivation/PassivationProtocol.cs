@@ -41,5 +41,8 @@ internal static class PassivationProtocol
     {
         /// <summary>The frontier of the passivated object, if the peer was told it and has announced the same. That is then the first message.</summary>
         public Position? AgreedHeads { get; init; }
+
+        /// <summary>True if the object's sync actor has sent the peer its frontier. Otherwise the passivation actor sends it.</summary>
+        public bool IsGreeted { get; init; }
     }
 }

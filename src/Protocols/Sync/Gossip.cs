@@ -69,11 +69,20 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     // Each side sends its new heads by itself. So only the first frontier needs a reply, and those that ask for the next stage of a long history.
     private void OnFrontierWithLogin(SyncPeer peer, Position announced)
     {
+        bool isWaiting = IsWaitingForHeads(peer, announced);
         RecordFrontier(peer, announced);
         if (announced.Equals(context.ReplicaFor(peer).Frontier)) (peer.MayHaveMissedFrontier, peer.SentHeads) = (false, announced);
-        if (peer.MayHaveMissedFrontier) AnnounceTo(peer);
+        if (peer.MayHaveMissedFrontier || isWaiting) AnnounceTo(peer);
         else if (peer.SentCount == 0) AnnounceIfChanged(peer);
     }
+
+    // A device repeats its heads until it has heard the same from the server. No device answers equal heads, so the exchange ends there.
+    // The pause leaves out a repeat that has crossed the server's announcement.
+    private bool IsWaitingForHeads(SyncPeer peer, Position announced) =>
+        peer.IsDevice
+        && announced.Equals(peer.Announced)
+        && announced.Equals(context.ReplicaFor(peer).Frontier)
+        && context.Now - peer.LastSentAt >= _settings.RetellEvery;
 
     private void RecordFrontier(SyncPeer peer, Position announced)
     {

@@ -182,6 +182,10 @@ namespace Hhs.Protocols.Sync;
         return _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
     }
 
+    /// <summary>Returns true if the peer was sent a frontier. For a device, which takes the heads as its receipt, it must be the current one.</summary>
+    internal bool HasGreeted(PeerId id) =>
+        _context.Peers.GetValueOrDefault(id) is { LastSent: { } sent } peer && (!peer.IsDevice || sent.Equals(_context.Replica.Frontier));
+
     /// <summary>Returns the last frontier announced by the peer with this key, or null if there is no such peer or frontier.</summary>
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;

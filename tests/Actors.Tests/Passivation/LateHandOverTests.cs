@@ -3,6 +3,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Passivation;
 using Hhs.Model.Dag;
 using Hhs.Model.Types.Set;
+using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Tests.Passivation;
@@ -71,6 +72,69 @@ public sealed class LateHandOverTests
         host.Sleepers.Tell(new PassivationProtocol.Asleep([new(id, host.LogOf(id).Count, host.FrontierOf(id))]));
 
         Assert.Equal(host.FrontierOf(id), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
+    }
+
+    [Theory]
+    [InlineData(true, false), InlineData(true, true), InlineData(false, false)]
+    public async Task A_peer_with_equal_heads_that_joins_a_leaving_sync_actor_is_told_the_heads(bool isLogin, bool hasJoinedBefore)
+    {
+        await using var host = await new SleepingHost(1, Hasty).StartedAsync();
+        var id = host.Ids[0];
+        var (slow, session) = (new FakeSession(host.System, "slow"), new FakeSession(host.System, "session-1") { IsLogin = isLogin });
+        var keeper = host.Keep(id);
+        var channel = await host.WokenAsync(id);
+        slow.Join(channel, id);   // The actor stays until this session has switched.
+        if (hasJoinedBefore) session.Join(channel, id);
+        if (hasJoinedBefore) await session.HearsAsync<SyncMessage.NewFrontier>();
+        host.System.Stop(keeper);
+        await host.LeavesAsync(id);
+
+        if (hasJoinedBefore) session.Leave(channel, id);
+        session.Join(channel, id);
+        session.Announce(channel, id, [.. host.FrontierOf(id)]);
+        session.Move(id, channel, host.Sleepers);
+        slow.Move(id, channel, host.Sleepers);
+
+        Assert.Equal(host.FrontierOf(id), (await session.HearsAsync<SyncMessage.NewFrontier>()).Frontier);
+    }
+
+    [Fact]
+    public async Task A_device_that_is_in_sync_gets_no_message_when_its_object_is_unloaded()
+    {
+        await using var host = await new SleepingHost(1, Hasty).StartedAsync();
+        var (id, session) = (host.Ids[0], new FakeSession(host.System, "session-1") { IsLogin = true });
+        var keeper = host.Keep(id);
+        var channel = await host.WokenAsync(id);
+        session.Join(channel, id);
+        session.Announce(channel, id, [.. host.FrontierOf(id)]);
+        host.System.Stop(keeper);
+        await host.LeavesAsync(id);
+
+        session.Move(id, channel, host.Sleepers);
+        var later = new FakeSession(host.System, "later") { IsLogin = true };
+        later.Join(host.Sleepers, id);
+        await later.HearsAsync<SyncMessage.NewFrontier>();
+
+        Assert.Equal(1, await CountMessagesAsync(host, session));   // Only the greeting of the join.
+    }
+
+    [Theory]
+    [InlineData(true, 1, 1), InlineData(true, 2, 2), InlineData(false, 2, 1)]
+    public async Task An_unloaded_object_answers_equal_heads_only_if_a_device_repeats_them(bool isLogin, int announcements, int messages)
+    {
+        await using var host = await new SleepingHost(1, new(), sync: SyncSettings.Default with { RetellEvery = TimeSpan.Zero }).StartedAsync();
+        var (id, session) = (host.Ids[0], new FakeSession(host.System, "session-1") { IsLogin = isLogin });
+        session.Join(host.Sleepers, id);
+
+        for (int i = 0; i < announcements; i++) session.Announce(host.Sleepers, id, [.. host.FrontierOf(id)]);
+
+        Assert.Equal(messages, await CountMessagesAsync(host, session));
+    }
+
+    private static async Task<int> CountMessagesAsync(SleepingHost host, FakeSession session)
+    {
+        foreach (var actor in new[] { host.Sleepers, session.Probe.Ref }) await actor.Ask<ActorIdentity>(new Identify(null), Eventually.Patience);
+        return session.Probe.TakeAll().Count;
     }
 
     private static readonly ObjectSettings Hasty = new() { PassivateAfter = TimeSpan.FromMilliseconds(20) };

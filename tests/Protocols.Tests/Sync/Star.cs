@@ -113,6 +113,12 @@ internal sealed class Star
 
         public int RequestCount => Messages.Count(bytes => SyncMessage.TryDecode(bytes.Span, out var message, out _) && message is SyncMessage.HeaderRequest);
 
+        /// <summary>Discards the unsent messages, and reports them as drained.</summary>
+        public void Lose()
+        {
+            while (_unsent.TryDequeue(out var message)) sender.Do(new SyncInput.Drained(receiverId, message.Length, sender.Now));
+        }
+
         public void Stop() => _isStopped = true;
 
         public void Resume()
