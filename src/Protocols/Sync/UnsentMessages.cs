@@ -14,7 +14,15 @@ internal readonly record struct UnsentMessages(int Bytes, int Count)
     /// Returns the counts after <paramref name="bytes"/> were written to the socket.
     /// The result stops at zero, because the written bytes may include older messages that this counter does not track.
     /// </summary>
-    public UnsentMessages Without(int bytes) => bytes >= Bytes ? default : new(Bytes - bytes, (int)Math.Ceiling((double)Count * (Bytes - bytes) / Bytes));
+    public UnsentMessages Without(int bytes)
+    {
+        if (bytes >= Bytes) return default;
+        if (bytes == 0) return this;
+        int estimate = (int)Math.Ceiling((double)Count * (Bytes - bytes) / Bytes);
+        // A report covers at least one message. Rounding up alone would keep the overhead of each message that is smaller than the average.
+        int count = Math.Min(estimate, Count - 1);
+        return new(Bytes - bytes, Math.Max(1, count));
+    }
 
     // The estimated memory that a queued message uses beyond its content: its routing id, authentication tag and queue slots.
     // Without this overhead, a peer that never reads could pile up huge numbers of 5-byte responses within the byte limit.
