@@ -29,6 +29,7 @@ internal static class MessageSamples
         new Carried(Id, true), new Carried(Other, false), new Carried(Id, true, IsQuiet: true),
         new Charged(new("session-7"), new(RejectCode.Malformed, "what it sent ü"), 10),
         new Drained([(5, 3, 1 << 20), (long.MaxValue, 0, 0)]), new Drained([]),
+        new CheckRoutes([(5, 3), (long.MaxValue, 1L << 40)]), new RoutesChecked([(5, 1L << 40)], [6, 7]),
         Ended.Instance,
         new FromPeer(Id, long.MaxValue, 2, new byte[] { 1, 2, 3 }), new FromPeer(Id, 1, 2, Array.Empty<byte>()),
         new FromSessions([], [], [], new([])),

@@ -15,6 +15,7 @@ namespace Hhs.Cluster.Sessions;
 /// <see cref="SessionProxyActor"/>. That keeps them in order.
 /// Sync messages wait only for this actor's mailbox. The object applies its own flow control, as it does for a local session.
 /// They travel as one <see cref="ToSessions"/> with the acknowledgements, once the other node has shown that it reads batches by sending one.
+/// Akka delivers at most once. So this actor repeats <see cref="CheckRoutes"/> for as long as a session's report of sent bytes is overdue.
 /// Akka's DistributedPubSub is not used to announce new entries.
 /// It would gossip a registry entry for each object and node, lose messages silently, reorder a session's messages, and lack flow control
 /// (decision 064).
@@ -23,11 +24,13 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
 {
     private readonly IActorRef _node;
     private readonly BatchTimer _timer;
-    private readonly Dictionary<long, SessionRoute> _routes = [];
-    private readonly Dictionary<(string Topic, PeerId Peer), SessionRoute> _byTopicAndPeer = [];
+    private readonly TimeSpan _checkInterval;
+    private readonly Dictionary<long, OutgoingRoute> _routes = [];
+    private readonly Dictionary<(string Topic, PeerId Peer), OutgoingRoute> _byTopicAndPeer = [];
+    private readonly HashSet<OutgoingRoute> _undrained = [];   // The routes that may have unreported bytes.
     private MessageBundles _bundles = new();
     private List<Processed> _processed = [];
-    private bool _readsBatches;
+    private bool _readsBatches, _readsChecks;
 
     public static Props Props(IActorRef node, BatchDelays delays) => Akka.Actor.Props.Create(() => new RemoteNodeActor(node, delays));
 
@@ -35,6 +38,7 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
     {
         ActorNote.Begin(Context, "sends what is for the sessions of another node").About = $"{node.Path.Address}";
         (_node, _timer) = (node, new(Timers, Self, new Due()));
+        _checkInterval = delays.Overdue;
         Receive<RouteUpdated>(OnRouteUpdated);
         Receive<RouteRemoved>(removed => Remove(removed.Route));
         Receive<MeshProtocol.SendToMany>(OnSend);
@@ -51,6 +55,9 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
             _readsBatches = true;
             OnDrained(batch.Drained);
         });
+        Receive<CheckDue>(_ => CheckOverdueRoutes());
+        Receive<string>(text => text == CheckRoutes.Offer, _ => _readsChecks = true);
+        Receive<RoutesChecked>(OnChecked);
     }
 
     /// <summary>Registers a remote session's subscription to an object, or reports that another actor now handles the object's sync messages.</summary>
@@ -69,41 +76,45 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
 
     private sealed record Due;
 
-    private sealed class SessionRoute(RouteUpdated update)
-    {
-        public string Topic => update.Topic;
-        public PeerId Peer => update.Peer;
-        public long Route => update.Route;
-        public IActorRef? Channel { get; set; }
-        public int Generation { get; set; }
-        public long Sent { get; set; }
-    }
+    private sealed record CheckDue;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     private void OnRouteUpdated(RouteUpdated update)
     {
-        if (!_routes.TryGetValue(update.Route, out var subscription))
+        if (!_routes.TryGetValue(update.Route, out var route))
         {
-            if (_byTopicAndPeer.TryGetValue((update.Topic, update.Peer), out var before)) Remove(before.Route);
-            subscription = new(update);
-            _routes.Add(update.Route, subscription);
-            _byTopicAndPeer.Add((update.Topic, update.Peer), subscription);
+            route = new(update.Route, update.Topic, update.Peer, proxy: Sender);
+            if (_byTopicAndPeer.TryGetValue(route.Key, out var before)) Remove(before.Number);
+            _routes.Add(route.Number, route);
+            _byTopicAndPeer.Add(route.Key, route);
         }
-        (subscription.Channel, subscription.Generation) = (update.Channel, update.Generation);
+        route.SetChannel(update.Channel, update.Generation);
     }
 
-    private void Remove(long route)
+    private void Remove(long number)
     {
-        if (_routes.Remove(route, out var subscription)) _byTopicAndPeer.Remove((subscription.Topic, subscription.Peer));
+        if (!_routes.Remove(number, out var route)) return;
+        _byTopicAndPeer.Remove(route.Key);
+        _undrained.Remove(route);
+        route.SetChannel(null, generation: 0);
     }
 
     private void OnSend(MeshProtocol.SendToMany send)
     {
         foreach (var (peer, message) in send.Messages)
-            if (_byTopicAndPeer.TryGetValue((send.TopicText, peer), out var subscription))
-                _bundles.Add(new(subscription.Route, ++subscription.Sent, Sender.Equals(subscription.Channel) ? subscription.Generation : 0), message);
+        {
+            if (!_byTopicAndPeer.TryGetValue((send.TopicText, peer), out var route))
+            {
+                // As a local session does, report a discarded message as drained. Otherwise it would count against the peer's next join.
+                Sender.Tell(new MeshProtocol.TopicDrained(peer, message.Length));
+                continue;
+            }
+            _bundles.Add(route.Add(Sender, message.Length), message);
+            _undrained.Add(route);
+        }
         _timer.SendWithin(TimeSpan.Zero);
+        ScheduleCheck();
     }
 
     private void Send()
@@ -130,8 +141,33 @@ internal sealed class RemoteNodeActor : ReceiveActor, IWithTimers
 
     private void OnDrained(Drained drained)
     {
-        foreach (var (route, channel, bytes) in drained.Parts)
-            if (_routes.TryGetValue(route, out var subscription) && subscription.Generation == channel)
-                subscription.Channel?.Tell(new MeshProtocol.TopicDrained(subscription.Peer, bytes), Self);
+        foreach (var (route, generation, bytes) in drained.Parts) _routes.GetValueOrDefault(route)?.OnDrained(generation, bytes);
+    }
+
+    private void ScheduleCheck()
+    {
+        if (_undrained.Count > 0 && !Timers.IsTimerActive(nameof(CheckDue))) Timers.StartSingleTimer(nameof(CheckDue), new CheckDue(), _checkInterval);
+    }
+
+    // A report is overdue if a message or the report was lost, or if the peer reads slowly. Only the other node can tell which.
+    private void CheckOverdueRoutes()
+    {
+        _undrained.RemoveWhere(route => route.IsDrained);
+        ScheduleCheck();
+        var overdue = _undrained.Where(route => route.CheckOverdue()).Select(route => (route.Number, route.MessageCount)).ToList();
+        if (overdue.Count == 0) return;
+        if (!_readsChecks)
+        {
+            _node.Tell(CheckRoutes.Offer);
+            return;
+        }
+        Send();   // The check must follow all messages that it counts.
+        foreach (var totals in overdue.Chunk(BatchLimits.Bytes / BatchLimits.ItemBytes)) _node.Tell(new CheckRoutes(totals));
+    }
+
+    private void OnChecked(RoutesChecked answer)
+    {
+        foreach (var (route, bytes) in answer.Totals) _routes.GetValueOrDefault(route)?.OnTotal(bytes);
+        foreach (long route in answer.Unknown) _routes.GetValueOrDefault(route)?.Leave();
     }
 }

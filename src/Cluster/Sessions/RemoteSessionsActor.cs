@@ -19,6 +19,7 @@ namespace Hhs.Cluster.Sessions;
 /// Back-pressure works end to end. A peer's message counts as processed only after the remote object has processed it.
 /// An object's message counts as sent only after the local session has sent it.
 /// If a node dies or a message is lost, the sessions subscribe to the object again.
+/// A timeout reveals the loss of a peer's message. A gap in the numbers, or <see cref="CheckRoutes"/>, reveals the loss of an object's message.
 /// </remarks>
 internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 {
@@ -28,6 +29,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     private readonly Dictionary<PeerId, Session> _sessions = [];
     private readonly Dictionary<long, Route> _routes = [];
     private readonly Dictionary<(string Topic, PeerId Peer), Route> _byTopic = [];
+    // The proxies of ended sessions, until they have stopped. Each has the time at which it is told again.
+    private readonly Dictionary<IActorRef, TimeSpan> _endingProxies = [];
     private readonly long _started = Stopwatch.GetTimestamp();
     private long _lastNumber;
 
@@ -52,12 +55,14 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
             foreach (var message in batch.Messages) OnToPeers(message);
         });
         Receive<string>(text => text == FromSessions.Offer, _ => _batches.AddReader(Context.Watch(Sender)));
+        Receive<string>(text => text == CheckRoutes.Offer, offer => Sender.Tell(offer));
+        Receive<CheckRoutes>(OnCheck);
         Receive<SessionBatches.Due>(due => _batches.Send(due.Node));
         Receive<Charged>(charged =>
         {
             if (_sessions.TryGetValue(charged.Peer, out var session)) session.Actor.Tell(new MeshProtocol.Charge(charged.Why, charged.Points));
         });
-        Receive<Parted>(parted => { if (_routes.TryGetValue(parted.Route, out var route)) _topics.Tell(new TopicsActor.RejoinTopics([route.Topic])); });
+        Receive<Parted>(OnParted);
         Receive<Terminated>(OnTerminated);
         Receive<Tick>(_ => OnTick());
     }
@@ -90,6 +95,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
         public long Received { get; set; }
+        public long DrainedBytes { get; set; }
         // Null until a device gets a push, and again after a response, because the next stage of a download waits for the device's heads.
         public PushConfirmations? Confirmations { get; set; }
     }
@@ -202,20 +208,42 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         while (bytes > 0 && session.Unsent.TryDequeue(out var first))
         {
             bytes -= first.Bytes;
+            first.Route.DrainedBytes += first.Bytes;
             if (first.Route.Outbox is { } outbox) _batches.AddDrained(outbox, first.Route.Number, first.Channel, first.Bytes, first.IsPush);
         }
     }
 
+    private void OnCheck(CheckRoutes check)
+    {
+        List<(long Route, long Bytes)> totals = [];
+        List<long> unknown = [];
+        HashSet<ContentHash> lost = [];
+        foreach (var (number, messages) in check.Totals)
+        {
+            if (!_routes.TryGetValue(number, out var route)) unknown.Add(number);
+            else if (route.Received < messages) lost.Add(route.Topic);
+            else totals.Add((number, route.DrainedBytes));
+        }
+        _batches.SendAfterReports(Sender, new(totals, unknown));
+        if (lost.Count > 0) _topics.Tell(new TopicsActor.RejoinTopics(lost));
+    }
+
+    private void OnParted(Parted parted)
+    {
+        if (_routes.TryGetValue(parted.Route, out var route)) _topics.Tell(new TopicsActor.RejoinTopics([route.Topic]));
+        else Sender.Tell(new Leave(Topic: default, parted.Route));   // The topic is forgotten, and the proxy needs only the route.
+    }
+
     private void OnTerminated(Terminated ended)
     {
-        if (_batches.TryRemoveReader(ended.ActorRef)) return;
+        if (_batches.TryRemoveReader(ended.ActorRef) || _endingProxies.Remove(ended.ActorRef)) return;
         var peer = new PeerId(ended.ActorRef.Path.Name);
         if (_sessions.TryGetValue(peer, out var session) && session.Actor.Equals(ended.ActorRef))
         {
             _sessions.Remove(peer);
             foreach (var proxy in session.Proxies)
             {
-                Context.Unwatch(proxy);
+                _endingProxies[proxy] = Now + EndRetryDelay;
                 _batches.AddEnded(proxy, peer);
             }
             return;
@@ -229,6 +257,11 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     {
         var now = Now;
         foreach (var route in _routes.Values) if (route.Proxy is null && now >= route.RetryAt) SendJoin(route);
+        foreach (var (proxy, _) in _endingProxies.Where(ending => now >= ending.Value).ToArray())
+        {
+            _endingProxies[proxy] = now + EndRetryDelay;
+            proxy.Tell(Ended.Instance);
+        }
         var lost = _routes.Values
             .Where(r => r.Unprocessed.Count > 0)
             .Where(r => _timeouts.For(r.Topic) is var timeout && r.Unprocessed.Values.Any(m => now - m.At >= timeout))
@@ -239,6 +272,6 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     }
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan JoinRetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan JoinRetryDelay = TimeSpan.FromSeconds(5), EndRetryDelay = TimeSpan.FromSeconds(5);
     private const int DoublingsMax = 3;
 }

@@ -56,6 +56,13 @@ internal sealed class SessionBatches(ITimerScheduler timers, IActorRef self, Bat
         else batch.SendSeparately(self);
     }
 
+    /// <summary>Sends totals after the waiting reports, and the same way. A report that arrived after its total would count twice.</summary>
+    public void SendAfterReports(IActorRef outbox, RoutesChecked answer)
+    {
+        Send(outbox.Path.Address);
+        _readers.GetValueOrDefault(outbox.Path.Address, outbox).Tell(answer, self);
+    }
+
     private SessionBatch BatchFor(IActorRef receiver)
     {
         var node = receiver.Path.Address;

@@ -41,6 +41,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
         });
         Receive<Join>(OnJoin);
         Receive<FromSessions>(OnBatch);
+        Receive<RoutesChecked>(answer => _outboxes.GetValueOrDefault(Sender)?.Tell(answer));
         Receive<Terminated>(terminated => OnTerminated(terminated.ActorRef));
     }
 
@@ -61,7 +62,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
                 Context.Watch(Sender);
                 Sender.Tell(FromSessions.Offer);
             }
-            proxy = Context.ActorOf(SessionProxyActor.Props(Sender, outbox, join), $"session-proxy-{++_count}");
+            proxy = Context.ActorOf(SessionProxyActor.Props(Sender, outbox, join, _delays.Overdue), $"session-proxy-{++_count}");
             _proxies.Add((Sender, join.Peer), proxy);
             _sessions.Add(proxy, (Sender, join.Peer));
             Context.Watch(proxy);

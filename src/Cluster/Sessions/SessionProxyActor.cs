@@ -14,16 +14,18 @@ namespace Hhs.Cluster.Sessions;
 /// The actor that handles an object's sync messages can change, for example on passivation.
 /// The proxy then switches to the new actor, as <c>PeerSessionActor</c> does, so that the old actor can pass on its unprocessed messages.
 /// </remarks>
-internal sealed class SessionProxyActor : ReceiveActor
+internal sealed class SessionProxyActor : ReceiveActor, IWithTimers
 {
     private readonly IActorRef _node, _outbox;
     private readonly Join _peer;
     private readonly PeerId _self;
     private readonly Dictionary<ContentHash, TopicRoute> _subscriptions = [];
+    private readonly HashSet<long> _parted = [];   // The routes to objects that have moved, until the session has left them.
 
-    public static Props Props(IActorRef node, IActorRef outbox, Join peer) => Akka.Actor.Props.Create(() => new SessionProxyActor(node, outbox, peer));
+    public static Props Props(IActorRef node, IActorRef outbox, Join peer, TimeSpan repeatAfter) =>
+        Akka.Actor.Props.Create(() => new SessionProxyActor(node, outbox, peer, repeatAfter));
 
-    public SessionProxyActor(IActorRef node, IActorRef outbox, Join peer)
+    public SessionProxyActor(IActorRef node, IActorRef outbox, Join peer, TimeSpan repeatAfter)
     {
         ActorNote.Begin(Context, "a session of another node, to the objects here").About = peer.KeyId.Short;
         (_node, _outbox, _peer, _self) = (node, outbox, peer, new(Self.Path.Name));
@@ -35,9 +37,17 @@ internal sealed class SessionProxyActor : ReceiveActor
             if (!_subscriptions.Remove(removed.Topic, out var subscription)) return;
             Unsubscribe(removed.Topic, subscription);
             _node.Tell(new Parted(subscription.Route));
+            _parted.Add(subscription.Route);
+            Timers.StartPeriodicTimer(nameof(RepeatParted), new RepeatParted(), repeatAfter);
+        });
+        Receive<RepeatParted>(_ =>
+        {
+            if (_parted.Count == 0) Timers.Cancel(nameof(RepeatParted));
+            foreach (long route in _parted) _node.Tell(new Parted(route));
         });
         Receive<Leave>(leave =>
         {
+            _parted.Remove(leave.Route);
             // Ignore an outdated request. The session has already unsubscribed from the object, or has subscribed again under a new route number.
             if (!_subscriptions.TryGetValue(leave.Topic, out var subscription) || subscription.Route != leave.Route) return;
             _subscriptions.Remove(leave.Topic);
@@ -61,6 +71,8 @@ internal sealed class SessionProxyActor : ReceiveActor
 
     private sealed record Done(ContentHash Topic, long Number);
 
+    private sealed record RepeatParted;
+
     private sealed class TopicRoute(long route)
     {
         public long Route => route;
@@ -74,6 +86,8 @@ internal sealed class SessionProxyActor : ReceiveActor
         // The list stays small: the messages are not acknowledged yet, so the peer's connection stops reading when too many wait.
         public List<FromPeer> Buffered { get; } = [];
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     private void OnJoinTopic(JoinTopic request)
     {

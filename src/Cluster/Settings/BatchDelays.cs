@@ -8,4 +8,7 @@ namespace Hhs.Cluster;
 internal sealed record BatchDelays(TimeSpan FlowControl, TimeSpan Confirmation)
 {
     public static readonly BatchDelays Default = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(500));
+
+    /// <summary>The time after which a missing report or answer may be lost, and is asked for again.</summary>
+    public TimeSpan Overdue => 4 * Confirmation;
 }

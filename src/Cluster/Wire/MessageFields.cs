@@ -67,6 +67,15 @@ internal static class MessageFields
     public static List<Receiver> ReadReceivers(this BinaryReader from) =>
         from.ReadList(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt()));
 
+    public static void PutTotals(this BinaryWriter to, IReadOnlyList<(long Route, long Total)> totals) => to.Put(totals, item =>
+    {
+        to.Write7BitEncodedInt64(item.Route);
+        to.Write7BitEncodedInt64(item.Total);
+    });
+
+    public static List<(long Route, long Total)> ReadTotals(this BinaryReader from) =>
+        from.ReadList(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64()));
+
     public static void PutWithLength(this BinaryWriter to, ReadOnlyMemory<byte> bytes)
     {
         to.Write7BitEncodedInt(bytes.Length);

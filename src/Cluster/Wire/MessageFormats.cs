@@ -16,6 +16,8 @@ internal sealed class MessageFormats(params MessageFormat[] formats)
     private readonly Dictionary<Type, MessageFormat> _byType = formats.ToDictionary(format => format.Type);
     private readonly Dictionary<string, MessageFormat> _byManifest = formats.ToDictionary(format => format.Manifest, StringComparer.Ordinal);
 
+    public IEnumerable<Type> Types => _byType.Keys;
+
     public string Manifest(object message) => Of(message).Manifest;
 
     public byte[] Write(object message)

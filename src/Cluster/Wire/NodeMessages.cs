@@ -89,6 +89,11 @@ internal sealed record FromSessions(
     public const string Offer = "hhs-batches-1";
 }
 
+/// <summary>Answers <see cref="CheckRoutes"/>. It follows all <see cref="Drained"/> reports that its totals include.</summary>
+/// <param name="Totals">All bytes that each subscription has passed on to its peer.</param>
+/// <param name="Unknown">The subscriptions that have ended.</param>
+internal sealed record RoutesChecked(IReadOnlyList<(long Route, long Bytes)> Totals, IReadOnlyList<long> Unknown) : IRelayMessage;
+
 // The following messages go from an object's cluster node back to the node that holds the peer's connection.
 
 /// <summary>
@@ -117,11 +122,20 @@ internal sealed record ToSessions(IReadOnlyList<Processed> Processed, IReadOnlyL
 /// </param>
 internal readonly record struct Receiver(long Route, long Number, int Channel);
 
+/// <summary>
+/// Asks about subscriptions whose <see cref="Drained"/> report is overdue. The number of sent messages reveals the loss of the last ones.
+/// </summary>
+internal sealed record CheckRoutes(IReadOnlyList<(long Route, long Messages)> Totals) : IRelayMessage
+{
+    /// <summary>A node that reads checks sends this plain string back. A node of an earlier release ignores it, and gets no check.</summary>
+    public const string Offer = "hhs-route-checks-1";
+}
+
 /// <summary>Gives penalty points to a peer that has misbehaved.</summary>
 internal sealed record Charged(PeerId Peer, Reject Why, int Points) : IRelayMessage;
 
 /// <summary>
 /// Tells the cluster node that holds a peer's connection that an object no longer runs on the sending node.
-/// <c>Route</c> is the id of the peer's subscription to that object.
+/// <c>Route</c> is the id of the peer's subscription to that object. The message is repeated until <see cref="Leave"/> answers it.
 /// </summary>
 internal sealed record Parted(long Route) : IRelayMessage;
