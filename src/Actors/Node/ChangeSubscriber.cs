@@ -11,6 +11,7 @@ namespace Hhs.Actors.Node;
 internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 {
     private readonly ChannelWriter<object> _changes;
+    private long _receivedCount;
 
     public ChangeSubscriber(NodeClient link, ContentHash id, IObjectQuery? initialQuery, ChannelWriter<object> changes)
     {
@@ -20,6 +21,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         {
             // Watch the object's actor, so that the subscription ends when that actor dies. If its cluster node crashes, no error message would arrive.
             Context.Watch(Sender);
+            if (Sender.Path.Address.HasGlobalScope) Timers.StartPeriodicTimer(nameof(CheckDue), new CheckDue(Sender), SentChanges.CheckInterval);
             if (initialQuery is null) Timers.Cancel(nameof(ReplyTimeout));
             else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(initialQuery)), Self);
         });
@@ -28,7 +30,16 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
             Timers.Cancel(nameof(ReplyTimeout));
             changes.TryWrite(answered.Value);
         });
-        Receive<ObjectProtocol.Changed>(changed => changes.TryWrite(changed.Delta));
+        Receive<ObjectProtocol.Changed>(changed =>
+        {
+            _receivedCount++;
+            changes.TryWrite(changed.Delta);
+        });
+        Receive<CheckDue>(due => due.Object.Tell(SentChanges.Question));
+        Receive<long>(sentCount =>
+        {
+            if (sentCount != _receivedCount) Complete(new(RejectCode.Declined, "a message from the object's node was lost: subscribe again"));
+        });
         Receive<ObjectProtocol.Refused>(refused => Complete(refused.Why));
         Receive<Terminated>(_ => Complete(new(RejectCode.Declined, "the object's actor or its node is gone: subscribe again")));
         Receive<ReplyTimeout>(_ => Complete(new(RejectCode.TimedOut, "the object did not answer in time: subscribe again")));
@@ -39,6 +50,8 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 
     // This actor stops while the app is still reading only if the whole node stops. So end the app's stream of changes with a "node stopped" error.
     protected override void PostStop() => _changes.TryComplete(NodeClient.StoppedException(""));
+
+    private sealed record CheckDue(IActorRef Object);
 
     private sealed record ReplyTimeout
     {

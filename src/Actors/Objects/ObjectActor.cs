@@ -60,6 +60,7 @@ namespace Hhs.Actors.Objects;
     private readonly EntryIntake _intake;
     private IReadOnlyList<JournalEntry>? _storing;
     private readonly HashSet<IActorRef> _followers = [];
+    private readonly SentChanges _sentChanges = new();
     // This object subscribes to the objects that it depends on, such as its permissions object.
     // This maps the id of each such object to its actor, once that actor has confirmed the subscription.
     private readonly Dictionary<ContentHash, IActorRef> _following = [];
@@ -255,6 +256,7 @@ namespace Hhs.Actors.Objects;
         {
             _machine.RemoveCaller(terminated.ActorRef);
             _followers.Remove(terminated.ActorRef);
+            _sentChanges.Remove(terminated.ActorRef);
             OnObservedEnded(terminated.ActorRef);
         });
         ReceiveInputs();
@@ -282,9 +284,10 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectEffect.Await>(finished => finished.Then());
         Receive<SyncEffect.HeadersFetched>(fetched => _machine.OnHeaders(fetched));
         Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
+        Receive<string>(_ => Sender.Tell(_sentChanges.CountOf(Sender)), text => text == SentChanges.Question);
         Receive<object>(message =>
         {
-            if (message is ObjectProtocol.Subscribe) Context.Watch(Sender);
+            if (message is ObjectProtocol.Subscribe) _sentChanges.Add(Context.Watch(Sender));
             return _machine.Submit(_currentMessage!, Sender);
         });
     }
@@ -293,7 +296,10 @@ namespace Hhs.Actors.Objects;
     {
         switch (effect)
         {
-            case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
+            case ObjectEffect.Answer(IActorRef to, var message):
+                if (message is ObjectProtocol.Refused) _sentChanges.Remove(to);
+                to.Tell(message);
+                break;
             case ObjectEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case ObjectEffect.Await awaited: _ = TellWhenEndedAsync(awaited, Self); break;
             case ObjectEffect.RetryWaiting:
@@ -313,7 +319,10 @@ namespace Hhs.Actors.Objects;
                 if (Durable.Count == 0) AttachmentIndex.Add(_services.Journal, Replica.Object);
                 StoreNext(mayStoreInline);
                 break;
-            case ObjectEffect.Notify(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
+            case ObjectEffect.Notify(IActorRef to, var change):
+                _sentChanges.OnSent(to);
+                to.Tell(new ObjectProtocol.Changed(_id, change));
+                break;
             case ObjectEffect.SendToPartialCopy: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
@@ -500,6 +509,8 @@ namespace Hhs.Actors.Objects;
             // Watch the sender, because an actor on another cluster node can die without sending its FollowLost message.
             _following[grew.Id] = Context.Watch(Sender);
             ScheduleFollowRetry();
+            // Another node's notice can be lost, and entries would wait for a grant forever. A repeated subscription gets the current count.
+            if (Sender.Path.Address.HasGlobalScope) Timers.StartPeriodicTimer(nameof(_following), FollowAgain.Instance, SentChanges.CheckInterval);
         }
         if (_observed.CatchUp(grew)) _machine.DependenciesChanged();
     }

@@ -25,7 +25,7 @@ internal sealed class AttachmentNews
     /// A callback that forwards an attachment event to the one attachment manager that is active in the cluster. Null if the node is not in a cluster.
     /// </summary>
     public Action<AttachmentEvent, ContentHash, long>? PassOn =>
-        _singleton is { } to ? (kind, id, size) => to.Tell(new Told(kind, id, size), ActorRefs.NoSender) : null;
+        _singleton is { } to ? (kind, id, size) => Send(to, new(kind, id, size)) : null;
 
     /// <summary>
     /// Starts the cluster singleton that selects the active attachment manager. Only the manager on the node that runs the singleton is active.
@@ -56,6 +56,23 @@ internal sealed class AttachmentNews
     /// </summary>
     public void CommandEnded() => _manager?.OnRemoteEvent(AttachmentEvent.Written, default, 0);
 
+    private static void Send(IActorRef singleton, Told told)
+    {
+        if (told.What == AttachmentEvent.Noticed) _ = RepeatUntilConfirmedAsync(singleton, told);
+        else singleton.Tell(told, ActorRefs.NoSender);
+    }
+
+    // After a lost notice, a new file would wait for the daily scan. The attempts are limited, because a node of an earlier release never confirms.
+    private static async Task RepeatUntilConfirmedAsync(IActorRef singleton, Told notice)
+    {
+        for (int attempt = 0; attempt < NoticeAttemptsMax; attempt++)
+        {
+            Task confirmed = singleton.Ask<string>(notice, ConfirmationTimeout);
+            await confirmed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (confirmed.IsCompletedSuccessfully) return;
+        }
+    }
+
     private void Activate()
     {
         lock (_lock)
@@ -73,7 +90,16 @@ internal sealed class AttachmentNews
         {
             ActorNote.Begin(Context, "has this node fetch, offer and delete the cluster's attachments");
             events.Activate();
-            Receive<Told>(forwarded => events._manager?.OnRemoteEvent(forwarded.What, forwarded.Id, forwarded.Size));
+            Receive<Told>(forwarded =>
+            {
+                events._manager?.OnRemoteEvent(forwarded.What, forwarded.Id, forwarded.Size);
+                bool isAsked = Sender.Path.Elements is ["temp", ..];
+                if (isAsked) Sender.Tell(Confirmation);
+            });
         }
     }
+
+    private const string Confirmation = "hhs-noticed-1";
+    private const int NoticeAttemptsMax = 6;
+    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(10);
 }

@@ -228,6 +228,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         _setup.JournalActor.Tell(JournalProtocol.WatchSizes.Instance);   // Subscribe again, in case the journal actor has restarted.
         if (now - _usersReportedAt >= UsersReportInterval) ReportAllUsers();
         foreach (var ((id, key), pending) in _pendingRequests) if (now - pending.At >= RequestRetryDelay) SendRequest(id, key, pending);
+        if (_listRequesters.Count > 0) _relay?.Tell(RelayProtocol.GetHosted.Instance);   // The request or its answer may be lost.
     }
 
     private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
