@@ -42,6 +42,22 @@ public sealed class AnnouncerTests : IAsyncDisposable
         await Eventually.Holds(async () => (await FindAsync(client, made.Id)).Count == 0, "nobody is announced any more");
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task A_node_is_announced_although_its_first_heartbeat_is_lost()
+    {
+        var (_, address) = await TrackAsync();
+        var loss = new MessageLoss();
+        loss.LoseNext(MessageKinds.Trackers);
+        await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Trackers = [address] }, LossySerializer.ConfigOf(loss));
+        var made = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "of all" });
+        var client = _system.ActorOf(TrackerClientActor.Props(new(
+            address, HandshakeSettings.For(SecretKey.Generate(SystemRandom.Instance)), SystemRandom.Instance, _transports, new MemoryJournal(), [], new())));
+
+        await Names(client, made.Id, cluster);
+
+        loss.AssertLost(MessageKinds.Trackers);
+    }
+
     [Fact]
     public void An_announcement_takes_addresses_from_each_node_in_turn_regardless_of_the_order_of_nodes()
     {

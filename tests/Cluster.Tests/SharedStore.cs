@@ -28,6 +28,8 @@ internal sealed class SharedStore
         }
     }
 
+    public bool RefusesDrops { get; set; }
+
     public IJournal Open() => new Door(this);
 
     private sealed class Door(SharedStore shared) : IJournal
@@ -81,7 +83,11 @@ internal sealed class SharedStore
 
         public long BytesOf(ContentHash objectId) => Store.BytesOf(objectId);
 
-        public void Drop(ContentHash objectId) => Store.Drop(objectId);
+        public void Drop(ContentHash objectId)
+        {
+            if (shared.RefusesDrops) throw new JournalException(JournalFault.Fenced, "the test refuses the drop");
+            Store.Drop(objectId);
+        }
 
         public JournalVerification VerifyAll(IProgress<long>? progress = null) => Store.VerifyAll(progress);
 

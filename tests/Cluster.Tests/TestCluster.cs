@@ -55,6 +55,14 @@ internal sealed class TestCluster : IAsyncDisposable
     public static async Task<int> EntitiesAtAsync(HhsNode node) => !ClusterSharding.Get(node.System).ShardTypeNames.Contains("objects") ? 0 : (await ClusterSharding.Get(node.System).ShardRegion("objects")
         .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Eventually.Patience)).Shards.Sum(s => s.EntityIds.Count);
 
+    /// <summary>The number of nodes to which the cluster can give objects.</summary>
+    public static async Task<int> RegionsAsync(HhsNode node)
+    {
+        var sharding = ClusterSharding.Get(node.System);
+        if (!sharding.ShardTypeNames.Contains("objects")) return 0;
+        return (await sharding.ShardRegion("objects").Ask<CurrentRegions>(GetCurrentRegions.Instance, Eventually.Patience)).Regions.Count;
+    }
+
     /// <summary>The node leaves, handing over what it has.</summary>
     public async Task LeaveAsync(HhsNode node)
     {

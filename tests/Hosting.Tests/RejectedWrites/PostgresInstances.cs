@@ -6,6 +6,7 @@ using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Model.Identity;
 using Hhs.Node.Demo.Clusters;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -18,6 +19,10 @@ internal sealed class PostgresInstances : IDisposable
     private readonly SecretKey _identity = SecretKey.Generate(SystemRandom.Instance);
     private readonly Dictionary<DataFolder, string> _databases = [];
 
+    public string AkkaSettings { get; init; } = "";
+
+    public Action<WebApplicationBuilder>? Configure { get; init; }
+
     public async Task<TeamServer> StartAsync(TeamServer server, DataFolder folder, TeamServer? seed = null)
     {
         string database = _databases.GetValueOrDefault(folder) ?? Create(folder, "template0");
@@ -28,7 +33,9 @@ internal sealed class PostgresInstances : IDisposable
                 new("Hhs:cluster:listen", "127.0.0.1:4053"), new("Hhs:cluster:seeds:0", "127.0.0.1:4053"), new("Hhs:Journal:Provider", "postgresql"),
                 new("Hhs:Journal:PostgreSql:ConnectionString", $"{_postgres.ConnectionString};Database={database}"),
             ]);
-            var cluster = ConfigurationFactory.ParseString(FreePort).WithFallback(ClusterNode.Configure(builder.Configuration.GetSection("Hhs").ToHocon()));
+            Configure?.Invoke(builder);
+            var cluster = ConfigurationFactory.ParseString(AkkaSettings + FreePort)
+                .WithFallback(ClusterNode.Configure(builder.Configuration.GetSection("Hhs").ToHocon()));
             builder.Services.Configure<HhsOptions>(options => options.Settings = ClusterNode.Join(options.Settings with { Identity = _identity }));
             builder.Services.AddAkka("hhs", akka => akka.AddHocon(cluster, HoconAddMode.Append).WithHhs());
         });
