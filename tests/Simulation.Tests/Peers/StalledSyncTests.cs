@@ -8,7 +8,7 @@ using Hhs.Simulation.Tests.Peers.Login;
 
 namespace Hhs.Simulation.Tests.Peers;
 
-/// <summary>A device's watchdog and sync goal, on a virtual clock. A stall without a <see cref="MessageLoss"/> fails the run.</summary>
+/// <summary>A device's watchdog and sync goal, on a virtual clock. A stall without a <see cref="ServerLoss"/> fails the run.</summary>
 public sealed class StalledSyncTests
 {
     private readonly Random _random = new(1);

@@ -28,7 +28,7 @@ internal sealed class ServerSession(Connections owner, PeerId peer, IFrameTransp
     /// <inheritdoc cref="AllowList.UploadOnly"/>
     public Predicate<string> IsUploadOnly { get; set; } = _ => false;
 
-    public Func<MessageLoss?> Loss { get; set; } = () => null;
+    public Func<ServerLoss?> Loss { get; set; } = () => null;
 
     public static ServerSession Create(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined) =>
         new(owner, peer, frames, origin with { RequestedTopics = [] }, declined);   // As a node does, it leaves the requests to the device.

@@ -36,7 +36,7 @@ internal abstract class SimulatedProcess
     public bool UnloadsObjects { get; }
 
     /// <summary>The messages of this process that the server loses. While it is null, a stall fails the run.</summary>
-    public MessageLoss? Loss { get; set; }
+    public ServerLoss? Loss { get; set; }
 
     /// <summary>The id of the collection; null until this process knows it.</summary>
     public abstract ContentHash? CollectionId { get; }

@@ -3,7 +3,7 @@ using Hhs.Protocols.Login;
 namespace Hhs.Simulation.Tests.Peers.Login;
 
 /// <summary>The messages that a faulty server loses, while its sockets stay open and answer pings.</summary>
-internal sealed class MessageLoss
+internal sealed class ServerLoss
 {
     public Func<LoginMessage, bool> Login { get; init; } = _ => false;
 
