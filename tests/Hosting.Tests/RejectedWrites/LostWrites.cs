@@ -85,7 +85,9 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     public async Task<UserDevice> BringBackAsync(TeamServer? instance = null)
     {
         var eve = await SyncAsync("eve", new() { Bytes = [.. _ofEve.Bytes] }, instance);
-        await Eventually.Holds(() => Server.Node.Journal.Contains(eve.IdOf(name), _lostHead), "the lost writes are back");
+        // The store has an entry a moment before the object shows it.
+        var collection = await Server.Node.OpenAsync(eve.IdOf(name));
+        await Eventually.Holds(async () => await collection.LogAsync().AnyAsync(entry => entry.Hash == _lostHead), "the lost writes are back");
         await ReceiveAllAsync(eve);
         return eve;
     }
