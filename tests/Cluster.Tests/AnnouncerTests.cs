@@ -49,6 +49,7 @@ public sealed class AnnouncerTests : IAsyncDisposable
         var loss = new MessageLoss();
         loss.LoseNext(MessageKinds.Trackers);
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Trackers = [address] }, LossySerializer.ConfigOf(loss));
+        await cluster.ReadyAsync();
         var made = await cluster[0].Objects.CreateTypeScriptSetAsync(new() { Seed = "of all" });
         var client = _system.ActorOf(TrackerClientActor.Props(new(
             address, HandshakeSettings.For(SecretKey.Generate(SystemRandom.Instance)), SystemRandom.Instance, _transports, new MemoryJournal(), [], new())));

@@ -55,8 +55,11 @@ internal sealed class TestCluster : IAsyncDisposable
     public static async Task<int> EntitiesAtAsync(HhsNode node) => !ClusterSharding.Get(node.System).ShardTypeNames.Contains("objects") ? 0 : (await ClusterSharding.Get(node.System).ShardRegion("objects")
         .Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Eventually.Patience)).Shards.Sum(s => s.EntityIds.Count);
 
-    /// <summary>The number of nodes to which the cluster can give objects.</summary>
-    public static async Task<int> RegionsAsync(HhsNode node)
+    /// <summary>Waits until the cluster can give objects to each node. On a busy machine, an earlier call could time out.</summary>
+    public Task ReadyAsync() =>
+        Task.WhenAll(_nodes.Select(node => Eventually.Holds(async () => await RegionsAsync(node) == _nodes.Count, "all nodes take objects")));
+
+    private static async Task<int> RegionsAsync(HhsNode node)
     {
         var sharding = ClusterSharding.Get(node.System);
         if (!sharding.ShardTypeNames.Contains("objects")) return 0;

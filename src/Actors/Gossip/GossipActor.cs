@@ -225,7 +225,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             _peers.Remove(left.Peer);
             _lateMessages.Remove(left.Peer, out var messages);
             bool isLate = _latePeers.Remove(left.Peer);
-            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier && !isLate ? [AgreeingPeers.EncodeFrontier(_replica.Id, frontier)] : [];
+            var frontier = _machine!.AgreedWith(left.Peer);
+            ReadOnlyMemory<byte>[] agreed = frontier is null || isLate ? [] : [AgreeingPeers.EncodeFrontier(_replica.Id, frontier)];
             var handed = new PassivationProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]);
             left.Next?.Tell(handed with { IsGreeted = !isLate && _machine.HasGreeted(left.Peer) }, Self);
             messages?.ForEach(message => message.Release());

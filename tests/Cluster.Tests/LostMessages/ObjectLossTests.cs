@@ -189,7 +189,7 @@ public sealed class ObjectLossTests : IAsyncLifetime
     // An object's id decides its node, so seeds are tried until it is there.
     private async Task<T> CreateAtAsync<T>(HhsNode node, Func<string, Task<T>> create, Func<T, ContentHash> idOf)
     {
-        await Eventually.Holds(async () => await TestCluster.RegionsAsync(Here) == 2, "both nodes take objects");
+        await _cluster.ReadyAsync();
         while (true)
         {
             var made = await create($"seed {_seeds++}");

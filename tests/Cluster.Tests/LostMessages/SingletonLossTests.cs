@@ -16,6 +16,7 @@ public sealed class SingletonLossTests
     public async Task A_requested_attachment_arrives_although_each_kind_of_message_about_it_is_lost_once()
     {
         await using var cluster = await TestCluster.OfAsync(2, all => all with { Attachments = new() { FetchMax = 0 } }, LossySerializer.ConfigOf(_loss));
+        await cluster.ReadyAsync();
         await using var phone = await HhsNode.StartAsync(new() { Peers = [cluster[1].Address()], Objects = new() { FetchTimeout = Hang.Wait } });
         var record = await cluster[1].Objects.CreateAsync<RecordHandle>();
         var copy = new RecordHandle(await phone.OpenAsync(record.Id));
@@ -44,7 +45,7 @@ public sealed class SingletonLossTests
             2,
             all => all with { Relay = new() { Enabled = true }, Objects = new() { FetchTimeout = TimeSpan.FromSeconds(5) } },
             LossySerializer.ConfigOf(_loss));
-        await Eventually.Holds(async () => await TestCluster.RegionsAsync(cluster[0]) == 2, "both nodes take objects");
+        await cluster.ReadyAsync();
 
         // Some messages cross only for an object that runs on the younger node.
         ContentHash id;
