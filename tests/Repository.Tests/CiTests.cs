@@ -6,7 +6,7 @@ namespace Hhs.Repository.Tests;
 /// <summary>The verdict of <c>.ci/run</c>, and the coverage of the nightly workflow.</summary>
 public sealed class CiTests
 {
-    [Theory]
+    [Theory, OwnSamples]
     [InlineData("true", 9, "9 passed, 0 failed, 1 skipped", "passes")]
     [InlineData("false", 7, "7 passed, 2 failed, 1 skipped", "fails")]
     [InlineData("false", 9, "9 passed, 1 failed, 1 skipped", "fails")]
@@ -20,6 +20,7 @@ public sealed class CiTests
     }
 
     [Fact]
+    [Refuses("tests/Simulation.Tests/Peers/Plan.cs", "const int FirstWithMore = 2_000_000_000;")]
     public void The_nightly_workflow_has_each_range_of_seeds()
     {
         int[] starts = [0, .. Numbers("tests/Simulation.Tests/Peers/Plan.cs", @"const int FirstWith\w+ = ([\d_]+);").Some().Order()];
@@ -27,6 +28,7 @@ public sealed class CiTests
     }
 
     [Fact]
+    [Refuses("tests/New.Tests/Slow.cs", "[Trait(\"Category\", \"Release\")]")]
     public void The_nightly_workflow_has_each_suite_with_release_tests()
     {
         var suites = Repository.TestSources.Where(file => Repository.Read(file).Contains("\"Category\", \"Release\"", StringComparison.Ordinal))
