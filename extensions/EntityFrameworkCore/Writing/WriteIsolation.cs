@@ -50,6 +50,6 @@ internal static class WriteIsolation
         }
     }
 
-    private const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
+    public const string Postgres = "Npgsql.EntityFrameworkCore.PostgreSQL";
     public const string SqlServer = "Microsoft.EntityFrameworkCore.SqlServer";
 }

@@ -25,7 +25,7 @@ internal sealed class BatchWriter(WriteBatch batch, DbSession session, ChosenVal
     public async Task<List<RowWriter>> WriteAsync()
     {
         var rows = batch.Rows is [var single] ? [WriterOf(single)] : await PlanAsync().ConfigureAwait(false);
-        await ForEachAsync(rows, row => row.WriteAsync()).ConfigureAwait(false);
+        await WriteRowsAsync(rows).ConfigureAwait(false);
         await ForEachAsync(rows, row => row.LinkAsync()).ConfigureAwait(false);
         await new BatchRules(batch, session, Saver, begin).RunAsync(rows).ConfigureAwait(false);
 
@@ -49,6 +49,21 @@ internal sealed class BatchWriter(WriteBatch batch, DbSession session, ChosenVal
         await _departures.WatchAllAsync(onlyAdds: lookahead.Rows.All(row => row.IsAddition)).ConfigureAwait(false);
         await WriteIsolation.DeferConstraintsAsync(session.Db, batch.First.Cancel).ConfigureAwait(false);
         return [.. WriteOrder.Of(lookahead.Rows, batch.First.Family.Tables).Select(row => WriterOf(row.Write with { Lookahead = lookahead }))];
+    }
+
+    private async Task WriteRowsAsync(List<RowWriter> rows)
+    {
+        var keys = new DeferredKeys(session.Db, batch.First.Cancel);
+        bool mayHaveFreedKey = false;
+        foreach (var row in rows)
+        {
+            // Deletions take no key, so they may break a cycle of references among themselves.
+            bool mustCheck = mayHaveFreedKey && !row.Write.Change.IsRemoved;
+            if (mustCheck && await keys.AreViolatedAsync().ConfigureAwait(false)) throw Refuse.InUse();
+            begin(row.Write);
+            await row.WriteAsync().ConfigureAwait(false);
+            mayHaveFreedKey = row.Write.Change.IsRemoved || row.Write.Change.IsEdit;
+        }
     }
 
     private RowWriter WriterOf(DeviceWrite row) => new(row, TableOf(row), session, Saver);
