@@ -76,7 +76,8 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
         {
             if (journal.TryGetSetting(StoreKeys.ClusterStore, out var name)) return new StoreNameRead(Convert.ToHexString(name.Span), IsNew: false);
             byte[] newName = System.Security.Cryptography.RandomNumberGenerator.GetBytes(16);
-            journal.PutSetting(StoreKeys.ClusterStore, newName);
+            if (journal.Persistent is { } shared) shared.TryReplaceSetting(StoreKeys.ClusterStore, before: null, newName);
+            else journal.PutSetting(StoreKeys.ClusterStore, newName);
             return new StoreNameRead(Convert.ToHexString(newName), IsNew: true);
         }).PipeTo(Self);
     }
@@ -85,8 +86,8 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
     {
         if (store.IsNew)
         {
-            // This node has just given the store its random name, but another node may have done the same, and the last write wins.
-            // So read the name again after a delay.
+            // Another node may have named the store first, so read the name again.
+            // The delay is for an app's own store, which cannot write conditionally. There the last write wins.
             Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, RereadDelay);
             return;
         }
