@@ -43,7 +43,8 @@ count_failure() {
 step() {
   local limit=$1 started=$SECONDS; shift
   say "$*"
-  timeout "$limit" "$@" || count_failure "'$*'"
+  # Without --foreground, Ctrl-C would not reach the command.
+  timeout --foreground "$limit" "$@" || count_failure "'$*'"
   say "that took $((SECONDS - started)) s"
 }
 
