@@ -28,6 +28,24 @@ public sealed class WatchdogTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_stall_is_noticed_even_if_the_server_answers_no_ping()
+    {
+        Stalls.Expect();
+        _losesRequests = false;
+        var clock = new PausableClock();
+        await using var server = await new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:mesh:ping-timeout"] = "1h");
+        await using var ann = await LogInAsync(server, clock);
+        await ann.SaveAsync("first");
+        clock.Pause();   // The connection's own timeout must not come first.
+        await ann.Peer.Loop.InvokeAsync(() => (ann.FrameBytesLeft, ann.Peer.Login.Watchdog.Timeout) = (0, TimeSpan.FromMilliseconds(120)));
+
+        await (await ann.OpenAsync()).PutAsync("second", new("second"));
+
+        var state = await ann.WhenAsync(state => state.Trouble is not null);
+        Assert.Equal("the sync makes no progress: waiting for the server to save your writes", state.Trouble);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_stall_fails_a_test_that_does_not_expect_it()
     {
         await using var server = await new TeamServer().StartAsync();
@@ -39,7 +57,7 @@ public sealed class WatchdogTests
         Assert.Throws<FailException>(() => Stalls.AssertNone(TestContext.Current.Test!.UniqueID));
     }
 
-    private Task<UserDevice> LogInAsync(TeamServer server) => UserDevice.LogInAsync(server, "ann", configure: device =>
+    private Task<UserDevice> LogInAsync(TeamServer server, TimeProvider? time = null) => UserDevice.LogInAsync(server, "ann", time: time, configure: device =>
     {
         device.Outgoing = message => message is LoginMessage.Open && _losesRequests ? null : message;
         device.Peer.Loop.Post(() => device.Peer.Login.Watchdog.Timeout = TimeSpan.FromSeconds(2));
