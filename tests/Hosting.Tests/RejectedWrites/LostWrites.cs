@@ -10,7 +10,7 @@ using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
 namespace Hhs.Hosting.Tests.Login.Replay;
 
 /// <summary>A server saves Ann's writes to one collection, and only Eve's device hears of that. The server is then restored without them.</summary>
-/// <remarks>The restored server refuses the word "bad". It has ten pens in its shop, and a pen without stock in its map.</remarks>
+/// <remarks>The restored server refuses the word "bad", and changes of a "frozen" part. It has ten pens in its shop, and a pen in its map.</remarks>
 internal sealed class LostWrites(string name) : IAsyncDisposable
 {
     private readonly List<DataFolder> _folders = [];
@@ -92,7 +92,7 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
         return eve;
     }
 
-    private async Task ReceiveAllAsync(UserDevice device)
+    public async Task ReceiveAllAsync(UserDevice device)
     {
         var log = await (await Server.Node.OpenAsync(device.IdOf(name))).LogAsync().ToListAsync();
         await Eventually.Holds(() => log.TrueForAll(entry => device.Peer.Journal.Contains(device.IdOf(name), entry.Hash)), "the device has all entries");
@@ -150,6 +150,7 @@ internal sealed class LostWrites(string name) : IAsyncDisposable
     private string? CheckPart(Change<Part> change)
     {
         if (PostponesWrites && change.After is { Name: "postponed" }) throw new IOException("Not now.");
+        if (change.Before is { Name: "frozen" }) return Judge(isBad: true);
         return Judge(change.After is { Name: "bad" } && change.Before?.Name != "bad");
     }
 

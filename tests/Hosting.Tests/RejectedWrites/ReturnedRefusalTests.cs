@@ -1,7 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Hosting.Tests.Login.Transactions;
+using Hhs.Model.Types.Record;
+using Hhs.Peer.Login;
 using Hhs.Peer.Store;
 using Microsoft.Extensions.DependencyInjection;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
@@ -90,7 +93,7 @@ public sealed class ReturnedRefusalTests
     }
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    [InlineData(false, false), InlineData(true, false), InlineData(false, true), InlineData(true, true)]
     public async Task A_corrected_item_keeps_its_values(bool getsNewKey, bool wasCorrectionSaved)
     {
         await using var lost = new LostWrites(Map)
@@ -146,6 +149,88 @@ public sealed class ReturnedRefusalTests
         await using var eve = await lost.BringBackAsync();
 
         Assert.Equal(new("pen"), Assert.Single(await lost.Server.Parts().ToDictionaryAsync()).Value);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task Additions_count_once_if_an_edit_is_replayed_as_a_new_item(bool getsNewKey)
+    {
+        await using var lost = new LostWrites(Map)
+        {
+            Write = async ann =>
+            {
+                await AddAsync(ann, Map, "bad");
+                await AddStockAsync(ann, 1);
+                await EditAsync(ann, "bad", part => part with { Name = "good", Stock = part.Stock + 10 });
+                await AddStockAsync(ann, 100);
+            },
+            WriteUnsent = ann => AddStockAsync(ann, 1_000),
+            BeforeFailure = eve => AddStockAsync(eve, 10_000),
+        };
+        await lost.RunAsync();
+        if (getsNewKey) await lost.SignAnnOutAsync();
+        await using var ann = await lost.ConnectAnnAsync();
+
+        await using var eve = await lost.BringBackAsync();
+
+        Assert.Equal(new("good", Stock: 11_111), await lost.Server.Parts().GetAsync("bad"));
+        // Hashes decide which main field wins, so the name needs a field of its own.
+        Assert.NotEmpty(await eve.Peer.Loop.GetAsync(() =>
+        {
+            var map = (ReplicatedRecord)eve.Peer.Replicas.GetOrOpen(eve.IdOf(Map)).Object!;
+            return map.View(map.Scope.Log.FrontierVersion).Candidates("bad/name");
+        }));
+
+        static async Task AddStockAsync(UserDevice device, int amount) => await (await device.MapAsync<Part>(Map)).AddStockAsync("bad", amount);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(Map, false), InlineData(List, true)]
+    public async Task A_removed_item_stays_removed_if_its_undo_and_redo_come_back_too(string name, bool getsNewKey)
+    {
+        var writer = new Writer();
+        await using var lost = new LostWrites(name)
+        {
+            Write = async ann =>
+            {
+                await writer.DoAsync(() => AddAsync(ann, name, "bad"));
+                await writer.UndoAsync();
+                await writer.RedoAsync();
+            },
+            WriteUnsent = ann => RemoveBadAsync(ann, name),
+        };
+        await lost.RunAsync();
+        if (getsNewKey) await lost.SignAnnOutAsync();
+        await using var ann = await lost.ConnectAnnAsync();
+
+        await using var eve = await lost.BringBackAsync();
+
+        Assert.Equal([name == Map ? "pen" : "first"], await NamesAsync(lost.Server, name));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(Map), InlineData(List)]
+    public async Task A_withdrawal_is_neither_a_changed_item_nor_an_unsaved_key(string name)
+    {
+        await using var server = await StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await AddAsync(ann, name, "good");
+        await ann.LeaveAsync();
+        await AddAsync(ann, name, "bad");
+        await RemoveBadAsync(ann, name);
+        await ann.ReturnAsync(server, name);
+
+        var counts = await ann.Peer.Loop.GetAsync(() =>
+        {
+            var record = (ReplicatedRecord)ann.Peer.Replicas.GetOrOpen(ann.IdOf(name)).Object!;
+            var log = record.Scope.Log;
+            IObjectDelta changes = name == Map ? new MapMessages.Changes() : new ListMessages.Changes();
+            var changed = (System.Collections.IEnumerable)changes.Between(record, log.VersionOf(0), log.FrontierVersion)!;
+            var unsaved = new UnsavedKeys(table: null).Update(record, Enumerable.Range(0, log.Count))!;
+            return (changed.Cast<object>().Count(), unsaved.Added.Count);
+        });
+
+        Assert.Equal((1, 1), counts);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -95,7 +95,7 @@ internal static class ListMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedRecord record || record.Delta(before, after) is not { IsEmpty: false } delta) return null;
-            var changed = MapItems.KeysOf(delta.Fields);
+            var changed = MapItems.KeysOf(delta.Fields).Where(key => !MapItems.IsWithdrawal(record, key)).ToList();
             var splices = delta.Children.Values.OfType<SequenceDelta>().SelectMany(order => order.Splices).ToList();
             var moved = splices
                 .SelectMany(splice => splice.Inserted)

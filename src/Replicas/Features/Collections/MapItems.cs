@@ -122,6 +122,13 @@ internal sealed class MapItems
     public static IReadOnlyList<string> KeysOf(IReadOnlyList<string> fields) =>
         [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
+    /// <summary>Returns true for the made-up key of a withdrawal, which an app must not see. Source: docs/protocol/checks.md#withdrawals.</summary>
+    public static bool IsWithdrawal(ReplicatedRecord record, string key) => key.StartsWith(WithdrawalPrefix, StringComparison.Ordinal)
+        && record.View(record.Scope.Log.FrontierVersion).LastValue(StoredItem.Field(key, "")) is null;
+
+    /// <summary>The beginning of a withdrawal's key.</summary>
+    public const string WithdrawalPrefix = "~hhs-withdrawn-";
+
     /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
     public byte[] TextOf(string key) => TextOf(_items[key]);
 

@@ -234,7 +234,7 @@ internal static class MapMessages
         {
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
-            if (Table is not null) changed = [.. changed.Where(Table.Contains)];
+            changed = [.. changed.Where(key => Table?.Contains(key) != false && !MapItems.IsWithdrawal(record, key))];
             if (changed.Count == 0) return null;
             // When a partial copy gets a new snapshot, `record` is only a temporary object for comparing the two snapshots.
             // It lacks the counter increments made since the snapshot, so read the items from the real partial copy.

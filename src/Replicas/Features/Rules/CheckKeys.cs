@@ -17,6 +17,9 @@ internal static class CheckKeys
     /// <summary>Key prefix, followed by a device's key id. The setting holds the heads of the device's receipts that the server lacked.</summary>
     public static string Receipts(ContentHash id) => $"{Of(id)}receipt/";
 
+    /// <summary>Key prefix, followed by an entry that came back after a restore. The setting holds the keys of its items that can be withdrawn.</summary>
+    public static string ReturnedRefusals(ContentHash id) => $"{Of(id)}returned/";
+
     /// <summary>The common prefix of all these keys.</summary>
     public static string Of(ContentHash id) => $"{ServerKeys.Check}{id}/";
 }

@@ -59,7 +59,7 @@ internal sealed class UnsavedKeys(MapTable? table)
     [
         .. from tag in map.Scope.TagsOf(entry, ReplicatedRecord.FieldKey)
            let written = ItemLayout.ParseField(tag.Value)
-           where written is ({ } key, "") && table?.Contains(key) != false
+           where written is ({ } key, "") && table?.Contains(key) != false && !MapItems.IsWithdrawal(map, key)
            select written.Key,
     ];
 }

@@ -326,7 +326,9 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         // The author of a refused write has gone on without it, even if the server has none of those entries yet.
         bool hasMerged = Target is ReplicatedRecord && (local.Replica.Log.FrontierVersion.Tips.Length > 1 || _verdicts.FindRefused(returned).Any());
         check.Preview.AfterHistory(local, setup.Identity);
+        _verdicts.Returned.AddFrom(returned, _verdicts.Refused);
         Repair(returned, isHistory: true);
+        _verdicts.Returned.Store();
         if (hasMerged) _history.OnMerged();
         _historyEnd = local.Replica.Log.Count;
     }

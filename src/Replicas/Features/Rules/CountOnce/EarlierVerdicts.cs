@@ -32,6 +32,9 @@ internal sealed class EarlierVerdicts(LocalObject local)
     /// <summary>The refusals of all devices. Only a repair needs them, so they are loaded at the first use.</summary>
     public RefusalIndex Refused => Indexes.GetValue(local, LoadIndex);
 
+    /// <summary>The refused writes that have come back after a restore.</summary>
+    public ReturnedRefusals Returned => Returns.GetValue(local, static target => new(target));
+
     /// <summary>Returns the proposal with the refusals that follow from earlier verdicts, or unchanged if there are none.</summary>
     /// <exception cref="InvalidOperationException">The entry repeats a write that is admitted, but not stored yet.</exception>
     public ProposedWrite ApplyTo(ProposedWrite proposal, Entry entry, KeyId device)
@@ -147,6 +150,7 @@ internal sealed class EarlierVerdicts(LocalObject local)
 
     // An object has several instances of this class, and the repairs of each must see the new refusals.
     private static readonly ConditionalWeakTable<LocalObject, RefusalIndex> Indexes = [];
+    private static readonly ConditionalWeakTable<LocalObject, ReturnedRefusals> Returns = [];
 
     // A detail follows its refusal under an id that no write has, so that earlier releases never find it.
     private const string NoWrite = "";

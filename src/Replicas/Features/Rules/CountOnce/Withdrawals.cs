@@ -1,4 +1,5 @@
 using System.Text;
+using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
@@ -22,6 +23,6 @@ internal static class Withdrawals
 
     private static string KeyOf(string text) => Prefix + Convert.ToHexStringLower(ContentHash.Of(Encoding.UTF8.GetBytes(text)).ToBytes(), 0, HashBytes);
 
-    private const string Prefix = "~hhs-withdrawn-";
+    private const string Prefix = MapItems.WithdrawalPrefix;
     private const int HashBytes = 16;
 }

@@ -31,7 +31,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         var refused = new RefusedItems(record, merged.Verdicts, IsSaved);
         return new(record, new(record, merged.Replays, IsSaved, refused), refused, writer);
 
-        bool IsSaved(int entry) => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry);
+        bool IsSaved(int entry) => _counts(entry) || ignored.Contains(entry) || IsAppliedAgain(entry) || FindInlinedFields(record, entry).Any();
     }
 
     private void RepairLog(SortedSet<int> ignored)
@@ -57,7 +57,8 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         }
         foreach (int entry in merged.Entries)
         {
-            if (!items.TryCorrect(entry)) writer.Report(RepairOutcome.NotCorrected, entry);
+            bool isCorrected = items.TryCorrect(entry) && items.TrySeparate([.. FindInlinedFields(record, entry)]);
+            if (!isCorrected) writer.Report(RepairOutcome.NotCorrected, entry);
         }
         // A teammate's total can include the amount of a voided addition.
         foreach (int entry in voided)
@@ -67,6 +68,17 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
         }
         RemoveRepeatedKeys(record);
     }
+
+    // Returns the fields of an ignored edit whose replay has added the item anew. The returned item would hide the values of that replay.
+    private IEnumerable<string> FindInlinedFields(ReplicatedRecord record, int entry) =>
+        from replay in _counts(entry) ? [] : CountingCopiesOf(entry)
+        where !_log.Precedes(entry, replay)
+        let replayed = record.FieldsOf([replay]).ToHashSet()
+        from field in record.FieldsOf([entry]).Except(replayed)
+        let main = ItemLayout.Field(ItemLayout.ParseField(field).Key ?? "", "")
+        where replayed.Contains(main) && !record.IsAmountField(field)
+        where !Equals(record.CandidateOf(entry, main).Value, record.CandidateOf(replay, main).Value)
+        select field;
 
     private bool HasLaterWrite(ReplicatedRecord record, string field, int entry) =>
         _log.Cover(_log.FrontierVersion, TagFilter.Of(record.FieldTag(field)), _counts).Any(write => _log.Precedes(entry, write));

@@ -10,6 +10,7 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Ref
 {
     private readonly DagLog _log = record.Scope.Log;
     private readonly HashSet<string> _corrected = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _separated = new(StringComparer.Ordinal);
 
     /// <summary>Applies an ignored write again. It always writes an entry with that write's id, which records that the write counts.</summary>
     public bool TryApply(int ignored)
@@ -20,9 +21,21 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Ref
     }
 
     /// <summary>Corrects those fields of an entry that have concurrent writes, and takes back the withdrawn writes of its items.</summary>
-    public bool TryCorrect(int entry) => TryCorrect(FieldsOf(entry).Where(HasConcurrentWrites).Union(refused.WithdrawnFieldsFor(entry)));
+    public bool TryCorrect(int entry)
+    {
+        var contested = FieldsOf(entry).Where(field => HasConcurrentWrites(field) && !saved.RemovesMissingItem(entry, field));
+        return TryCorrect(contested.Union(refused.WithdrawnFieldsFor(entry)));
+    }
 
     public bool TryCorrect(IEnumerable<string> fields) => TryWrite(Plan(fields, isForced: false).Operations(), Corrections.Nonce);
+
+    /// <summary>Corrects properties, and gives each a field of its own, because a teammate's late edit can bring another main field back.</summary>
+    public bool TrySeparate(string[] fields)
+    {
+        _separated.UnionWith(fields);
+        _corrected.ExceptWith(fields);
+        return TryCorrect(fields);
+    }
 
     private IEnumerable<string> FieldsOf(int entry) =>
         record.FieldsOf([entry]).Where(field => !record.IsAmountField(field) && ItemLayout.ParseField(field).Key is not null);
@@ -61,6 +74,7 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Ref
     {
         if (saved.ValuesOf(field) is not [.., var winner] values) return [];
         var candidates = view.SummedCandidates(field);
+        if (candidates.Count == 0 && _separated.Contains(field)) return [(field, winner)];
         var shown = ItemLayout.ValueOf(added, ItemLayout.ParseField(field).Property, candidates);
         if (IsRight([.. candidates.Select(candidate => candidate.Value ?? ItemLayout.Absent), shown], values)) return [];
         // An addition merges correctly with the counts that devices have not sent yet.

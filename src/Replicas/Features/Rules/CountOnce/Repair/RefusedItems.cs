@@ -5,7 +5,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Replay;
 
 /// <summary>Compares the refused writes that have come back to a map or list with their authors' later changes. An instance serves one repair.</summary>
-/// <remarks>Only a write that the server has refused can be withdrawn, because no check sees <see cref="Withdrawals"/>.</remarks>
+/// <remarks>Only <see cref="ReturnedRefusals"/> can be withdrawn, because no check sees <see cref="Withdrawals"/>.</remarks>
 /// <param name="record">The map or list.</param>
 /// <param name="verdicts">The server's refusals, and the index of the log by write id.</param>
 /// <param name="isSaved">Returns true for an entry that counts, or that is ignored although it was saved.</param>
@@ -36,9 +36,8 @@ internal sealed class RefusedItems(ReplicatedRecord record, EarlierVerdicts verd
         if (verdicts.Refused.FindIds(key) is not { } ids) return _withdrawn[key] = [];
         var byRefusal = WritesOf(key).ToLookup(entry => IsRefused(entry, key));
         int[] removals = byRefusal[true].Any() ? [.. ids.SelectMany(id => WritesOf(Withdrawals.KeyOfRemoval(id, key)))] : [];
-        return _withdrawn[key] = [.. byRefusal[true].Where(refused => IsRemoved(refused) || IsUndone(refused, key) || IsReplaced(refused))];
-
-        bool IsRemoved(int refused) => removals.Any(removal => IsLater(removal, refused));
+        var removed = WritesOf(key).Where(entry => verdicts.Returned.Contains(entry, key) && removals.Any(removal => IsLater(removal, entry)));
+        return _withdrawn[key] = [.. removed, .. byRefusal[true].Where(refused => IsUndone(refused, key) || IsReplaced(refused))];
 
         // An edit repeats the main field. So another value there is a removal, or a new item.
         bool IsReplaced(int refused)
@@ -63,7 +62,8 @@ internal sealed class RefusedItems(ReplicatedRecord record, EarlierVerdicts verd
     private bool IsLater(int entry, int refused) =>
         _order.MayFollow(entry, refused) && !verdicts.Accepted.EntriesOfWrite(entry).Any(copy => _log.Precedes(copy, refused));
 
-    private bool IsRefused(int entry, string key) => verdicts.Refused.FindIds(key)?.Contains(WriteIds.Of(record, entry)) == true;
+    private bool IsRefused(int entry, string key) =>
+        verdicts.Returned.Contains(entry, key) && verdicts.Refused.FindIds(key)?.Contains(WriteIds.Of(record, entry)) == true;
 
     private bool HaveSameMain(int one, int other, string key) =>
         Equals(record.CandidateOf(one, MainFieldOf(key)).Value, record.CandidateOf(other, MainFieldOf(key)).Value);

@@ -18,6 +18,10 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
     /// <summary>Returns the concurrent writes of a field, with the winner last. It does not sum a counter.</summary>
     public ConflictCandidate[] CandidatesOf(string field) => [.. LatestOf(field).Select(entry => record.CandidateOf(entry, field))];
 
+    /// <summary>Returns true if an entry removes an item that its predecessors lack, as an echo does. The check may not have seen that removal.</summary>
+    public bool RemovesMissingItem(int entry, string field) =>
+        ItemLayout.ParseField(field).Property == "" && record.CandidateOf(entry, field).Value is null && IsMissingBefore(entry, field);
+
     /// <summary>Returns the values of a property, with the winner last. The list is empty if the property's field needs no correction.</summary>
     public Literal[] ValuesOf(string field)
     {
@@ -26,16 +30,17 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
         int[] all = [.. _log.EntriesWith(record.FieldTag(field)).Order().Where(entry => !Corrections.IsCorrection(record, entry))];
         int[] additions = [.. all.Where(entry => record.AdditionIn(entry, field) is not null)];
         var writes = GroupByWrite(additions).Where(copies => copies.Any(copy => Counts(copy, field))).ToList();
-        if (LatestOf(field) is [_, ..] counts) return [.. counts.Select(SumAfter)];
+        if (LatestOf(field) is [_, ..] counts)
+            return [.. counts.Select(count => SumAfter(count, record.CandidateOf(count, field).Value ?? ItemLayout.Absent))];
+        if (FindReplayedTotal(field) is var (replay, replayedTotal)) return [SumAfter(replay, replayedTotal)];
         if (additions is not [var first, ..] || !ItemNumber.TryRead(record.CandidateOf(first, field).Value, out decimal total)) return [];
         // An ignored addition can have started from a value that is ignored too.
         bool isStartUnknown = !isSaved(first) || refused.HasWithdrawn(field);
         decimal initial = isStartUnknown && ItemNumber.TryRead(InitialValueOf(field), out decimal added) ? added : total - AmountOf(first);
         return [ItemNumber.ToLiteral(initial + writes.Sum(copies => AmountOf(copies.First())))];
 
-        Literal SumAfter(int count)
+        Literal SumAfter(int count, Literal value)
         {
-            var value = record.CandidateOf(count, field).Value ?? ItemLayout.Absent;
             var counted = _log.VersionOf([.. CopiesOf(count)]);
             int[] later = [.. writes.Where(copies => !copies.Any(copy => _log.Includes(counted, copy))).Select(copies => copies.First())];
             if (later.Length == 0) return value;
@@ -54,7 +59,29 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
         return values.Length == 0 && refused.HasWithdrawn(field) && InitialValueOf(field) is { } initial ? [initial] : values;
     }
 
-    private bool Counts(int entry, string field) => isSaved(entry) && !refused.IsWithdrawn(entry, field);
+    // The edit of a refused item is replayed as a new item. Its counter then includes all additions up to the original edit.
+    private (int Replay, Literal Total)? FindReplayedTotal(string field)
+    {
+        var (key, property) = ItemLayout.ParseField(field);
+        string main = ItemLayout.Field(key!, "");
+        foreach (int entry in _log.EntriesWith(record.FieldTag(main)).Where(IsReplayedAsNew).OrderBy(_log.HashOf))
+        {
+            var total = ItemLayout.ValueOf(record.CandidateOf(entry, main).Value, property, []);
+            if (ItemNumber.TryRead(total, out decimal _)) return (entry, total);
+        }
+        return null;
+
+        bool IsReplayedAsNew(int entry) => WriteIds.InReplay(record.Scope.PayloadOf(entry)) is not null
+            && !Corrections.IsCorrection(record, entry)
+            && Counts(entry, main)
+            && IsMissingBefore(entry, main)
+            && CopiesOf(entry).Any(copy => !IsMissingBefore(copy, main));
+    }
+
+    private bool IsMissingBefore(int entry, string mainField) =>
+        ItemLayout.AddedValueOf(record.View(_log.VersionOf(_log.PrevOf(entry))).Candidates(mainField)) is null;
+
+    private bool Counts(int entry, string field) => isSaved(entry) && !refused.IsWithdrawn(entry, field) && !RemovesMissingItem(entry, field);
 
     // Returns the value that a property had when its item was added.
     private Literal? InitialValueOf(string field)
@@ -92,5 +119,10 @@ internal sealed class SavedValues(ReplicatedRecord record, AcceptedReplays repla
         return record.AuthorOf(later) == record.AuthorOf(earlier) && laterStamp?.Time > earlierStamp?.Time;
     }
 
-    private IEnumerable<int> CopiesOf(int entry) => replays.EntriesOfWrite(entry).Where(copy => !Corrections.IsCorrection(record, copy));
+    // An entry that follows a saved one with its id is no copy. It is a further part of the write, or a modified client has reused the id.
+    private IEnumerable<int> CopiesOf(int entry)
+    {
+        int[] sameId = [.. replays.EntriesOfWrite(entry).Where(copy => !Corrections.IsCorrection(record, copy))];
+        return sameId.Where(copy => !sameId.Any(other => other != copy && _log.Precedes(other, copy) && isSaved(other)));
+    }
 }
