@@ -22,7 +22,7 @@ internal sealed class ReturnedRefusals
         foreach (var (name, stored) in local.Journal.Settings(Prefix))
         {
             using var reader = new BinaryReader(new MemoryStream(stored.ToArray()), Encoding.UTF8);
-            while (reader.BaseStream.Position < stored.Length) Add(reader.ReadString(), ContentHash.Parse(name[Prefix.Length..]));
+            while (reader.BaseStream.Position < stored.Length) Add(reader.ReadString(), ContentHash.Parse(name.AsSpan(Prefix.Length)));
         }
     }
 
