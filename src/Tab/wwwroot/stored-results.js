@@ -115,8 +115,10 @@ export class StoredResults {
       }
       for (let ticket; (ticket = await tickets.next());) {
         const saver = new Saver(this.#link, ticket.id, key, toStored);
+        ticket.expired.addEventListener('abort', () => saver.close());   // a running read can outlast the ticket
         try {
           for await (const value of read(ticket.expired)) {
+            if (signal?.aborted) return;
             this.onAnswered(name);
             saver.save(value);
             clearTimeout(timer);

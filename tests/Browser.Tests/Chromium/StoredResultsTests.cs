@@ -39,6 +39,8 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
             await Promise.all([boards.put('b', { title: 'b' }), boards.put('a', { title: 'a' }), steps.insert(0, { title: 'x' }, { title: 'y' })]);
             await Promise.all([logs.append({ title: 'l' }), (await h.map('tours/a')).put('t', { title: 't' })]);
             await shows('b,a|a|x,y|l|t|t');
+            // A view that ends in the task of a result is not stored, so no further result may be on its way.
+            for (const collection of [boards, steps, logs]) await saved(collection).then(() => collection.all());
 
             // The stored results are now older than the store.
             await nextTask();
@@ -90,6 +92,31 @@ public sealed class StoredResultsTests(ChromiumFixture chromium) : IClassFixture
         }
         await RunAsync(page, "same((await failures).map(failure => failure.split(':')[0]), ['Failed', 'Failed', 'Failed']);");
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_view_that_ends_during_a_read_keeps_its_last_result() => await RunAsync(await LogInAsync("ann"), """
+        await start();
+        await use('log', 'logs');
+        const view = hhs.live(logs), stop = view.subscribe(() => {});
+        await until(() => view.value);
+        await logs.append({ title: 'Shown' });
+        await until(() => view.value.length === 1);
+        let finishRead;
+        logs.all = () => new Promise(resolve => { finishRead = resolve; });
+        await logs.append({ title: 'Later' });
+        await until(() => finishRead);
+        await nextTask();
+
+        stop();
+        await nextTask();
+        finishRead([]);
+        await nextTask();
+
+        logs.onSync(() => {});
+        await isStored('isState');
+        await h.close();
+        same((await readResults()).includes('Shown'), true);
+        """);
 
     [Fact(Timeout = Hang.Test)]
     public async Task Erased_data_is_in_no_stored_result_after_a_kill_and_in_no_file_of_the_profile()
