@@ -18,7 +18,7 @@ internal static class CheckKeys
     public static string Receipts(ContentHash id) => $"{Of(id)}receipt/";
 
     /// <summary>Key prefix, followed by an entry that came back after a restore. The setting holds the keys of its items that can be withdrawn.</summary>
-    public static string ReturnedRefusals(ContentHash id) => $"{Of(id)}returned/";
+    public static string ReturnedWrites(ContentHash id) => $"{Of(id)}returned/";
 
     /// <summary>The common prefix of all these keys.</summary>
     public static string Of(ContentHash id) => $"{ServerKeys.Check}{id}/";

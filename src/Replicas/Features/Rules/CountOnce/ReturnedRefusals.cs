@@ -26,7 +26,7 @@ internal sealed class ReturnedRefusals
         }
     }
 
-    private string Prefix => CheckKeys.ReturnedRefusals(_local.Replica.Id);
+    private string Prefix => CheckKeys.ReturnedWrites(_local.Replica.Id);
 
     public bool Contains(int entry, string key) => _entriesByItem.GetValueOrDefault(key)?.Contains(_local.Replica.Log.HashOf(entry)) == true;
 
