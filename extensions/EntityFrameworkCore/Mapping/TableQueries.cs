@@ -19,6 +19,9 @@ internal abstract class TableQueries
     /// <summary>Reads the synced columns of the scopes' rows, without tracking. Each row comes once for each of its scopes, in no fixed order.</summary>
     public abstract Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel);
 
+    /// <summary>Reads the synced columns of those of the rows that the scope has, without tracking.</summary>
+    public abstract Task<List<RowData>> ReadManyAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel);
+
     /// <summary>Reads the synced columns of one row, without tracking. Returns null if the scope does not have the row.</summary>
     public abstract Task<RowData?> ReadOneAsync(DbContext db, string scope, string id, CancellationToken cancel);
 
@@ -78,6 +81,18 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
         return rows;
     }
 
+    public override async Task<List<RowData>> ReadManyAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel)
+    {
+        List<RowData> rows = [];
+        foreach (string[] batch in ids.Distinct().Chunk(_idsPerBatch))
+        {
+            HashSet<string> missing = [.. batch];
+            var found = await Columns(db, [scope], batch).ToListAsync(cancel).ConfigureAwait(false);
+            rows.AddRange(found.Select(ToRow).Where(row => row.Scope == scope && missing.Remove(row.Id)));
+        }
+        return rows;
+    }
+
     public override async Task<RowData?> ReadOneAsync(DbContext db, string scope, string id, CancellationToken cancel)
     {
         var found = await Columns(db, [scope], [id]).ToListAsync(cancel).ConfigureAwait(false);
@@ -93,16 +108,8 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
     public override Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel) =>
         IdsAmongAsync(QueryParts.SetOf<TEntity>(db, table.EntityType), ids, cancel);
 
-    public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel)
-    {
-        HashSet<string> present = [];
-        foreach (string[] batch in ids.Chunk(_idsPerBatch))
-        {
-            var found = await Columns(db, [scope], batch).ToListAsync(cancel).ConfigureAwait(false);
-            present.UnionWith(found.Select(ToRow).Where(row => row.Scope == scope).Select(row => row.Id).Intersect(batch));
-        }
-        return present;
-    }
+    public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel) =>
+        [.. (await ReadManyAsync(db, scope, ids, cancel).ConfigureAwait(false)).Select(row => row.Id)];
 
     public override async Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel)
     {

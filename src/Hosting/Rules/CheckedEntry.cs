@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 
 namespace Hhs.Hosting;
@@ -13,4 +14,8 @@ internal delegate Task<IReadOnlyList<ItemRefusal>> EntryCheck(CheckedEntry entry
 /// <param name="BeginItem">Takes the key of the item that is handled next. It restarts the timeout, and a failure then names that key.</param>
 /// <param name="Cancel">Is cancelled by the timeout.</param>
 internal sealed record CheckedEntry(
-    IReadOnlyList<object> Changes, ClaimsPrincipal User, IServiceProvider Services, Action<string> BeginItem, CancellationToken Cancel);
+    IReadOnlyList<object> Changes, ClaimsPrincipal User, IServiceProvider Services, Action<string> BeginItem, CancellationToken Cancel)
+{
+    /// <summary>The steps of a transaction, in the order in which its device made them. They are hostile, and empty if the device has sent none.</summary>
+    public IReadOnlyList<TransactionStep> Steps { get; init; } = [];
+}
