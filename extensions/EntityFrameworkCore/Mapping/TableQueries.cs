@@ -50,6 +50,9 @@ internal abstract class TableQueries
     /// <remarks>The scopes have their declared type, and can repeat.</remarks>
     public abstract IQueryable<object> ScopesQuery(DbContext db, IEnumerable<string>? ids);
 
+    /// <summary>Like <see cref="ScopesQuery"/>, but returns each row's scope and then the columns of its key. A row can repeat.</summary>
+    public abstract IQueryable<object?[]> ScopesAndKeysQuery(DbContext db, IEnumerable<string>? ids);
+
     /// <summary>Returns the entry of an entity whose class other entities share.</summary>
     public abstract EntityEntry SharedEntryOf(DbContext db, object entity);
 
@@ -140,6 +143,9 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
         // The database's DISTINCT could merge two text scopes that differ only in case.
         return (scopeFormat.IsText ? scopes : scopes.Distinct()).Select(scope => (object)scope);
     }
+
+    public override IQueryable<object?[]> ScopesAndKeysQuery(DbContext db, IEnumerable<string>? ids) =>
+        Filter(db, null, ids).Where(HasScope).Select(Projection(_ => []));
 
     public override EntityEntry SharedEntryOf(DbContext db, object entity) => db.Set<TEntity>(table.EntityType.Name).Entry((TEntity)entity);
 
