@@ -41,6 +41,9 @@ public sealed record RestoreReport
 /// <param name="Values">The properties that the user wrote.</param>
 public sealed record LostWrite(string Scope, string Key, string? UserId, LostWriteKind Kind, IReadOnlyDictionary<string, JsonElement> Values)
 {
+    /// <summary>The family of the scope, such as <c>carers</c>.</summary>
+    public string Family { get; init; } = "";
+
     /// <summary>The whole item after the write, or before a deletion. Null if the map did not have it.</summary>
     public JsonObject? Item { get; init; }
 
@@ -75,6 +78,9 @@ public enum LostWriteKind
 /// <param name="InTables">The item from the restored tables, or null if the scope had no such row there.</param>
 public sealed record DifferingRow(string Scope, string Key, JsonObject? OnDevices, JsonObject? InTables)
 {
+    /// <summary>The family of the scope, such as <c>carers</c>.</summary>
+    public string Family { get; init; } = "";
+
     /// <summary>When the server found the difference.</summary>
     public DateTimeOffset FoundAt { get; init; }
 }
