@@ -52,7 +52,8 @@ OrderedDictionary<string, Scenario[]> scenarios = new()
         new("many COLLECTIONS=100000 STARTS=3 OPTION...", "Creating collections, and the server's start and feed with them.",
             a => Company(a, options => ManyCollectionsScenario.RunAsync(output, a.Int("COLLECTIONS"), a.Int("STARTS"), options))),
         new("efcore SCOPES=1000 ROWS=200000 IDLE-SECONDS=60 OPTION...", "Syncing the app's own tables, beside plain EF Core.", a => Company(a,
-            options => EfCoreScenario.RunAsync(output, a.Int("SCOPES"), a.Int("ROWS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options))),
+            options => EfCoreScenario.RunAsync(output, a.Int("SCOPES"), a.Int("ROWS"), TimeSpan.FromSeconds(a.Int("IDLE-SECONDS")), options),
+            EfCoreScenario.Phases)),
     ],
     ["A company's apps and pages (bench/README.md has the options)"] =
     [

@@ -20,19 +20,11 @@ builder.Logging.ClearProviders().AddConsole(console => console.LogToStandardErro
 builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);   // An instance is unhealthy until it has joined its cluster.
 
 int jobsPerUser = config.GetValue<int>("Jobs");
-var hhs = builder.Services.AddHhs(config.GetSection("Hhs"));
-hhs.AddMaps<Item>("catalogue");
-hhs.AddMaps<Item>("shared").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => SharedMapsOf(user));
-hhs.AddMaps<Item>("jobs").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => JobsOf(user));
 var care = config.GetSection("Care").Exists() ? new CareApp(config.GetSection("Care")) : null;
-care?.AddTo(builder.Services, hhs);
-builder.Services.Configure<HhsLoginOptions>(options =>
-{
-    options.WebFolder = config["WebFolder"];
-    options.CheckEvery = config.GetValue("CheckEvery", options.CheckEvery);
-});
-builder.Services.AddHealthChecks().AddHhs();
-if (config.GetSection("Hhs:Cluster").Exists()) JoinCluster();
+care?.AddDatabase(builder.Services);
+var health = builder.Services.AddHealthChecks();
+bool syncs = config.GetValue("Syncs", true);   // The baseline of `efcore` is this app without Hhs.
+if (syncs) AddSync();
 
 await using var app = builder.Build();
 app.Use((http, next) =>
@@ -42,18 +34,39 @@ app.Use((http, next) =>
     return next(http);
 });
 using var work = new WorkCounter();
-work.CountWebSocketsOf(app);
 app.MapGet("/work", work.Read);
-app.MapHhs("/sync", (ClaimsPrincipal _, string name) => name.StartsWith("catalogue/", StringComparison.Ordinal) ? Access.Read : Access.Write);
 app.MapHealthChecks("/ready");
-TestRoutes.Map(app);
-Pages.Map(app);
+if (syncs) MapSync();
 care?.Map(app);
 
 await app.StartAsync();
 Console.WriteLine("listening");
 await Task.Factory.StartNew(Console.In.ReadToEnd, TaskCreationOptions.LongRunning);   // The benchmark closes the input to stop the app.
 await app.StopAsync();
+
+void AddSync()
+{
+    var hhs = builder.Services.AddHhs(config.GetSection("Hhs"));
+    hhs.AddMaps<Item>("catalogue");
+    hhs.AddMaps<Item>("shared").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => SharedMapsOf(user));
+    hhs.AddMaps<Item>("jobs").Check((Change<Item> change) => Check(change)).Keep((ClaimsPrincipal user) => JobsOf(user));
+    care?.AddRows(hhs);
+    builder.Services.Configure<HhsLoginOptions>(options =>
+    {
+        options.WebFolder = config["WebFolder"];
+        options.CheckEvery = config.GetValue("CheckEvery", options.CheckEvery);
+    });
+    health.AddHhs();
+    if (config.GetSection("Hhs:Cluster").Exists()) JoinCluster();
+}
+
+void MapSync()
+{
+    work.CountWebSocketsOf(app);
+    app.MapHhs("/sync", (ClaimsPrincipal _, string name) => name.StartsWith("catalogue/", StringComparison.Ordinal) ? Access.Read : Access.Write);
+    TestRoutes.Map(app);
+    Pages.Map(app);
+}
 
 static string? Check(Change<Item> change) => change.After is { Quantity: < 0 } ? "The quantity is negative." : null;
 

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Security.Claims;
 using Hhs.EntityFrameworkCore;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,27 +17,50 @@ internal sealed class CareApp(IConfiguration config)
 {
     private readonly ConcurrentQueue<double> _passSeconds = [];
 
-    public void AddTo(IServiceCollection services, HhsBuilder hhs)
+    public void AddDatabase(IServiceCollection services)
     {
         CreateTables();
         services.AddDbContext<CareDb>(UseDatabase);
-        services.AddSingleton(ListenForPasses());
+    }
+
+    public void AddRows(HhsBuilder hhs)
+    {
+        hhs.Services.AddSingleton(ListenForPasses());
         hhs.AddRows<CareDb, int>("carers", rows =>
         {
+            rows.CompareEvery = config.GetValue("CompareEvery", rows.CompareEvery);
             rows.Table(db => from v in db.Visits join c in db.Clients on v.ClientId equals c.Id select Row.For(v.CarerId, c), c => new { c.Name, c.Address });
             rows.Table(db => db.Visits.Select(v => Row.For(v.CarerId, v)), v => new { v.ClientId, v.Start, v.Notes }).CanEdit(v => new { v.Notes });
             rows.Table(db => from v in db.Visits join t in db.Tasks on v.Id equals t.VisitId select Row.For(v.CarerId, t),
-                t => new { t.VisitId, t.Text, t.Done });
+                t => new { t.VisitId, t.Text, t.Done }).CanAdd(_ => new VisitTask(), t => new { t.VisitId, t.Text, t.Done });
         });
     }
 
     public void Map(WebApplication app)
     {
+        app.MapPost("/care/tasks", AddTaskAsync);
+        app.MapGet("/care/fill/{carer}/{groups}", Fill);
         app.MapGet("/care/edit/{id}/{notes}", (CareDb db, int id, string notes) => TimeSaveAsync(db, id, visit => visit.Notes = notes));
         app.MapGet("/care/reassign/{id}/{carer}", (CareDb db, int id, int carer) => TimeSaveAsync(db, id, visit => visit.CarerId = carer));
         app.MapGet("/care/take-passes", TakePasses);
         app.MapGet("/care/plain/edit/{id}/{notes}", (int id, string notes) => WithoutPackageAsync(db => TimeSaveAsync(db, id, visit => visit.Notes = notes)));
         app.MapGet("/care/plain/read", () => WithoutPackageAsync(TimeQueriesAsync));
+    }
+
+    // The baseline of a device's addition. It does not check that the visit is the user's, as the package does.
+    private static async Task<IResult> AddTaskAsync(ClaimsPrincipal user, CareDb db, VisitTask task)
+    {
+        if (user.Identity is not { IsAuthenticated: true }) return Results.Unauthorized();
+        db.Add(task);
+        await db.SaveChangesAsync();
+        return Results.Ok(task);
+    }
+
+    private void Fill(int carer, int groups)
+    {
+        using var db = CreatePlainContext();
+        db.Fill(carer, groups);
+        db.Database.ExecuteSqlRaw("ANALYZE");
     }
 
     private static async Task<TimeSpan> TimeSaveAsync(CareDb db, int id, Action<Visit> change)

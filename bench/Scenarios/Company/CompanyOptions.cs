@@ -60,6 +60,12 @@ internal sealed class CompanyOptions(string[] words)
     /// <summary>Returns these options for <see cref="WarmScenario"/>. The user's own settings win.</summary>
     public CompanyOptions ForWarmServer() => new(["--CheckEvery=01:00:00", .. words]) { Optimizing = Optimizing.AtOnce };
 
+    /// <summary>Returns these options with a further setting for the server. The user's own settings win.</summary>
+    public CompanyOptions With(string setting) => new([setting, .. words]) { Optimizing = Optimizing };
+
+    /// <summary>Returns these options for a single instance of the app without Hhs.</summary>
+    public CompanyOptions WithoutSync() => new(["--Syncs=false", .. words.Select(word => word == Cluster ? Postgres : word)]) { Optimizing = Optimizing };
+
     /// <summary>Returns these options for comparing two new servers. Tiered compilation would begin at random times, and hide a small difference.</summary>
     public CompanyOptions ForColdComparison() => new(words) { Optimizing = Optimizing.Never };
 

@@ -51,7 +51,7 @@ internal sealed record Cost(TimeSpan Elapsed, TimeSpan Processor, TimeSpan Datab
 
     public static double PeakOf(IMeasuredServer server) => Refreshed(server).Sum(process => process.PeakWorkingSet64) / (double)(1 << 20);
 
-    private static TimeSpan ProcessorTime(IMeasuredServer server) => new(server.Processes.Sum(process => ProcessorClock.Read(process).Ticks));
+    public static TimeSpan ProcessorTime(IMeasuredServer server) => new(server.Processes.Sum(process => ProcessorClock.Read(process).Ticks));
 
     private static IEnumerable<Process> Refreshed(IMeasuredServer server)
     {

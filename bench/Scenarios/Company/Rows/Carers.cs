@@ -11,16 +11,18 @@ namespace Hhs.Bench.Company;
 internal sealed class Carers : IAsyncDisposable
 {
     private readonly CompanyServer _server;
-    private readonly int _groups;
+    private readonly int[] _groups;
     private readonly DirectoryInfo _stores;
     private readonly HhsPeer[] _devices;
     private readonly ReplicatedRows[] _rows;
 
-    public Carers(CompanyServer server, int count, int groups)
+    /// <param name="server">The server, whose tables are filled.</param>
+    /// <param name="groups">The number of each carer's groups of rows.</param>
+    public Carers(CompanyServer server, int[] groups)
     {
         (_server, _groups) = (server, groups);
-        _stores = RamDisk.CreateFolder(bytesNeeded: count * StoreBytes);
-        _devices = [.. Enumerable.Range(0, count).Select(CreateDevice)];
+        _stores = RamDisk.CreateFolder(bytesNeeded: groups.Length * StoreBytes);
+        _devices = [.. Enumerable.Range(0, groups.Length).Select(carer => CreateDevice(carer, server.AddressFor(carer)))];
         _rows = [.. _devices.Select((device, carer) => device.Rows($"carers/{carer}"))];
     }
 
@@ -28,11 +30,11 @@ internal sealed class Carers : IAsyncDisposable
     public async Task FillAsync()
     {
         await Task.WhenAll(_rows.Select(rows => Task.Run(() => OpenAsync(rows))));
-        foreach (var rows in _rows)
+        foreach (var (rows, groups) in _rows.Zip(_groups))
         {
             foreach (var (table, rowsPerGroup) in Tables)
             {
-                while (await rows.Table<JsonObject>(table).CountAsync() < rowsPerGroup * _groups) await Task.Delay(10);
+                while (await rows.Table<JsonObject>(table).CountAsync() < rowsPerGroup * groups) await Task.Delay(10);
             }
         }
     }
@@ -58,8 +60,23 @@ internal sealed class Carers : IAsyncDisposable
             row["notes"] = notes;
             return row;
         });
-        var state = await _rows[carer].SyncStatesAsync().FirstAsync(state => state.Unsaved == 0);
-        return state.RejectedWrites is [var write, ..] ? throw new InvalidOperationException($"a write was rejected: {write.Reason}") : clock.Elapsed;
+        await WhenSavedAsync(carer);
+        return clock.Elapsed;
+    }
+
+    /// <summary>Takes a carer's device offline, and adds tasks to a visit there, each in a write of its own.</summary>
+    public async Task AddOfflineAsync(int carer, int visit, IEnumerable<string> texts)
+    {
+        await RestartAsync(carer, new(_server.AddressFor(carer), "nowhere"));
+        foreach (string text in texts) await TasksOf(carer).AddAsync(new() { ["visitId"] = $"Visit:{visit}", ["text"] = text, ["done"] = false });
+    }
+
+    /// <summary>Lets a carer's device connect again, and waits until each of its tasks has an id.</summary>
+    public async Task SendBacklogAsync(int carer)
+    {
+        await RestartAsync(carer, _server.AddressFor(carer));
+        await WhenSavedAsync(carer);
+        while ((await TasksOf(carer).ToDictionaryAsync()).Values.Any(task => task["id"] is null)) await Task.Delay(50);
     }
 
     public async ValueTask DisposeAsync()
@@ -70,8 +87,23 @@ internal sealed class Carers : IAsyncDisposable
 
     private IReplicatedMap<JsonObject> VisitsOf(int carer) => _rows[carer].Table<JsonObject>("Visit");
 
-    private HhsPeer CreateDevice(int carer) =>
-        new() { Folder = Path.Combine(_stores.FullName, $"{carer}"), Server = _server.AddressFor(carer), Token = _ => Task.FromResult<string?>($"{carer}c") };
+    private IReplicatedMap<JsonObject> TasksOf(int carer) => _rows[carer].Table<JsonObject>("VisitTask");
+
+    private async Task WhenSavedAsync(int carer)
+    {
+        var state = await _rows[carer].SyncStatesAsync().FirstAsync(state => state is { Unsaved: 0, Status: SyncStatus.Online });
+        if (state.RejectedWrites is [var write, ..]) throw new InvalidOperationException($"a write was rejected: {write.Reason}");
+    }
+
+    private HhsPeer CreateDevice(int carer, Uri server) =>
+        new() { Folder = Path.Combine(_stores.FullName, $"{carer}"), Server = server, Token = _ => Task.FromResult<string?>($"{carer}c") };
+
+    private async Task RestartAsync(int carer, Uri server)
+    {
+        await _devices[carer].DisposeAsync();
+        _devices[carer] = CreateDevice(carer, server);
+        _rows[carer] = _devices[carer].Rows($"carers/{carer}");
+    }
 
     // A crowd in one process can miss its own timeouts on a small machine. An app would then try again, too.
     private static async Task OpenAsync(ReplicatedRows rows)

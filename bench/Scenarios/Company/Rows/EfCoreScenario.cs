@@ -1,18 +1,29 @@
 namespace Hhs.Bench.Company;
 
 /// <summary>An app syncs its own tables through Hhs.EntityFrameworkCore, with the default settings and a connected device in every scope.</summary>
+/// <remarks>That is the phase <c>scopes</c>. <see cref="EditCosts"/> and <see cref="BacklogCosts"/> are the other two.</remarks>
 internal sealed class EfCoreScenario(CompanyServer server, Carers carers, int scopes, Report report)
 {
     public static async Task RunAsync(TextWriter output, int scopes, int rows, TimeSpan idle, CompanyOptions options)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(scopes, 2);
+        if (options.Includes("scopes")) await MeasureScopesAsync(output, scopes, rows, idle, options);
+        bool isFullSize = rows >= LargeScopeRows;
+        var turns = isFullSize ? Turns.Warm : Turns.Trial;
+        var quiet = (isFullSize ? options.ForWarmServer() : options).With("--Care:CompareEvery=01:00:00");
+        if (options.Includes("edit")) await EditCosts.RunAsync(output, Math.Min(rows, LargeScopeRows), turns, quiet);
+        if (options.Includes("backlog")) await BacklogCosts.RunAsync(output, Math.Min(rows, BacklogWrites), turns, quiet);
+    }
+
+    private static async Task MeasureScopesAsync(TextWriter output, int scopes, int rows, TimeSpan idle, CompanyOptions options)
+    {
         int groups = Math.Max(1, rows / scopes / Carers.RowsPerGroup);
         foreach (int size in options.Sizes(scopes).Where(size => size >= 2))
         {
             using var server = new CompanyServer(options, care: (size, groups));
             await server.StartAsync();   // The first start fills the tables, which must not count as the server's memory.
             await server.RestartAsync();
-            await using var carers = new Carers(server, size, groups);
+            await using var carers = new Carers(server, [.. Enumerable.Repeat(groups, size)]);
             await new EfCoreScenario(server, carers, size, new(output, $"{size} scopes, {size * groups * Carers.RowsPerGroup} rows")).MeasureAsync(idle);
         }
     }
@@ -73,8 +84,10 @@ internal sealed class EfCoreScenario(CompanyServer server, Carers carers, int sc
 
     private static double Median(IEnumerable<TimeSpan> times) => times.Order().ElementAt(times.Count() / 2).TotalMilliseconds;
 
+    public static readonly string[] Phases = ["scopes", "edit", "backlog"];
+
     private const string Plain = "plain EF Core";
-    private const int RoundsMax = 25;
+    private const int RoundsMax = 25, LargeScopeRows = 20_000, BacklogWrites = 500;
 
     // Meanwhile a pass finds the baseline's edits, and the runtime finishes optimizing the busiest methods.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(30);
