@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.EntityFrameworkCore.Tests.Publishing;
 
-/// <summary>The scopes that a save affects are found for the usual shapes of queries. For the other shapes, the save asks for a pass.</summary>
+/// <summary>The scopes and rows that a save affects are found for the usual shapes of queries. For the other shapes, the save asks for a pass.</summary>
 /// <remarks>Ann (1) and Bob (2) are in team 1, and Eve (3) is in team 2. Team N has job N.</remarks>
 public sealed class AffectedScopesTests
 {
@@ -48,6 +48,61 @@ public sealed class AffectedScopesTests
         Assert.Equal("2", await app.SaveAsync(db => db.Teams.Find(2)!.IsArchived = true));
     }
 
+    [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
+    public async Task A_change_names_its_rows_unless_it_can_take_other_rows_away(Provider provider)
+    {
+        await using var app = await App.StartAsync(provider, db => from job in db.Jobs from member in job.Team.Members select Row.For(member.UserId, job));
+        Assert.Equal("1:1 2:1", await app.RowsAsync(db => db.Jobs.Find(1)!.Title = "Renamed"));
+        Assert.Equal("3:3", await app.RowsAsync(db => db.Add(new Job { TeamId = 2 })));
+        Assert.Equal("3:2,3 4:2,3", await app.RowsAsync(db => db.Add(new Member { TeamId = 2, UserId = 4 })));
+        Assert.Equal("1:3 2:3 3:3 4:3", await app.RowsAsync(db => db.Jobs.Find(3)!.TeamId = 1));
+        Assert.Equal("1:3 2:3", await app.RowsAsync(db => db.Remove(db.Jobs.Find(3)!)));
+        Assert.Equal("1:all 2:all", await app.RowsAsync(db => db.Remove(db.Members.Find(1, 2)!)));
+        Assert.Equal("3:all 4:all", await app.RowsAsync(db => db.Teams.Find(2)!.IsArchived = true));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_property_of_another_entity_with_the_same_name_moves_no_rows()
+    {
+        await using var app = await App.StartAsync(Provider.Sqlite, db =>
+            db.Jobs.Where(job => job.Team.Company.Name == "").Select(job => Row.For(job.TeamId, job)));
+        Assert.Equal("", await app.RowsAsync(db => db.Teams.Find(1)!.Name = "Renamed"));
+        Assert.Equal("1:all 2:all", await app.RowsAsync(db => db.Set<Company>().Single().Name = "Renamed"));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("plain", "1:3"), InlineData("collection", "1:3"), InlineData("negation", "1:3"), InlineData("take", "1:all")]
+    [InlineData("collection twice", "1:all"), InlineData("variable", "1:all"), InlineData("raw", "1:all"), InlineData("cycle", "1:all")]
+    public async Task A_new_row_that_can_move_others_of_its_table_asks_for_the_whole_scope(string shape, string expected)
+    {
+        await using var app = await App.StartAsync(Provider.Sqlite, db => shape switch
+        {
+            "plain" => db.Jobs.Select(job => Row.For(job.TeamId, job)),
+            "collection" => from team in db.Teams from job in team.Jobs select Row.For(team.Id, job),
+            "negation" => db.Jobs.Where(job => !db.Members.Any(member => member.UserId == job.OwnerId)).Select(job => Row.For(job.TeamId, job)),
+            "take" => db.Jobs.OrderByDescending(job => job.Id).Take(2).Select(job => Row.For(job.TeamId, job)),
+            "collection twice" => from team in db.Teams where team.Jobs.Any(job => job.Title == "New") from job in team.Jobs select Row.For(team.Id, job),
+            "variable" => from team in db.Teams let jobs = team.Jobs from job in jobs where jobs.Any(each => each.Title == "New") select Row.For(team.Id, job),
+            "raw" => db.Jobs.FromSql($"select * from Jobs").Select(job => Row.For(job.TeamId, job)),
+            _ => db.Jobs.Where(job => job.Team.Jobs.Any(each => each.Title == "New")).Select(job => Row.For(job.TeamId, job)),
+        });
+        Assert.Equal(expected, await app.RowsAsync(db => db.Add(new Job { TeamId = 1, Title = "New" })));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_new_row_that_brings_too_many_others_asks_for_the_whole_scopes()
+    {
+        await using var app = await App.StartAsync(Provider.Sqlite, db =>
+            from job in db.Jobs join member in db.Members on job.TeamId equals member.TeamId select Row.For(member.UserId, job));
+        int users = ScopeLookup.ResultsMax / 100;
+        await app.SaveAsync(db => db.AddRange(Enumerable.Range(0, 99).Select(_ => new Job { TeamId = 2 })));
+        Assert.DoesNotContain("all", await JoinAsync(1000, users), StringComparison.Ordinal);
+        Assert.All((await JoinAsync(2000, users + 1)).Split(' '), scope => Assert.EndsWith(":all", scope, StringComparison.Ordinal));
+
+        Task<string> JoinAsync(int first, int count) =>
+            app.RowsAsync(db => db.AddRange(Enumerable.Range(first, count).Select(user => new Member { TeamId = 2, UserId = user })));
+    }
+
     private sealed class App(TestDatabase database, ServiceProvider services) : IAsyncDisposable
     {
         public static async Task<App> StartAsync(Provider provider, Func<TeamDb, IQueryable<Row<int, Job>>> query)
@@ -67,7 +122,13 @@ public sealed class AffectedScopesTests
         }
 
         /// <summary>Saves a change as the interceptor would, and returns the affected scopes.</summary>
-        public async Task<string> SaveAsync(Action<TeamDb> change)
+        public Task<string> SaveAsync(Action<TeamDb> change) => DescribeAsync(change, _ => "");
+
+        /// <summary>Like <see cref="SaveAsync"/>, but also returns the ids of the jobs that each scope must compare.</summary>
+        public Task<string> RowsAsync(Action<TeamDb> change) =>
+            DescribeAsync(change, rows => rows.IsWhole ? ":all" : $":{string.Join(',', rows.Ids.Select(row => row.Id).Order(StringComparer.Ordinal))}");
+
+        private async Task<string> DescribeAsync(Action<TeamDb> change, Func<ChangedRows, string> describe)
         {
             var family = services.GetRequiredService<RowFamily>();
             await using var db = database.Open<TeamDb>();
@@ -77,7 +138,8 @@ public sealed class AffectedScopesTests
             save.FormerScopes = await save.Former.FindScopesAsync(db, default);
             await db.SaveChangesAsync();
             var rows = save.Finish();
-            return rows.NeedsPass ? "pass" : string.Join(' ', (await rows.FindScopesAsync(db, default)).Order(StringComparer.Ordinal));
+            var found = await rows.FindScopesAsync(db, default);
+            return rows.NeedsPass ? "pass" : string.Join(' ', found.Scopes.Order(StringComparer.Ordinal).Select(scope => scope + describe(found[scope])));
         }
 
         public async ValueTask DisposeAsync()
@@ -99,7 +161,7 @@ public sealed class AffectedScopesTests
         {
             modelBuilder.Entity<Team>().HasQueryFilter(team => !team.IsArchived);
             modelBuilder.Entity<Member>().HasKey(member => new { member.TeamId, member.UserId });
-            modelBuilder.Entity<Job>().HasOne(job => job.Team).WithMany();
+            modelBuilder.Entity<Job>().HasOne(job => job.Team).WithMany(team => team.Jobs);
             modelBuilder.Entity<Job>().HasMany(job => job.Helpers).WithMany();
             modelBuilder.AddRowTables();
         }
@@ -118,6 +180,7 @@ public sealed class AffectedScopesTests
         public bool IsArchived { get; set; }
         public Company Company { get; set; } = null!;
         public List<Member> Members { get; set; } = [];
+        public List<Job> Jobs { get; set; } = [];
     }
 
     internal sealed class Member

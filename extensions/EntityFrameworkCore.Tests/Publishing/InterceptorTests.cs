@@ -45,7 +45,7 @@ public sealed class InterceptorTests
         await server.SaveAsync(db => db.Clients.Find(2)!.Name = "Unseen");
         await server.SaveAsync(db => db.Clients.Find(1)!.Name = "Seen");
         await ann.SeesAsync("Client:1", "name", "Seen");
-        Assert.Equal(1, _sql.CountOf(SqlRecorder.KeyQuery));
+        Assert.Equal(2, _sql.CountOf(SqlRecorder.KeyQuery));
         Assert.Equal(["1"], await server.Family.Maps.NamesAsync());
 
         await ann.GoOfflineAsync();
@@ -82,7 +82,7 @@ public sealed class InterceptorTests
             await transaction.CommitAsync();
         }
         await ann.SeesAsync("Client:1", "name", "Committed");
-        Assert.Equal(1, _sql.CountOf(SqlRecorder.KeyQuery));
+        Assert.Equal(2, _sql.CountOf(SqlRecorder.KeyQuery));
 
         using (var transaction = db.Database.BeginTransaction())
         {

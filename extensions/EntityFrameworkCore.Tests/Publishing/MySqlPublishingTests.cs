@@ -9,6 +9,13 @@ public sealed class MySqlPublishingTests
         new AffectedScopesTests().Navigations_are_followed_to_an_entity_with_a_composite_key(Provider.MySql);
 
     [Fact(Timeout = Hang.Test)]
+    public Task An_edit_reads_only_its_rows() => new PartialComparisonTests().A_change_in_a_large_scope_reads_only_a_few_rows(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task One_row_brings_its_transactions() =>
+        new PartialComparisonTests().One_row_brings_the_other_rows_of_the_transactions_that_the_map_lacks(Provider.MySql);
+
+    [Fact(Timeout = Hang.Test)]
     public Task A_refresh_publishes_raw_changes_once() =>
         new ComparisonTests().A_first_sync_has_the_rows_and_a_refresh_publishes_raw_changes_once(Provider.MySql);
 

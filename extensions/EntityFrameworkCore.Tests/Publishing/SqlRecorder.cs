@@ -10,6 +10,9 @@ internal sealed class SqlRecorder : DbCommandInterceptor
 {
     public ConcurrentQueue<string> Commands { get; } = new();
 
+    /// <summary>The ended queries, each with the number of its reads: one for each row, and one at its end.</summary>
+    public ConcurrentQueue<(string Sql, int Reads)> Results { get; } = new();
+
     /// <summary>Runs before each asynchronous query.</summary>
     public Func<string, Task> BeforeQuery { get; set; } = _ => Task.CompletedTask;
 
@@ -46,12 +49,18 @@ internal sealed class SqlRecorder : DbCommandInterceptor
         return new(result);
     }
 
+    public override InterceptionResult DataReaderDisposing(DbCommand command, DataReaderDisposingEventData eventData, InterceptionResult result)
+    {
+        Results.Enqueue((TextOf(command), eventData.ReadCount));
+        return result;
+    }
+
     // MySQL has other quotes around names.
     private static string TextOf(DbCommand command) => command.CommandText.Replace('`', '"');
 
     /// <summary>A part of the statements that take, renew and release a lease.</summary>
     public const string LeaseWrite = "\"LeaseUntil\" = ";
 
-    /// <summary>A part of the query for the rows' keys. A comparison runs it, but a pass does not.</summary>
+    /// <summary>A part of the query for the rows' keys. A whole comparison runs it once, one of some rows twice, and a pass never.</summary>
     public const string KeyQuery = "FROM \"HhsKey\"";
 }

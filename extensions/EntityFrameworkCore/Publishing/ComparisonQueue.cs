@@ -7,16 +7,19 @@ internal enum Lane { Change, Opening, Bulk }
 
 /// <summary>Runs the requested comparisons, a few at once, and one at a time for each scope.</summary>
 /// <remarks>
-/// <para>Requests for a scope are merged until its comparison begins. A request that arrives during the comparison causes another one.</para>
+/// <para>
+/// Requests for a scope are merged until its comparison begins. A request that arrives during the comparison causes another one.
+/// A comparison that is not done gives its rows back, so none is lost.
+/// </para>
 /// <para>
 /// A scope whose comparison has failed or is halted is suspended. One suspended scope at a time is tried again, with back-off, and its success
 /// resumes the others. So a database that is down gets one attempt every few seconds, and a scope that always fails delays no healthy scope.
 /// </para>
 /// <para>Any thread may call this class.</para>
 /// </remarks>
-/// <param name="compare">Compares a scope. Its flag asks for the comparison even if no device has the scope open.</param>
+/// <param name="compare">Compares some rows, and may change them to those that remain. Its flag asks for that even if no device has the scope open.</param>
 /// <param name="failures">The log of failures.</param>
-internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task<ComparisonOutcome>> compare, FailureLog failures)
+internal sealed class ComparisonQueue(Func<string, ChangedRows, bool, CancellationToken, Task<ComparisonOutcome>> compare, FailureLog failures)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = [];
@@ -25,20 +28,20 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
     private readonly Signal _hasSuspended = new();
     private bool _isStopped;
 
-    public void Request(string scope, Lane lane)
+    public void Request(string scope, Lane lane, ChangedRows rows)
     {
-        lock (_lock) Enqueue(EntryOf(scope), lane);
+        lock (_lock) Enqueue(EntryOf(scope), lane, rows);
     }
 
     /// <summary>Returns the result of a comparison that begins after this call: true if it has published, and false if it is halted.</summary>
-    public Task<bool> CompareAsync(string scope, Lane lane, bool evenIfClosed)
+    public Task<bool> CompareAsync(string scope, Lane lane, ChangedRows rows, bool evenIfClosed)
     {
         lock (_lock)
         {
             if (_isStopped) return Task.FromCanceled<bool>(new(canceled: true));
             var (entry, waiter) = (EntryOf(scope), new Waiter(evenIfClosed));
             entry.Waiters.Add(waiter);
-            Enqueue(entry, lane);
+            Enqueue(entry, lane, rows);
             if (_suspended.Remove(entry)) Release(entry);
             return waiter.Task;
         }
@@ -71,7 +74,7 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
             if (TryBegin(entry) is not { } run) continue;
             try
             {
-                var outcome = await compare(entry.Scope, run.Waiters.Any(waiter => waiter.EvenIfClosed), stop).ConfigureAwait(false);
+                var outcome = await compare(entry.Scope, run.Rows, run.Waiters.Any(waiter => waiter.EvenIfClosed), stop).ConfigureAwait(false);
                 failures.Clear(entry);
                 End(run, outcome);
             }
@@ -90,8 +93,9 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
         lock (_lock)
         {
             if (entry is not { IsHeld: false, Lane: { } lane }) return null;
-            (entry.IsHeld, entry.Lane) = (true, null);
-            return new(entry, lane, [.. entry.Waiters]);
+            var run = new Run(entry, lane, entry.Rows, [.. entry.Waiters]);
+            (entry.IsHeld, entry.Lane, entry.Rows) = (true, null, new());
+            return run;
         }
     }
 
@@ -105,7 +109,9 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
                 foreach (var waiter in run.Waiters) waiter.TrySetResult(outcome != ComparisonOutcome.Halted);
                 entry.Waiters.RemoveRange(0, run.Waiters.Length);
             }
-            if (outcome != ComparisonOutcome.Done) Enqueue(entry, run.Lane);
+            // A restore or a failed publication can have changed any item.
+            if (outcome == ComparisonOutcome.Halted) run.Rows.MakeWhole();
+            if (outcome != ComparisonOutcome.Done) Enqueue(entry, run.Lane, run.Rows);
             if (outcome == ComparisonOutcome.Halted && entry.Waiters.Count == 0)
             {
                 Suspend(entry);
@@ -171,8 +177,9 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
         _lanes[(int)entry.Lane!].Writer.TryWrite(entry);
     }
 
-    private void Enqueue(Entry entry, Lane lane)
+    private void Enqueue(Entry entry, Lane lane, ChangedRows rows)
     {
+        entry.Rows.Add(rows);
         if (entry.Lane <= lane) return;
         entry.Lane = lane;
         if (!entry.IsHeld) _lanes[(int)lane].Writer.TryWrite(entry);
@@ -187,6 +194,9 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
         /// <summary>The most urgent request that no comparison has begun to serve, or null.</summary>
         public Lane? Lane { get; set; }
 
+        /// <summary>The rows of the requests that no comparison has begun to serve.</summary>
+        public ChangedRows Rows { get; set; } = new();
+
         /// <summary>True while the scope is being compared, waits for its next comparison, or is suspended.</summary>
         public bool IsHeld { get; set; }
 
@@ -200,7 +210,7 @@ internal sealed class ComparisonQueue(Func<string, bool, CancellationToken, Task
         public bool EvenIfClosed => evenIfClosed;
     }
 
-    private sealed record Run(Entry Entry, Lane Lane, Waiter[] Waiters);
+    private sealed record Run(Entry Entry, Lane Lane, ChangedRows Rows, Waiter[] Waiters);
 
     private static readonly int[] WorkersByLane = [3, 3, 2];
     private static readonly TimeSpan RepeatDelay = TimeSpan.FromMilliseconds(100);

@@ -34,10 +34,25 @@ internal sealed class ComparisonResults
         return last.Unpublishable;
     }
 
-    public void Set(string scope, Fingerprint? published, IReadOnlySet<Guid> unpublishable)
+    /// <summary>Returns a time up to which the scope's map has all changes of the tables, or null if none is known.</summary>
+    public DateTime? PublishedUntil(string scope) => _results.GetValueOrDefault(scope)?.PublishedUntil;
+
+    /// <summary>Returns true if the scope had so many rows at its last whole comparison that another one is worth avoiding.</summary>
+    public bool IsLarge(string scope) => _results.GetValueOrDefault(scope)?.RowCount > SmallScopeRowsMax;
+
+    /// <summary>Stores the result of a whole comparison.</summary>
+    public void Set(string scope, Fingerprint? published, DateTime? publishedUntil, int rowCount, IReadOnlySet<Guid> unpublishable)
     {
-        _results[scope] = new(published, unpublishable, Stopwatch.GetTimestamp());
+        _results[scope] = new(published, publishedUntil, rowCount, unpublishable, Stopwatch.GetTimestamp());
         _filling.TryRemove(scope, out _);
+    }
+
+    /// <summary>Stores the result of a comparison of some rows. It says nothing about the others, so the next pass compares the scope.</summary>
+    public void AddUnpublishable(string scope, IReadOnlySet<Guid> unpublishable)
+    {
+        if (unpublishable.Count == 0) return;
+        var last = _results.GetValueOrDefault(scope) ?? new(null, null, 0, unpublishable, Stopwatch.GetTimestamp());
+        _results[scope] = last with { Unpublishable = last.Unpublishable.Union(unpublishable).ToHashSet() };
     }
 
     public void RemoveExpired()
@@ -45,7 +60,9 @@ internal sealed class ComparisonResults
         foreach (var expired in _results.Where(pair => Stopwatch.GetElapsedTime(pair.Value.Time) > ExpiresAfter)) _results.TryRemove(expired);
     }
 
-    private sealed record Result(Fingerprint? Published, IReadOnlySet<Guid> Unpublishable, long Time);
+    private sealed record Result(Fingerprint? Published, DateTime? PublishedUntil, int RowCount, IReadOnlySet<Guid> Unpublishable, long Time);
+
+    public const int SmallScopeRowsMax = 1000;
 
     private static readonly TimeSpan ExpiresAfter = TimeSpan.FromHours(1);
 }

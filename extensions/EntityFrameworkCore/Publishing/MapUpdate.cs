@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
+using Hhs.Model.Types.Record;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 
@@ -19,9 +20,9 @@ namespace Hhs.EntityFrameworkCore;
 /// <param name="knownUnpublishable">The <see cref="Unpublishable"/> of the scope's last comparison. Those items are not tried or logged again.</param>
 internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnlySet<Guid> knownUnpublishable)
 {
-    private readonly IReplicatedMap<JsonObject> _map = family.Maps[scope];
+    private readonly ReplicatedMap<JsonObject> _map = (ReplicatedMap<JsonObject>)family.Maps[scope];
     private readonly List<Difference> _differences = [];
-    private readonly ConcurrentBag<Guid> _unpublishable = [];
+    private readonly ConcurrentDictionary<Guid, bool> _unpublishable = [];   // The values are unused.
     private readonly PublishedTransactions _transactions = new(family, scope);
     private IReadOnlyDictionary<string, JsonObject> _shown = null!;
     private Dictionary<string, string> _transactionsByKey = [];
@@ -34,6 +35,16 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
 
     public bool HasDifferences => _differences.Count > 0;
 
+    public IEnumerable<string> DifferingKeys => _differences.Select(item => item.Key);
+
+    /// <summary>The keys of the rows to which items are about to refer, and did not before.</summary>
+    public IEnumerable<string> NewParents =>
+        from item in _differences
+        where item.Wanted is not null
+        from column in family.TableOf(item.Key)!.Columns
+        where column.Target is not null && item.Wanted![column.JsonName] is { } key && !JsonNode.DeepEquals(key, item.Shown?[column.JsonName])
+        select (string)item.Wanted![column.JsonName]!;
+
     /// <summary>The items whose rows have left the scope.</summary>
     public IEnumerable<KeyValuePair<string, JsonObject>> Removed =>
         _differences.Where(item => item.Wanted is null).Select(item => KeyValuePair.Create(item.Key, item.Shown!));
@@ -42,16 +53,27 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     public bool IsComplete { get; private set; } = true;
 
     /// <summary>The hashes of the items that the map cannot hold. Devices keep their last copy of such a row, if they have one.</summary>
-    public IReadOnlySet<Guid> Unpublishable => _unpublishable.ToHashSet();
+    public IReadOnlySet<Guid> Unpublishable => _unpublishable.Keys.ToHashSet();
 
-    public async Task ReadMapAsync(CancellationToken cancel)
+    public async Task ReadMapAsync(CancellationToken cancel) => Show(await _map.ToDictionaryAsync(cancel).ConfigureAwait(false));
+
+    /// <summary>Reads only some items, and the marker. The differences are then limited to those.</summary>
+    public async Task ReadItemsAsync(IEnumerable<string> keys, CancellationToken cancel) =>
+        Show(await GetAsync(keys.Union([VersionMarker.Key]), cancel).ConfigureAwait(false));
+
+    /// <summary>Returns the id in an item that was read, or null.</summary>
+    public string? ShownIdOf(string key) => _shown.GetValueOrDefault(key)?[RowTable.IdName]?.ToString();
+
+    /// <summary>Returns those of the keys that the map does not have now.</summary>
+    public async Task<List<string>> FindAbsentAsync(IEnumerable<string> keys, CancellationToken cancel)
     {
-        _shown = await _map.ToDictionaryAsync(cancel).ConfigureAwait(false);
-        MapVersion = VersionMarker.VersionOf(_shown.GetValueOrDefault(VersionMarker.Key));
+        List<string> wanted = [.. keys];
+        return wanted.Count == 0 ? wanted : [.. wanted.Except((await GetAsync(wanted, cancel).ConfigureAwait(false)).Keys)];
     }
 
     public async Task FindDifferencesAsync(DbContext db, ScopeRows rows, RowKeys keys, CancellationToken cancel)
     {
+        _differences.Clear();
         HashSet<string> kept = [VersionMarker.Key];
         foreach (var row in rows.Rows)
         {
@@ -59,7 +81,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
             kept.Add(key);
             var difference = new Difference(key, _shown.GetValueOrDefault(key), wanted);
             if (RowItems.AreSame(wanted, difference.Shown)) continue;
-            if (knownUnpublishable.Count > 0 && knownUnpublishable.Contains(difference.Hash)) _unpublishable.Add(difference.Hash);
+            if (knownUnpublishable.Count > 0 && knownUnpublishable.Contains(difference.Hash)) _unpublishable[difference.Hash] = true;
             else _differences.Add(difference);
         }
         var unreadableKeys = await family.Keys.KeysOfAsync(db, rows.Unreadable.Select(row => (row.Table, row.Id)), cancel).ConfigureAwait(false);
@@ -71,11 +93,11 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
         _differences.AddRange(_shown.Where(item => !kept.Contains(item.Key)).Select(item => new Difference(item.Key, item.Value, null)));
     }
 
-    /// <summary>Looks for transactions among the differences, if the scope's version shows that a device has written since the last publication.</summary>
-    public async Task FindTransactionsAsync(DbContext db, long version, CancellationToken cancel)
+    /// <summary>Looks for transactions among the differences.</summary>
+    public async Task FindTransactionsAsync(DbContext db, CancellationToken cancel)
     {
-        if (_differences.Count < 2 || version == MapVersion || WasEmpty) return;
-        _transactionsByKey = await _transactions.FindAsync(db, _differences.Select(item => item.Key), cancel).ConfigureAwait(false);
+        if (_differences.Count < 2 || WasEmpty) return;
+        _transactionsByKey = await _transactions.FindAsync(db, DifferingKeys, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Raises the map's marker to a version that the tables have committed.</summary>
@@ -110,6 +132,20 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
         await RemoveSinglyAsync(others, cancel).ConfigureAwait(false);
     }
 
+    private void Show(IReadOnlyDictionary<string, JsonObject> items) =>
+        (_shown, MapVersion) = (items, VersionMarker.VersionOf(items.GetValueOrDefault(VersionMarker.Key)));
+
+    // An item that is no object counts as absent, as in ToDictionaryAsync.
+    private async Task<Dictionary<string, JsonObject>> GetAsync(IEnumerable<string> keys, CancellationToken cancel)
+    {
+        Dictionary<string, JsonObject> items = [];
+        foreach (var stored in await _map.Stored.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([.. keys]), cancel).ConfigureAwait(false))
+        {
+            if (_map.Format.TryRead(stored, out var item, out _)) items[stored.Key] = item;
+        }
+        return items;
+    }
+
     private async Task<EntryOutcome> WriteTogetherAsync(IEnumerable<Difference> differences, CancellationToken cancel)
     {
         var items = differences.Select(item => (item.Key, item.Shown, item is { Shown: not null, Wanted: not null } ? item.Changed() : item.Wanted)).ToList();
@@ -124,8 +160,19 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
         foreach (var table in family.Tables)
         {
             foreach (var batch in byTable[table].Where(item => item.Shown is null).Chunk(BatchSize)) await AddAsync(table, batch, cancel).ConfigureAwait(false);
-            await ForEachAsync(byTable[table].Where(item => item is { Shown: not null, Wanted: not null }), ChangeAsync, cancel).ConfigureAwait(false);
+            await ChangeManyAsync(byTable[table].Where(item => item is { Shown: not null, Wanted: not null }), cancel).ConfigureAwait(false);
         }
+    }
+
+    // An entry costs far more than an item in it, so changed items share entries where they fit.
+    private async Task ChangeManyAsync(IEnumerable<Difference> differences, CancellationToken cancel)
+    {
+        List<Difference> single = [];
+        foreach (var batch in differences.GroupBy(item => item.FieldCount).SelectMany(alike => alike.Chunk(Math.Max(FieldsPerEntry / alike.Key, 1))))
+        {
+            if (batch.Length == 1 || await WriteTogetherAsync(batch, cancel).ConfigureAwait(false) != EntryOutcome.Written) single.AddRange(batch);
+        }
+        await ForEachAsync(single, ChangeAsync, cancel).ConfigureAwait(false);
     }
 
     private async Task RemoveSinglyAsync(IEnumerable<Difference> differences, CancellationToken cancel)
@@ -139,11 +186,8 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     private async Task AddAsync(RowTable table, Difference[] items, CancellationToken cancel)
     {
         // A device's own addition may have reached the map by now. A second addition under that key would compete with the device's later edits.
-        HashSet<string> arrived = [];
-        foreach (var item in items.Where(item => ItemKeys.IsDeviceKey(table, item.Key)))
-        {
-            if (await _map.GetAsync(item.Key, cancel).ConfigureAwait(false) is not null) arrived.Add(item.Key);
-        }
+        var deviceKeys = items.Select(item => item.Key).Where(key => ItemKeys.IsDeviceKey(table, key)).ToList();
+        var arrived = deviceKeys.Except(await FindAbsentAsync(deviceKeys, cancel).ConfigureAwait(false)).ToHashSet();
         if (arrived.Count > 0) IsComplete = false;
         items = [.. items.Where(item => !arrived.Contains(item.Key))];
         try
@@ -182,8 +226,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
 
     private void Skip(Guid hash, RowTable table, string id, Exception error)
     {
-        _unpublishable.Add(hash);
-        if (!knownUnpublishable.Contains(hash)) LogUnpublishable(family.Log, error, table.Name, id, family.Name, scope);
+        if (_unpublishable.TryAdd(hash, true) && !knownUnpublishable.Contains(hash)) LogUnpublishable(family.Log, error, table.Name, id, family.Name, scope);
     }
 
     private void CountPublished(int count) => PublishingMetrics.Published.Add(count, PublishingMetrics.TagOf(family));
@@ -195,12 +238,19 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     {
         public Guid Hash => Hashes.Of(Key, Wanted?.ToJsonString());
 
+        /// <summary>The number of fields that the change writes: one for the item, and one for each property. Both items must exist.</summary>
+        public int FieldCount => 1 + Dropped.Count() + Differing.Count();
+
+        private IEnumerable<string> Dropped => Shown!.Select(property => property.Key).Where(name => !Wanted!.ContainsKey(name));
+
+        private IEnumerable<KeyValuePair<string, JsonNode?>> Differing => Wanted!.Where(property => !RowItems.AreSame(property.Value, Shown![property.Key]));
+
         /// <summary>Returns the shown item with the properties that differ. Both items must exist.</summary>
         public JsonObject Changed()
         {
             var changed = Shown!.DeepClone().AsObject();
-            foreach (var (name, _) in Shown.Where(property => !Wanted!.ContainsKey(property.Key))) changed.Remove(name);
-            foreach (var (name, value) in Wanted!.Where(property => !RowItems.AreSame(property.Value, Shown[property.Key]))) changed[name] = value?.DeepClone();
+            foreach (string name in Dropped) changed.Remove(name);
+            foreach (var (name, value) in Differing) changed[name] = value?.DeepClone();
             return changed;
         }
     }
@@ -210,4 +260,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     private static partial void LogUnpublishable(ILogger log, Exception error, string table, string id, string family, string scope);
 
     private const int BatchSize = 1024, WritesMax = 16;
+
+    // A transaction's mark takes one field of its operation.
+    private const int FieldsPerEntry = RecordPayloads.FieldsMax - 1;
 }

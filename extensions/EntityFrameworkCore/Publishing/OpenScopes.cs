@@ -11,7 +11,7 @@ internal sealed class OpenScopes(RowFamily family, DbWriteGate gate, FailureLog 
 {
     private readonly Guid? _instance = Guid.NewGuid();
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, int> _counts = [];   // A scope can be opened again before the handler of its closing has run.
+    private readonly Dictionary<string, int> _counts = [];   // A scope can be opened again before its closing has taken effect.
     private readonly HashSet<string> _unannounced = [];
     private readonly SemaphoreSlim _announcing = new(1, 1);
     private volatile bool _wasAnyOpenElsewhere;
@@ -36,11 +36,10 @@ internal sealed class OpenScopes(RowFamily family, DbWriteGate gate, FailureLog 
         }
     }
 
-    public void Add(string scope, CancellationToken closed)
-    {
-        Count(scope, 1);
-        closed.Register(() => Count(scope, -1));
-    }
+    /// <summary>Counts a scope as open, until <see cref="Remove"/>. Returns true if it was open here already.</summary>
+    public bool Add(string scope) => Count(scope, 1) > 1;
+
+    public void Remove(string scope) => Count(scope, -1);
 
     /// <summary>Returns true if a scope with this row is open on any instance.</summary>
     public bool Contains(string scope, HhsScope row) => IsLocal(scope) || (row.OpenUntil > DateTime.UtcNow && row.OpenOn != _instance);
@@ -137,7 +136,8 @@ internal sealed class OpenScopes(RowFamily family, DbWriteGate gate, FailureLog 
         lock (_lock) return _counts.ContainsKey(scope);
     }
 
-    private void Count(string scope, int amount)
+    // Returns the new count.
+    private int Count(string scope, int amount)
     {
         lock (_lock)
         {
@@ -146,6 +146,7 @@ internal sealed class OpenScopes(RowFamily family, DbWriteGate gate, FailureLog 
             if (count + amount > 0) _counts[scope] = count + amount;
             if (amount > 0) _unannounced.Add(scope);
             PublishingMetrics.OpenScopes.Add(_counts.Count - before, PublishingMetrics.TagOf(family));
+            return count + amount;
         }
     }
 

@@ -1,4 +1,5 @@
 using Hhs.Hosting;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -7,9 +8,9 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>Keeps the open maps of one family equal to the tables, on one instance of the app.</summary>
 /// <remarks>
 /// <para>
-/// Only <see cref="ScopeComparison"/> writes to maps, and it needs no knowledge of earlier changes. So a crash loses nothing.
+/// Only <see cref="ScopeComparison"/> writes to maps, and for a whole scope it needs no knowledge of earlier changes. So a crash loses nothing.
 /// The other classes decide when it runs: a device opens a scope, <see cref="ChangeInterceptor"/> sees a commit, or <see cref="ScopePass"/> finds a change.
-/// All their requests meet in <see cref="ComparisonQueue"/>.
+/// All their requests meet in <see cref="ComparisonQueue"/>. A request after a commit or a device's write names its rows, if they are known.
 /// </para>
 /// <para>Any thread may call this class. Its constructor resolves no context, because the contexts' options need the interceptor.</para>
 /// </remarks>
@@ -19,6 +20,7 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
     private readonly OpenScopes _open;
     private readonly ComparisonQueue _queue;
     private readonly ScopePass _pass;
+    private readonly ChangeInterceptor _interceptor;
     private readonly ComparisonResults _results = new();
 
     public Publisher(RowFamily family)
@@ -27,23 +29,30 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
         var failures = new FailureLog(family);
         _family = family;
         _open = new(family, gate, failures);
-        _queue = new(new ScopeComparison(family, _open, _results, new(family, gate)).RunAsync, failures);
+        Comparison = new(family, _open, _results, new(family, gate));
+        _queue = new(Comparison.RunAsync, failures);
         _pass = new(family, _open, _results, _queue, failures);
         Router = new(family, _open, _queue, _pass);
-        Interceptor = new(family, Router);
+        _interceptor = new(family, Router);
+        Interceptors = [_interceptor, new RawSqlInterceptor(_interceptor)];
     }
 
-    public ChangeInterceptor Interceptor { get; }
+    public IReadOnlyList<IInterceptor> Interceptors { get; }
 
     public ChangeRouter Router { get; }
+
+    public ScopeComparison Comparison { get; }
 
     /// <summary>The longest time that the opening of a published scope waits for its comparison.</summary>
     public TimeSpan OpeningWaitMax { get; set; } = TimeSpan.FromSeconds(10);
 
-    public void Request(string scope) => _queue.Request(scope, Lane.Change);
+    /// <summary>How long a large scope stays open after its last device has gone.</summary>
+    public TimeSpan ReconnectWait { get; set; } = TimeSpan.FromSeconds(10);
+
+    public void Request(string scope, ChangedRows rows) => _queue.Request(scope, Lane.Change, rows);
 
     public Task<bool> CompareAsync(string scope, CancellationToken cancel) =>
-        ExecuteTask is null ? Task.FromResult(false) : _queue.CompareAsync(scope, Lane.Change, evenIfClosed: true).WaitAsync(cancel);
+        ExecuteTask is null ? Task.FromResult(false) : _queue.CompareAsync(scope, Lane.Change, ChangedRows.Whole(), evenIfClosed: true).WaitAsync(cancel);
 
     // An app may call this while it seeds its tables before the start, when no loop would answer.
     public Task CompareOpenAsync(CancellationToken cancel) => ExecuteTask is null ? Task.CompletedTask : _pass.RunSoonAsync().WaitAsync(cancel);
@@ -53,9 +62,11 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
     public async Task OpenAsync(string key, CancellationToken closed)
     {
         if (!_family.IsScope(key)) return;
-        _open.Add(key, closed);
+        // No save has gone unnoticed while the scope was open, so the device only waits for the pending rows.
+        var rows = _open.Add(key) && _results.IsLarge(key) ? new() : ChangedRows.Whole();
+        closed.Register(() => _ = CloseAsync(key));
         // The queue logs a failure, and tries again.
-        var comparison = _queue.CompareAsync(key, Lane.Opening, evenIfClosed: false);
+        var comparison = _queue.CompareAsync(key, Lane.Opening, rows, evenIfClosed: false);
         await ((Task)comparison).WaitAsync(OpeningWaitMax, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (comparison is { IsCompletedSuccessfully: true, Result: true } || await CanOpenUncomparedAsync(key, closed).ConfigureAwait(false)) return;
 
@@ -70,7 +81,7 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         using var session = _family.OpenDb();
-        Interceptor.Dependencies = new(_family, session.Db);
+        _interceptor.Dependencies = new(_family, session.Db);
         return base.StartAsync(cancellationToken);
     }
 
@@ -85,6 +96,13 @@ internal sealed class Publisher : BackgroundService, IScopeComparer
         catch (Exception) when (stoppingToken.IsCancellationRequested)
         {
         }
+    }
+
+    // A device reconnects at each SyncAsync, and at each change of its network. That must not cost a comparison of a large scope each time.
+    private async Task CloseAsync(string scope)
+    {
+        if (_results.IsLarge(scope)) await Task.Delay(ReconnectWait).ConfigureAwait(false);
+        _open.Remove(scope);
     }
 
     private async Task<bool> CanOpenUncomparedAsync(string scope, CancellationToken cancel)

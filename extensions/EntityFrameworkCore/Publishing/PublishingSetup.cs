@@ -15,7 +15,7 @@ internal static class PublishingSetup
         maps.Services.AddKeyedSingleton(rows.Family, (services, _) => new Publisher(services.GetRequiredKeyedService<RowFamily>(rows.Family)));
         maps.Services.AddKeyedSingleton<IScopeComparer>(rows.Family, (services, _) => PublisherIn(services));
         maps.Services.AddSingleton<IHostedService>(PublisherIn);
-        maps.Services.ConfigureDbContext<TDb>((services, options) => options.AddInterceptors(PublisherIn(services).Interceptor));
+        maps.Services.ConfigureDbContext<TDb>((services, options) => options.AddInterceptors(PublisherIn(services).Interceptors));
         maps.FillWhileOpen((services, key, closed) => PublisherIn(services).OpenAsync(key, closed));
 
         Publisher PublisherIn(IServiceProvider services) => services.GetRequiredKeyedService<Publisher>(rows.Family);

@@ -18,7 +18,23 @@ internal sealed class RowReader : IDisposable
     private RowReader(DbContext db, string[] scopes) =>
         (_db, _byScope, _json) = (db, scopes.ToDictionary(scope => scope, _ => new ScopeRows()), new(_buffer));
 
-    public static async Task<Dictionary<string, ScopeRows>> ReadAsync(RowFamily family, DbContext db, string[] scopes, CancellationToken cancel)
+    public static Task<Dictionary<string, ScopeRows>> ReadAsync(RowFamily family, DbContext db, string[] scopes, CancellationToken cancel) =>
+        ReadTablesAsync(family, db, scopes, (reader, table) => reader.ReadAsync(table, scopes, cancel), cancel);
+
+    /// <summary>Reads those of the changed rows that a scope has, or else the whole scope.</summary>
+    public static async Task<ScopeRows> ReadAsync(RowFamily family, DbContext db, string scope, ChangedRows changed, CancellationToken cancel)
+    {
+        var ids = changed.Ids.ToLookup(row => row.Table, row => row.Id);
+        return (await ReadTablesAsync(family, db, [scope], ReadTableAsync, cancel).ConfigureAwait(false))[scope];
+
+        Task ReadTableAsync(RowReader reader, RowTable table) =>
+            changed.IsWhole ? reader.ReadAsync(table, [scope], cancel) : reader.ReadManyAsync(table, scope, ids[table], cancel);
+    }
+
+    public void Dispose() => _json.Dispose();
+
+    private static async Task<Dictionary<string, ScopeRows>> ReadTablesAsync(
+        RowFamily family, DbContext db, string[] scopes, Func<RowReader, RowTable, Task> read, CancellationToken cancel)
     {
         using var reader = new RowReader(db, scopes);
         // SqlClient reports a full pool with a plain InvalidOperationException, which must not be taken for an unreadable value.
@@ -26,7 +42,7 @@ internal sealed class RowReader : IDisposable
         try
         {
             // The queries share no snapshot. With the children first, a row that is inserted meanwhile cannot lack its new parent.
-            foreach (var table in family.Tables.Reverse()) await reader.ReadAsync(table, scopes, cancel).ConfigureAwait(false);
+            foreach (var table in family.Tables.Reverse()) await read(reader, table).ConfigureAwait(false);
             return reader._byScope;
         }
         finally
@@ -34,8 +50,6 @@ internal sealed class RowReader : IDisposable
             await db.Database.CloseConnectionAsync().ConfigureAwait(false);
         }
     }
-
-    public void Dispose() => _json.Dispose();
 
     private async Task ReadAsync(RowTable table, string[] scopes, CancellationToken cancel)
     {
@@ -45,14 +59,30 @@ internal sealed class RowReader : IDisposable
         }
         catch (Exception error) when (IsAboutValue(error))
         {
-            if (scopes is [var scope]) await ReadSinglyAsync(table, scope, cancel).ConfigureAwait(false);
-            else foreach (string[] half in scopes.Chunk((scopes.Length + 1) / 2)) await ReadAsync(table, half, cancel).ConfigureAwait(false);
+            if (scopes is not [var scope])
+            {
+                foreach (string[] half in scopes.Chunk((scopes.Length + 1) / 2)) await ReadAsync(table, half, cancel).ConfigureAwait(false);
+                return;
+            }
+            await ReadSinglyAsync(table, scope, await table.Queries.IdsAsync(_db, scope, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
         }
     }
 
-    private async Task ReadSinglyAsync(RowTable table, string scope, CancellationToken cancel)
+    private async Task ReadManyAsync(RowTable table, string scope, IEnumerable<string> ids, CancellationToken cancel)
     {
-        foreach (string id in await table.Queries.IdsAsync(_db, scope, cancel).ConfigureAwait(false))
+        try
+        {
+            foreach (var row in await table.Queries.ReadManyAsync(_db, scope, ids, cancel).ConfigureAwait(false)) Add(row);
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            await ReadSinglyAsync(table, scope, ids, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReadSinglyAsync(RowTable table, string scope, IEnumerable<string> ids, CancellationToken cancel)
+    {
+        foreach (string id in ids)
         {
             try
             {

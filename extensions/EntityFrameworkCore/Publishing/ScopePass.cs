@@ -113,7 +113,7 @@ internal sealed class ScopePass(RowFamily family, OpenScopes open, ComparisonRes
             var rows = await RowReader.ReadAsync(family, session.Db, batch, cancel).ConfigureAwait(false);
             var versions = await ReadVersionsAsync(session.Db, batch, cancel).ConfigureAwait(false);
             var changed = batch.Where(scope => !results.IsCurrent(scope, new(versions.GetValueOrDefault(scope), rows[scope].Hash, recovery.Started)));
-            comparisons.AddRange(changed.Select(scope => queue.CompareAsync(scope, Lane.Bulk, evenIfClosed: false)));
+            comparisons.AddRange(changed.Select(scope => queue.CompareAsync(scope, Lane.Bulk, ChangedRows.Whole(), evenIfClosed: false)));
             await Task.Yield();   // With SQLite, no call is really asynchronous.
         }
         return comparisons;

@@ -89,8 +89,10 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
     {
         string? highestIds = ReusedIds.RaiseHighest(family, row.HighestIds, batch.Changes);
         if (!await _gate.RunAsync(db, scope, () => TryCommitCursorAsync(db, row, highestIds, cancel), cancel).ConfigureAwait(false)) return false;
-        // The map commits a write after the tables, so an earlier comparison could not publish the stored row.
-        if (batch.To != "" && (batch.IsReset || batch.Changes.Any(change => change.WriteId is not null))) family.Comparer.Request(scope);
+        // The map commits a write after the tables, so an earlier comparison could not correct its items. They can differ even if no row has changed.
+        var writes = batch.Changes.Where(change => change.WriteId is not null);
+        var written = batch.IsReset ? ChangedRows.Whole() : ChangedRows.Of(writes.Select(change => change.Key));
+        if (batch.To != "" && !written.IsEmpty) family.Comparer.Request(scope, written);
         return true;
     }
 

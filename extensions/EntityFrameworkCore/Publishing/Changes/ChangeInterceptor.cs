@@ -37,7 +37,7 @@ internal sealed partial class ChangeInterceptor(RowFamily family, ChangeRouter r
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        if (eventData.Context is { } db && _saves.Remove(db, out var save)) Guard(() => Hold(db, save.Finish()));
+        if (eventData.Context is { } db && End(db) is { } save) Guard(() => Hold(db, save.Finish()));
         return result;
     }
 
@@ -75,10 +75,16 @@ internal sealed partial class ChangeInterceptor(RowFamily family, ChangeRouter r
         DbConnection connection, TransactionEndEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
         new(TransactionStarted(connection, eventData, result));
 
+    /// <summary>Notes a command that has changed unknown rows, such as a rule's <c>ExecuteUpdate</c>.</summary>
+    public void NoteRawSql(DbTransaction transaction, string sql)
+    {
+        if (Dependencies?.MayChangeUsedTable(sql) == true) _uncommitted.GetOrCreateValue(transaction).HasUnknownRows = true;
+    }
+
     private RunningSave? Begin(DbContext? db)
     {
         if (db is null || Dependencies is not { } dependencies) return null;
-        _saves.Remove(db);   // The last save may have failed.
+        End(db);   // The last save may have failed.
         var save = new RunningSave(dependencies);
         try
         {
@@ -90,7 +96,14 @@ internal sealed partial class ChangeInterceptor(RowFamily family, ChangeRouter r
             save.GiveUp();
         }
         if (save.IsEmpty) return null;
+        save.Watch(db.ChangeTracker);
         _saves.AddOrUpdate(db, save);
+        return save;
+    }
+
+    private RunningSave? End(DbContext db)
+    {
+        if (_saves.Remove(db, out var save)) save.StopWatching(db.ChangeTracker);
         return save;
     }
 

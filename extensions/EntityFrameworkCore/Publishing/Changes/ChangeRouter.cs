@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Finds the open scopes that committed rows affect, and requests their comparisons. If it cannot tell, it requests a pass.</summary>
+/// <summary>Finds the open scopes that committed rows affect, and requests the comparison of those rows. If it cannot tell, it requests a pass.</summary>
 /// <remarks>Its queries use contexts of their own, so they see committed data, and cannot harm the app's transaction. Any thread may call it.</remarks>
 internal sealed partial class ChangeRouter(RowFamily family, OpenScopes open, ComparisonQueue queue, ScopePass pass)
 {
@@ -16,12 +16,13 @@ internal sealed partial class ChangeRouter(RowFamily family, OpenScopes open, Co
 
     public void Post(SavedRows committed)
     {
+        if (committed.IsEmpty) return;
         lock (_lock) _pending.Add(committed);
         _hasRows.Set();
     }
 
     /// <summary>Returns the scopes that rows are in before their save, or null if that is not known in time. It never throws.</summary>
-    public IReadOnlySet<string>? FindFormerScopes(SavedRows rows)
+    public ChangedScopes? FindFormerScopes(SavedRows rows)
     {
         if (StartFormerQuery(rows) is not { } query) return null;
         query.Wait(FormerWaitMax);
@@ -29,7 +30,7 @@ internal sealed partial class ChangeRouter(RowFamily family, OpenScopes open, Co
     }
 
     /// <inheritdoc cref="FindFormerScopes"/>
-    public async Task<IReadOnlySet<string>?> FindFormerScopesAsync(SavedRows rows)
+    public async Task<ChangedScopes?> FindFormerScopesAsync(SavedRows rows)
     {
         if (StartFormerQuery(rows) is not { } query) return null;
         await ((Task)query).WaitAsync(FormerWaitMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,24 +64,26 @@ internal sealed partial class ChangeRouter(RowFamily family, OpenScopes open, Co
         if (rows.IsEmpty || !await open.AnyAsync(session.Db, cancel).ConfigureAwait(false)) return;
         if (rows.NeedsPass) pass.Request();
         var affected = await rows.FindScopesAsync(session.Db, cancel).ConfigureAwait(false);
-        var scopes = await open.FilterAsync(session.Db, affected, cancel).ConfigureAwait(false);
-        foreach (string scope in scopes) queue.Request(scope, scopes.Count > BulkScopesMin ? Lane.Bulk : Lane.Change);
+        var scopes = await open.FilterAsync(session.Db, affected.Scopes, cancel).ConfigureAwait(false);
+        foreach (string scope in scopes) queue.Request(scope, scopes.Count > BulkScopesMin ? Lane.Bulk : Lane.Change, affected[scope]);
     }
 
     // The query can wait for a lock or a connection that the saving transaction holds. While one is overdue, no other save waits.
-    private Task<HashSet<string>?>? StartFormerQuery(SavedRows rows)
+    private Task<ChangedScopes?>? StartFormerQuery(SavedRows rows)
     {
         if (!open.IsAnyKnown || !_overdue.IsCompleted) return null;
         // The query must not join the caller's ambient transaction, or see its HTTP request.
         using (ExecutionContext.SuppressFlow()) return Task.Run(() => QueryFormerAsync(rows));
     }
 
-    private async Task<HashSet<string>?> QueryFormerAsync(SavedRows rows)
+    private async Task<ChangedScopes?> QueryFormerAsync(SavedRows rows)
     {
         try
         {
             await using var session = family.OpenDb();
-            return await rows.FindScopesAsync(session.Db, CancellationToken.None).ConfigureAwait(false);
+            var former = await rows.FindScopesAsync(session.Db, CancellationToken.None).ConfigureAwait(false);
+            await former.AddKeysAsync(family.Keys, session.Db, CancellationToken.None).ConfigureAwait(false);
+            return former;
         }
         catch (Exception error)
         {
@@ -90,7 +93,7 @@ internal sealed partial class ChangeRouter(RowFamily family, OpenScopes open, Co
     }
 
     // A later result is useless, because the query may have seen the save.
-    private HashSet<string>? ResultOf(Task<HashSet<string>?> query)
+    private ChangedScopes? ResultOf(Task<ChangedScopes?> query)
     {
         if (query.IsCompleted) return query.Result;
         _overdue = query;

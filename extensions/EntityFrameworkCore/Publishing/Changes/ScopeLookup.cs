@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Query;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Finds the scopes that some rows affect, by running a table's query for only those rows. It may return too many scopes.</summary>
+/// <summary>Finds the scopes and synced rows that some saved rows affect, by running a table's query for only those. It may return too many.</summary>
 /// <param name="family">The family.</param>
 /// <param name="table">The table whose query runs.</param>
 /// <param name="path">The way from the query to the rows' entity, or null for the rows that the table shows.</param>
@@ -16,17 +16,40 @@ internal sealed class ScopeLookup(RowFamily family, RowTable table, EntityPath? 
     /// <summary>Returns a query in which each set is an <see cref="EntityQueryRootExpression"/>.</summary>
     public static Expression WithSets(Expression query) => new SetInliner().Visit(query)!;
 
-    public async Task<HashSet<string>> FindAsync(DbContext db, List<object?[]> keys, CancellationToken cancel)
+    public async Task<HashSet<string>> FindScopesAsync(DbContext db, List<object?[]> keys, CancellationToken cancel)
     {
-        if (path is null) return await table.Queries.ScopesOfAsync(db, keys.Select(key => table.Ids.Join(key)), cancel).ConfigureAwait(false);
         HashSet<string> scopes = [];
-        foreach (var batch in keys.Chunk(TableQueries.BatchSize))
+        foreach (var batch in BatchesOf(keys))
         {
-            var limited = new SetFilter(path.SetIndex, row => Reaches(row, 0, batch)).Visit(ExpressionOf(table, db));
-            var found = await db.Set<HhsScope>().AsQueryable().Provider.CreateQuery<object>(limited).ToListAsync(cancel).ConfigureAwait(false);
+            var found = await Limit(db, batch, table.Queries.ScopesQuery).ToListAsync(cancel).ConfigureAwait(false);
             scopes.UnionWith(found.Select(family.Definition.ScopeFormat.ToText));
         }
         return scopes;
+    }
+
+    /// <summary>Adds the table's affected rows to their scopes. Returns false if there are too many.</summary>
+    public async Task<bool> TryFindRowsAsync(DbContext db, List<object?[]> keys, ChangedScopes changed, CancellationToken cancel)
+    {
+        int room = ResultsMax;
+        foreach (var batch in BatchesOf(keys))
+        {
+            // Any order will do, but without one EF Core logs a warning.
+            var query = Limit(db, batch, table.Queries.ScopesAndKeysQuery).OrderBy(_ => 1).Take(room + 1);
+            var found = await query.ToListAsync(cancel).ConfigureAwait(false);
+            room -= found.Count;
+            if (room < 0) return false;
+            foreach (object?[] row in found) changed[family.Definition.ScopeFormat.ToText(row[0]!)].AddId(table, table.Ids.Join(row.AsSpan(1)));
+        }
+        return true;
+    }
+
+    private static IEnumerable<object?[][]> BatchesOf(List<object?[]> keys) => keys.Chunk(TableQueries.BatchSize / keys[0].Length);
+
+    private IQueryable<T> Limit<T>(DbContext db, object?[][] keys, Func<DbContext, IEnumerable<string>?, IQueryable<T>> query)
+    {
+        if (path is null) return query(db, keys.Select(key => table.Ids.Join(key)));
+        var limited = new SetFilter(path.SetIndex, row => Reaches(row, 0, keys)).Visit(WithSets(query(db, null).Expression));
+        return db.Set<HhsScope>().AsQueryable().Provider.CreateQuery<T>(limited);
     }
 
     // Builds, for example: row.Team.Members.Any(member => ids.Contains(member.Id))
@@ -40,6 +63,9 @@ internal sealed class ScopeLookup(RowFamily family, RowTable table, EntityPath? 
         var element = Expression.Parameter(navigation.TargetEntityType.ClrType);
         return Expression.Call(typeof(Enumerable), nameof(Enumerable.Any), [element.Type], next, Expression.Lambda(Reaches(element, step + 1, keys), element));
     }
+
+    /// <summary>The most pairs of a scope and a row that one lookup reads. Beyond that, it reads only the scopes.</summary>
+    public const int ResultsMax = 10_000;
 
     // Adds a condition to one of a query's sets.
     private sealed class SetFilter(int setIndex, Func<Expression, Expression> condition) : ExpressionVisitor
