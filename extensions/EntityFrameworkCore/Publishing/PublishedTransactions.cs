@@ -7,10 +7,10 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>The result of writing several items as one entry.</summary>
+/// <summary>The result of writing several items as one transaction.</summary>
 internal enum EntryOutcome { Written, ChangedMeanwhile, TooLarge }
 
-/// <summary>Finds the items that devices have written in transactions, and publishes such items in one entry.</summary>
+/// <summary>Finds the items that devices have written in transactions, and publishes such items in one transaction.</summary>
 /// <remarks>The tables have a transaction before the map has it, for a moment or after a crash. A comparison must not show a part of it then.</remarks>
 internal sealed class PublishedTransactions(RowFamily family, string scope)
 {
@@ -34,7 +34,7 @@ internal sealed class PublishedTransactions(RowFamily family, string scope)
     /// <summary>Writes all items or none. An item without a value is missing, or is to be removed.</summary>
     public async Task<EntryOutcome> WriteAsync(IReadOnlyList<(string Key, JsonObject? Shown, JsonObject? Wanted)> items, CancellationToken cancel)
     {
-        if (items.Count > RecordPayloads.FieldsMax) return EntryOutcome.TooLarge;
+        if (items.Count > TransactionPacker.ItemsMax) return EntryOutcome.TooLarge;
         var query = new MapMessages.Get([.. items.Select(item => item.Key)]);
         var seen = await _map.Stored.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
         var present = seen.ToDictionary(item => item.Key, _map.Format.Read);

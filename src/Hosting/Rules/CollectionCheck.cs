@@ -102,7 +102,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
             else read.Add(change!);
         }
         if (read.Count == 0 || (refusals.Count > 0 && IsTransaction(changes))) return refusals;
-        return [.. refusals, .. await check(entry with { Changes = read }).ConfigureAwait(false)];
+        var steps = (changes[0] as ItemChange)?.Steps ?? [];
+        return [.. refusals, .. await check(entry with { Changes = read, Steps = steps }).ConfigureAwait(false)];
     }
 
     private async Task<List<ItemRefusal>> AskAboutItemsAsync(

@@ -14,6 +14,7 @@ internal sealed class DraftItem(string key, StoredItem? seen)
     private readonly List<AdditionMessages.Addition> _additions = [];
     // An amount for a property that the transaction has set is written as a part of that value.
     private readonly HashSet<string> _setProperties = new(StringComparer.Ordinal);
+    private StoredItem? _lastExisting = seen;
     private bool _wasReplaced;
 
     public string Key => key;
@@ -27,6 +28,18 @@ internal sealed class DraftItem(string key, StoredItem? seen)
     /// <exception cref="HhsException">The item does not exist.</exception>
     public StoredItem Require() =>
         Current ?? throw new HhsException(new(RejectCode.Declined, $"there is no row '{Reject.Excerpt(key)}' to update, so the transaction wrote nothing"));
+
+    /// <summary>Runs a change, and returns its step. Returns null if the item stays as it is.</summary>
+    public ItemStep? Apply(Action<DraftItem> change)
+    {
+        var before = Current;
+        change(this);
+        if (Equals(ItemChange.ValueOf(before), ItemChange.ValueOf(Current))) return null;
+        // For the server, a stored item that is removed and added again is only edited.
+        var step = ItemStep.Between(key, (Seen is null ? before : _lastExisting)?.Properties, Current?.Properties);
+        _lastExisting = Current ?? _lastExisting;
+        return step;
+    }
 
     /// <summary>Replaces the whole item. Null removes it.</summary>
     public void Replace(StoredItem? item)

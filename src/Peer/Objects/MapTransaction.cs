@@ -33,10 +33,10 @@ internal sealed class MapTransaction
         var found = await map.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(keys), null, cancel).ConfigureAwait(false);
         var stored = found.ToDictionary(item => item.Key, StringComparer.Ordinal);
         var drafts = keys.ToDictionary(key => key, key => new DraftItem(key, stored.GetValueOrDefault(key)), StringComparer.Ordinal);
-        foreach (var (key, change) in _changes) change(drafts[key]);
+        ItemStep[] steps = [.. _changes.Select(each => drafts[each.Key].Apply(each.Change)).OfType<ItemStep>()];
         try
         {
-            await map.ApplyAsync(new Write([.. drafts.Values]), cancel).ConfigureAwait(false);
+            await map.ApplyAsync(new Write([.. drafts.Values], steps), cancel).ConfigureAwait(false);
             return true;
         }
         catch (HhsException refused) when (refused.Why == MapMessages.ChangedMeanwhile)
@@ -45,7 +45,7 @@ internal sealed class MapTransaction
         }
     }
 
-    private sealed class Write(DraftItem[] drafts) : IConcurrentCommand
+    private sealed class Write(DraftItem[] drafts, ItemStep[] steps) : IConcurrentCommand
     {
         public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries)
         {
@@ -59,8 +59,8 @@ internal sealed class MapTransaction
                 if (AddFields(draft, ItemFields.Of(record, view, draft.Key), view, written) is { } refusal) return refusal;
             }
             string[] removed = [.. drafts.Where(draft => draft is { Seen: not null, Current: null }).Select(draft => draft.Key)];
-            if (ItemTransaction.WhyTooLarge(written, removed) is { } tooLarge) return tooLarge;
-            operations.AddRange(ItemTransaction.Operations(written, removed).Select(operation => new PatchMessages.Planned(operation)));
+            if (ItemTransaction.TryPlan(written, removed, steps, out var why) is not { } planned) return why;
+            operations.AddRange(planned.Select(operation => new PatchMessages.Planned(operation)));
             return null;
         }
 

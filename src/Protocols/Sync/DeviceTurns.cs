@@ -88,7 +88,7 @@ internal sealed class DeviceTurns(SyncContext context, PendingEntries pending, F
     private bool CanAsk(SyncPeer device)
     {
         if (device.Announced is not { } heads || device.HasPartialCopy || context.IsBlocked(device)) return false;
-        device.IsOverShare = device.IsOverShare && pending.ShareOf(device.Id).IsValidating;
+        device.IsOverShare = device.IsOverShare && pending.ShareOf(device.Id) is { IsValidating: true } share && share.PayloadBytes > device.ResumeAtBytes;
         if (device.IsOverShare || !heads.Any(head => IsMissing(device, head))) return false;
         if (device.NotBefore <= context.Now) return true;
         context.ScheduleTimer(new(SyncTimerKind.Fetch), device.NotBefore);

@@ -216,7 +216,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
                 continue;
             }
             CancelWalk(walk);
-            if (peer.IsDevice) peer.IsOverShare = true;
+            if (peer.IsDevice) PauseDevice(peer, share);
             else Pause();
             return;
         }
@@ -553,6 +553,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _payloads.Remove(fetch);
         _payloads.Enqueue(missing);
         _headers.IsDue = true;
+    }
+
+    // A full share need not become empty, because its last entries can be the parts of a transaction, which wait for the rest.
+    private void PauseDevice(SyncPeer device, PeerShare share)
+    {
+        int halfShare = _settings.PendingPayloadBytesMax / 8;
+        (device.IsOverShare, device.ResumeAtBytes) = (true, share.PayloadBytes > halfShare ? halfShare : 0);
     }
 
     private void Pause(PendingEntry dropped)

@@ -78,6 +78,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>Whether the device's entries have filled its share of the memory. It is asked for more when they are validated.</summary>
     public bool IsOverShare { get; set; }
 
+    /// <summary>The size of the device's pending entries at which <see cref="IsOverShare"/> ends, although some of them still await validation.</summary>
+    public int ResumeAtBytes { get; set; }
+
     /// <summary>Whether a push of new entries is postponed until the earlier messages to the peer have been written to its socket.</summary>
     public bool IsPushDue { get; set; }
 

@@ -9,6 +9,7 @@ using Hhs.Model.Parts;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Opaque;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
@@ -147,7 +148,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         if (on.Tips.Length > tipsMax)
         {
             int own = command is ObjectMessages.At ? on.Tips[^1] : LastOwnEntry;
-            var chosen = _predecessors.Choose((Literal.Map)payload, on, own, author, batch.Append, out why);
+            var chosen = TransactionPart.In(payload) is { Number: > 1 } && LastOwnEntry >= 0
+                ? replica.Log.VersionOf(LastOwnEntry)   // A part has no other predecessor than the previous part.
+                : _predecessors.Choose((Literal.Map)payload, on, own, author, batch.Append, out why);
             if (chosen is null) return new(why);
             (payload, on) = (target.SignAgainAt((Literal.Map)payload, chosen, author), chosen);
         }

@@ -121,4 +121,7 @@ internal enum ObjectTimer
 
     /// <summary>Fires regularly while an app's server holds entries, to end the holds that have expired. See <see cref="HeldEntries"/>.</summary>
     Hold,
+
+    /// <summary>Fires regularly while the object waits for the rest of a transaction. See <see cref="PartialTransactions"/>.</summary>
+    Parts,
 }

@@ -4,6 +4,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
@@ -105,8 +106,12 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     /// <param name="from">The sender. It is passed back with the results, in <see cref="ObjectEffect.Gossip"/>.</param>
     /// <param name="admit">A wrapper like <see cref="Admit"/>, for these entries.</param>
     /// <param name="sender">The peer's key, or null if the peer has left.</param>
-    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null, KeyId? sender = null) =>
-        Admission.Judge(offered, from, admit, sender);
+    public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null, KeyId? sender = null)
+    {
+        bool mayBeMap = Replica.Object is null or ReplicatedRecord { HasTransactions: true };
+        var ready = mayBeMap && Admission.TakesEntries ? PartialTransactions.Pass(offered, from) : offered;
+        Admission.Judge(ready, from, admit, sender);
+    }
 
     /// <summary>Handles the result of a request for <see cref="ObjectProtocol.Judged.WantedHeaders"/>.</summary>
     public void OnHeaders(SyncEffect.HeadersFetched fetched) => Admission.Gate?.OnHeaders(fetched);
@@ -159,6 +164,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
         else if (timer == ObjectTimer.Commit) Admission.Gate?.OnCommitTimer();
         else if (timer == ObjectTimer.Hold) Admission.Gate?.OnHoldTimer();
+        else if (timer == ObjectTimer.Parts) PartialTransactions.OnTimer();
         else RunScheduledUpkeep();
     }
 
@@ -243,6 +249,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
     private DurablePrefix Durable => local.Durable;
 
     private ObjectAdmission Admission => field ??= new(local, Setup, Do, StoreNext, FetchFailed);
+
+    private PartialTransactions PartialTransactions => field ??= new(Setup.Now, Do);
 
     private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
     {

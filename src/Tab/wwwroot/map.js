@@ -189,7 +189,7 @@ class RowTransaction {
 
   // The keys ascend, as in RowTransaction.cs.
   add(table, item) {
-    const digits = this.#keyStart + (this.#addCount++ % 256).toString(16).padStart(2, '0');
+    const digits = this.#keyStart + (this.#addCount++ % 65536).toString(16).padStart(4, '0');
     const key = `${this.#nameOf(table)}:n${digits}${newKey().slice(digits.length)}${newKey()}`;
     this.put(table, key, item);
     return key;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
@@ -72,8 +73,14 @@ public sealed class RowTransactionTests : IAsyncDisposable
         await FailsAsync<HhsException>("there is no row 'Line:1'", tx => tx.Update(_lines, "Line:1", row => row));
         await FailsAsync<HhsException>("'Line:1' is not a key of the table Order", tx => tx.Remove(_orders, "Line:1"));
         await FailsAsync<ArgumentException>("Line is not a table of this transaction", tx => tx.Add(_peer.Rows("other").Table<Line>(), new("")));
-        await FailsAsync<HhsException>("can have 63 changes, and this one has 64", tx => AddLines(tx, 63, ""));
-        await FailsAsync<HhsException>("can write 512 KiB", tx => AddLines(tx, 9, new('x', 60_000)));
+        await FailsAsync<HhsException>("can change 2000 rows, and this one changes 2001", tx => AddLines(tx, 2_000, ""));
+        await FailsAsync<HhsException>("can write 2 MiB", tx => AddLines(tx, 35, new('x', 60_000)));
+        await FailsAsync<HhsException>("of one row, and this one writes more of 'Wide:1'", tx => tx.Put(_rows.Table<JsonObject>("Wide"), "Wide:1", Wide(62)));
+        await FailsAsync<HhsException>("65,536", tx =>
+        {
+            AddLines(tx, 100, "");
+            AddLines(tx, 1, new('x', 70_000));
+        });
         await Assert.ThrowsAsync<ArgumentException>(() => _rows.TransactAsync(async tx =>
         {
             tx.Add(_orders, new("ann"));
@@ -82,8 +89,15 @@ public sealed class RowTransactionTests : IAsyncDisposable
         Assert.Contains("has ended", Assert.Throws<InvalidOperationException>(() => kept!.Add(_orders, new("late"))).Message);
         Assert.Empty(await TransactionsAsync());
 
-        await _rows.TransactAsync(tx => AddLines(tx, 63, ""));
-        Assert.Equal(63, await _lines.CountAsync());
+        await _rows.TransactAsync(tx =>
+        {
+            tx.Put(_rows.Table<JsonObject>("Wide"), "Wide:1", Wide(61));
+            AddLines(tx, 1_999, "");
+        });
+        Assert.Equal(1_999, await _lines.CountAsync());
+
+        // Each of these properties is too long for the main field.
+        static JsonObject Wide(int count) => new(Enumerable.Range(0, count).Select(i => KeyValuePair.Create($"p{i}", (JsonNode?)new string('x', 1_024))));
 
         async Task FailsAsync<TException>(string message, Action<RowTransaction> write) where TException : Exception =>
             Assert.Contains(message, (await Assert.ThrowsAsync<TException>(() => _rows.TransactAsync(tx =>
@@ -96,6 +110,13 @@ public sealed class RowTransactionTests : IAsyncDisposable
         {
             for (int i = 0; i < count; i++) tx.Add(_lines, new(order));
         }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_keys_of_many_new_rows_ascend()
+    {
+        string[] keys = await _rows.TransactAsync(tx => Enumerable.Range(0, 300).Select(_ => tx.Add(_lines, new(""))).ToArray());
+        Assert.Equal(keys.Order(StringComparer.Ordinal), keys);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -136,10 +157,10 @@ public sealed class RowTransactionTests : IAsyncDisposable
         await writer.DoAsync(async () =>
         {
             await _rows.TransactAsync(tx => tx.Add(_orders, new("ann")));
-            await _lines.PutAsync(Enumerable.Range(0, 63).ToDictionary(number => $"Line:{number}", _ => new Line("")));
+            await _lines.PutAsync(Enumerable.Range(0, 2_000).ToDictionary(number => $"Line:{number}", _ => new Line("")));
         });
-        Assert.Contains("can have 63 changes", (await Assert.ThrowsAsync<HhsException>(() => writer.UndoAsync())).Message);
-        Assert.Equal((1, 63), (await _orders.CountAsync(), await _lines.CountAsync()));
+        Assert.Contains("can change 2000 rows", (await Assert.ThrowsAsync<HhsException>(() => writer.UndoAsync())).Message);
+        Assert.Equal((1, 2_000), (await _orders.CountAsync(), await _lines.CountAsync()));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
@@ -7,15 +6,21 @@ using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;
+using static Hhs.Hosting.Tests.Login.Replay.PartsTable;
 
 namespace Hhs.Hosting.Tests.Login.Replay;
 
 /// <summary>The rows of a transaction are saved together or rejected together, whatever makes the device write them again.</summary>
 public sealed class TransactionReplayTests
 {
-    [Fact(Timeout = Hang.Test)]
-    public async Task A_refused_row_rejects_its_transaction_and_the_later_edits_of_its_new_rows_but_no_other_write()
+    // The further rows that each exchange adds first. With 130, its other changes are in its third part.
+    private int _fillers;
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(0), InlineData(130)]
+    public async Task A_refused_row_rejects_its_transaction_and_the_later_edits_of_its_new_rows_but_no_other_write(int fillers)
     {
+        _fillers = fillers;
         await using var server = await StartAsync();
         await using var ann = await LeaveWithAsync(server, new());
         var (parts, writer) = (TableOf(ann), new Writer());
@@ -27,13 +32,14 @@ public sealed class TransactionReplayTests
         await parts.AddStockAsync("Part:pen", 10);
         await writer.DoAsync(() => ExchangeAsync(ann, note: "bad", added: "Part:undone", removed: "Part:missing"));
         await writer.UndoAsync();
-        await TransactAsync(ann, tx => tx.Put(parts, "Part:last", new("last")));
+        await ann.TransactAsync(tx => tx.Put(parts, "Part:last", new("last")));
 
         var state = await ann.ReturnAsync(server);
         string[] expected =
         [
             "Part:new Bad word.", "Part:old Bad word.", "Part:pen Bad word.", .. Enumerable.Repeat($"Part:new {AdditionRejected}", 3),
             "Part:undone Bad word.", "Part:pen Bad word.",
+            .. FillersOf("Part:new").Concat(FillersOf("Part:undone")).Select(key => $"{key} Bad word."),
         ];
         Assert.Equal(expected.Order(), state.Refused.Select(write => $"{write.Key} {write.Reason}").Order());
         Assert.Equal("last 0, old 0, pen 10", await DescribeAsync(server.Parts()));
@@ -42,9 +48,11 @@ public sealed class TransactionReplayTests
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
-    [InlineData("refusal"), InlineData("forgotten"), InlineData("new key")]
-    public async Task A_replayed_transaction_is_one_entry_and_counts_once_also_on_a_restored_device(string cause)
+    [InlineData("refusal", 0), InlineData("forgotten", 0), InlineData("new key", 0)]
+    [InlineData("refusal", 130), InlineData("forgotten", 130), InlineData("new key", 130)]
+    public async Task A_replayed_transaction_is_whole_and_counts_once_also_on_a_restored_device(string cause, int fillers)
     {
+        _fillers = fillers;
         await using var server = await StartAsync(devicesMax: 1);
         var file = new MemoryFile();
         byte[] backup;
@@ -62,13 +70,16 @@ public sealed class TransactionReplayTests
         await (await restored.MapAsync<Part>(Map)).PutAsync("Part:last", new("last"));
         await Eventually.Holds(async () => await server.Parts().GetAsync("Part:last") is not null, "the later write is saved");
         Assert.Equal("last 0, new 0, pen 1", await DescribeAsync(server.Parts()));
+        Assert.Equal(3 + fillers, await server.Parts().CountAsync());
         Assert.Equal((1, 1), await CountEntriesAsync(server));
     }
 
     [Theory(Timeout = Hang.Test)]
     [InlineData("forgotten", "Part:pen"), InlineData("new key", "Part:pen"), InlineData("forgotten", "Part:old"), InlineData("lost right", "")]
-    public async Task A_transaction_is_rejected_whole_if_one_of_its_rows_cannot_be_replayed(string cause, string gone)
+    [InlineData("forgotten", "Part:pen", 130), InlineData("new key", "Part:pen", 130), InlineData("lost right", "", 130)]
+    public async Task A_transaction_is_rejected_whole_if_one_of_its_rows_cannot_be_replayed(string cause, string gone, int fillers = 0)
     {
+        _fillers = fillers;
         await using var server = await StartAsync(devicesMax: 1);
         await using var ann = await LeaveWithAsync(server, new());
         await ExchangeAsync(ann);
@@ -78,15 +89,17 @@ public sealed class TransactionReplayTests
 
         await ann.ComeBackAsync(server);
         var rejected = (await ann.WhenAsync(state => state is { Unsaved: 0, RejectedWrites.Count: > 0 }, Map)).RejectedWrites;
-        Assert.Equal(["Part:new", "Part:old", "Part:pen"], rejected.Select(write => write.Key).Order());
+        Assert.Equal(FillersOf("Part:new").Concat(["Part:new", "Part:old", "Part:pen"]).Order(), rejected.Select(write => write.Key).Order());
+        Assert.Equal(gone == "" ? 2 : 1, await server.Parts().CountAsync());
         Assert.Single(rejected.DistinctBy(write => write.Reason));
         Assert.Equal(before, await DescribeAsync(server.Parts()));
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]
-    [InlineData(false), InlineData(true)]
-    public async Task A_restored_server_counts_a_transaction_once_if_it_gets_the_original_and_a_replay(bool isKeyRetired)
+    [InlineData(false, 0), InlineData(true, 0), InlineData(false, 130), InlineData(true, 130)]
+    public async Task A_restored_server_counts_a_transaction_once_if_it_gets_the_original_and_a_replay(bool isKeyRetired, int fillers)
     {
+        _fillers = fillers;
         await using var lost = new LostWrites(Map)
         {
             Write = async ann =>
@@ -104,6 +117,7 @@ public sealed class TransactionReplayTests
         await using var eve = await lost.BringBackAsync();
         await Eventually.Holds(async () => await DescribeAsync(TableOf(eve)) == "new 0, pen 1", "Eve sees the transaction once");
         Assert.Equal("new 0, pen 0, pen 1", await DescribeAsync(lost.Server.Parts()));
+        Assert.Equal(3 + fillers, await lost.Server.Parts().CountAsync());
         // The second one is the device's replay, or the entry with which the server applies the ignored original.
         Assert.Equal(2, (await CountEntriesAsync(lost.Server)).Transactions);
     }
@@ -129,37 +143,30 @@ public sealed class TransactionReplayTests
         await server.AllGoneAsync("ann");
     }
 
-    private static Task ExchangeAsync(UserDevice device, string note = "", string added = "Part:new", string removed = "Part:old")
+    private Task ExchangeAsync(UserDevice device, string note = "", string added = "Part:new", string removed = "Part:old")
     {
         var parts = TableOf(device);
-        return TransactAsync(device, tx =>
+        return device.TransactAsync(tx =>
         {
+            foreach (string key in FillersOf(added)) tx.Put(parts, key, new("filler"));
             tx.Put(parts, added, new("new", note));
             tx.Update(parts, "Part:pen", pen => pen with { Stock = pen.Stock + 1 });
             tx.Remove(parts, removed);
         });
     }
 
-    private static async Task TransactAsync(UserDevice device, Action<RowTransaction> write)
-    {
-        var map = TableOf(device).Stored;
-        var transaction = new RowTransaction(map, Map);
-        write(transaction);
-        await transaction.End().WriteAsync(await map.OpenAsync(default), default);
-    }
-
-    private static ReplicatedMap<Part> TableOf(UserDevice device) =>
-        Tables.GetValue(device, _ => new(Map, device.Peer.Device, new(ItemOptions.ForWeb<Part>(null))) { Table = new("Part") });
+    private IEnumerable<string> FillersOf(string added) => Enumerable.Range(0, _fillers).Select(number => $"{added}{number}");
 
     private static async Task<string> DescribeAsync(IReplicatedMap<Part> parts) =>
-        string.Join(", ", (await parts.ToDictionaryAsync()).Values.Select(part => $"{part.Name} {part.Stock}").Order());
+        string.Join(", ", (await parts.ToDictionaryAsync()).Values.Where(part => part.Name != "filler").Select(part => $"{part.Name} {part.Stock}").Order());
 
     private static async Task<(int Transactions, int Echoes)> CountEntriesAsync(TeamServer server)
     {
         var payloads = await (await server.Parts().RecordAsync()).Object.LogAsync().Select(entry => (Literal.Map)entry.Payload).ToListAsync();
-        return (payloads.Count(ItemTransaction.IsTransaction), payloads.Count(ItemTransaction.IsEcho));
+        return (payloads.Count(IsStart), payloads.Count(ItemTransaction.IsEcho));
+
+        static bool IsStart(Literal.Map payload) => ItemTransaction.IsTransaction(payload) && TransactionPart.In(payload) is not { Number: > 1 };
     }
 
     private const string AdditionRejected = "the item was added in a transaction that was rejected";
-    private static readonly ConditionalWeakTable<UserDevice, ReplicatedMap<Part>> Tables = [];
 }

@@ -38,8 +38,7 @@ public abstract class GuardedObject : ReplicatedObject
         // (docs/protocol/views.md#operations). With redundant predecessors, one operation on one version could be encoded as many different entries.
         if (at.Tips.Length == 0) return Invalid("an operation must have predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
-        if (map.TryGet(Nonce, out var nonce) && nonce is not Literal.String { Value.Length: <= NonceUnitsMax })
-            return Invalid("a nonce is a text of at most 64 units");
+        if (!HasValidNonce(map)) return Invalid("a nonce is a text of at most 64 units");
         if (Authority is null)
         {
             bool isAuthored = map.Has(SignedPayload.Author) || map.Has(SignedPayload.Signature);
@@ -54,6 +53,8 @@ public abstract class GuardedObject : ReplicatedObject
         var authority = Authority.Check(map, at);
         return authority == Verdict.Valid ? verdict : authority;
     }
+
+    internal static bool HasValidNonce(Literal.Map payload) => payload[Nonce] is null or Literal.String { Value.Length: <= NonceUnitsMax };
 
     internal sealed override Reject? CheckPermission(Literal.Map payload, DagVersion at) =>
         Authority?.WhyNotAllowed(payload, at) ?? base.CheckPermission(payload, at);

@@ -29,12 +29,11 @@ internal sealed class FieldWrites
     ];
 
     /// <summary>Returns the writes as one <see cref="ItemTransaction"/>, or null if they do not fit. They must all belong to items.</summary>
-    public Literal.Map[]? TryAsTransaction(out Reject? tooLarge)
+    public Literal.Map[]? TryAsTransaction(IReadOnlyList<ItemStep> steps, out Reject why)
     {
         (string, Literal)[] written = [.. _sets.SelectMany(fields => fields)];
         string[] removed = [.. _removed.Select(field => ItemLayout.ParseField(field).Key!)];
-        tooLarge = ItemTransaction.WhyTooLarge(written, removed);
-        return tooLarge is null ? ItemTransaction.Operations(written, removed) : null;
+        return ItemTransaction.TryPlan(written, removed, steps, out why);
     }
 
     private void EnsureCapacity(int fields, long bytes)

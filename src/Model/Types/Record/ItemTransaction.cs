@@ -10,6 +10,7 @@ namespace Hhs.Model.Types.Record;
 /// The mark also lists the removed items, because a <c>set</c> has no other way to remove a field.
 /// Earlier releases do not read that list. For them, a second operation repeats the removals: the <i>echo</i>.
 /// </para>
+/// <para>Further marks have the <see cref="TransactionSteps"/>, and make an operation a <see cref="TransactionPart"/> of a larger transaction.</para>
 /// </remarks>
 internal static class ItemTransaction
 {
@@ -38,21 +39,19 @@ internal static class ItemTransaction
         string[] removed = RemovedFieldsIn(fields);
         return [.. names.Where(name => !IsValidMark(name)), .. removed];
 
-        bool IsValidMark(string name) => name == Mark ? HasMark(fields) : name == RemovalMark && removed.Length > 0;
+        bool IsValidMark(string name) => name switch
+        {
+            Mark => HasMark(fields),
+            RemovalMark => removed.Length > 0,
+            TransactionPart.Mark => TransactionPart.Read(fields[name]) is not null,
+            TransactionSteps.Mark => TransactionSteps.IsValid(fields[name]),
+            _ => false,
+        };
     }
 
-    /// <summary>Returns the reason why the changes do not fit into one transaction, or null if they fit.</summary>
-    public static Reject? WhyTooLarge(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
-    {
-        int count = written.Count + removedKeys.Count;
-        if (count >= RecordPayloads.FieldsMax)
-        {
-            return new(RejectCode.OverLimit, $"a transaction can have {RecordPayloads.FieldsMax - 1} changes, and this one has {count}: "
-                + "each row counts as one, and so does each changed property of an existing row");
-        }
-        bool fits = JsonText.Write(Literal.Map.Of([.. written])).Length <= Patch.OperationBytesMax;
-        return fits ? null : new(RejectCode.OverLimit, $"a transaction can write {Patch.OperationBytesMax >> 10} KiB");
-    }
+    /// <summary>Returns the keys of the items whose main fields an operation writes or removes.</summary>
+    public static IEnumerable<string> KeysOf(Literal.Map operation) =>
+        FieldsOf(operation).Select(ItemLayout.ParseField).Where(field => field is (not null, "")).Select(field => field.Key!);
 
     /// <summary>Returns the operation of a transaction.</summary>
     public static Literal.Map Operation(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
@@ -65,14 +64,18 @@ internal static class ItemTransaction
     /// <summary>Returns the echo. It also removes the list, in which earlier releases would otherwise see conflicts.</summary>
     public static Literal.Map Echo(IEnumerable<string> removedKeys) => RecordPayloads.Remove([.. removedKeys.Select(MainFieldOf), RemovalMark]);
 
-    /// <summary>Returns a transaction, and its echo if it needs one. Returns nothing if there are no changes.</summary>
-    public static Literal.Map[] Operations(IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys)
-    {
-        if (removedKeys.Count > 0) return [Operation(written, removedKeys), Echo(removedKeys)];
-        return written.Count > 0 ? [Operation(written, removedKeys)] : [];
-    }
+    /// <summary>Returns the echoes for any number of keys.</summary>
+    public static IEnumerable<Literal.Map> Echoes(IEnumerable<string> removedKeys) => removedKeys.Chunk(RecordPayloads.FieldsMax - 1).Select(Echo);
 
-    private static bool IsReserved(string name) => name is Mark or RemovalMark;
+    /// <summary>Returns a transaction's parts and echoes, or null and the reason if it cannot be written. No changes need no operation.</summary>
+    public static Literal.Map[]? TryPlan(
+        IReadOnlyList<(string Field, Literal Value)> written, IReadOnlyList<string> removedKeys, IReadOnlyList<ItemStep> steps, out Reject why) =>
+        TransactionPacker.TryPack(written, removedKeys, steps, out why) is { } parts ? [.. parts, .. Echoes(removedKeys)] : null;
+
+    /// <summary>Returns true for a mark that release 46bacd00 has indexed as a field. Its stores still have those tags after an upgrade.</summary>
+    public static bool IsNewerMark(string name) => name is TransactionPart.Mark or TransactionSteps.Mark;
+
+    private static bool IsReserved(string name) => name is Mark or RemovalMark || IsNewerMark(name);
 
     private static bool HasMark(Literal.Map fields) => fields[Mark] is Literal.Boolean { Value: true };
 

@@ -27,7 +27,7 @@ internal sealed class RecordPatch
     private IEnumerable<Literal.Map> Operations()
     {
         var fields = _record.FieldsOf(Changed(ReplicatedRecord.FieldKey))
-            .Where(field => !_record.IsAmountField(field))
+            .Where(field => !_record.IsAmountField(field) && !_record.IsIndexedMark(field))
             .ToLookup(field => ItemPatch.IsItemField(_record, _now.At, field));
         var items = new ItemPatch(_record, _patch, [.. fields[true]], _writes);
         foreach (string field in fields[false]) Plan(field);
@@ -54,7 +54,8 @@ internal sealed class RecordPatch
         var keys = _record.FieldsOf(undone).Select(ItemLayout.ParseField).Where(field => field.Property.Length == 0).Select(field => field.Key!);
         if (keys.FirstOrDefault(key => IsNew(key) && items.ExistsAfterPatch(key)) is { } changed)
             throw new ArgumentException($"the transaction cannot be undone, because its new item '{Reject.Excerpt(changed)}' has been changed since");
-        return _writes.TryAsTransaction(out var tooLarge) ?? throw new ArgumentException($"the undo of a transaction is one, too: {tooLarge?.Detail}");
+        return _writes.TryAsTransaction(UndoSteps.Of(_record, Changed(ReplicatedRecord.FieldKey)), out var tooLarge)
+            ?? throw new ArgumentException($"the undo of a transaction is one, too: {tooLarge.Detail}");
 
         bool IsNew(string key) => Exists(_from, key) && !Exists(_to, key);
 

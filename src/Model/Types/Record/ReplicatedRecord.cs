@@ -82,6 +82,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         var view = View(at, from);
         var fieldConflicts = AllFieldNames.Select(view.ConflictIn).OfType<Conflict>()
+            .Where(conflict => !IsIndexedMark(conflict.Subject))
             .OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
         if (!Scope.TagsWithKey(CreatedKey).Any()) return [.. fieldConflicts];
         var nested = AllFieldNames
@@ -189,6 +190,9 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     /// <summary>True if the record knows the marks of an <see cref="ItemTransaction"/>. Its removals must not bypass a schema or a permission.</summary>
     internal bool HasTransactions => Schema is null && Scope.Parent is null && CapabilityFor("set") == CapabilityFor("remove");
+
+    /// <inheritdoc cref="ItemTransaction.IsNewerMark"/>
+    internal bool IsIndexedMark(string field) => ItemTransaction.IsNewerMark(field) && HasTransactions;
 
     /// <summary>The index of the entries that assigned a nested object to a field.</summary>
     internal NestedObjectIndex ChildIndex => field ??= new(this);

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>The command with which a server writes an <see cref="ItemTransaction"/>.</summary>
 internal static class TransactionMessages
 {
-    /// <summary>Replaces some items in one entry. It is refused with <see cref="MapMessages.ChangedMeanwhile"/> if one of them has changed.</summary>
+    /// <summary>Replaces some items in one transaction. It is refused with <see cref="MapMessages.ChangedMeanwhile"/> if one of them has changed.</summary>
     /// <param name="Seen">The existing items. Those that <paramref name="Wanted"/> lacks are removed.</param>
     /// <param name="Wanted">The whole new items.</param>
     public sealed record Replace(IReadOnlyList<StoredItem> Seen, IReadOnlyList<StoredItem> Wanted) : IConcurrentCommand
@@ -21,7 +21,8 @@ internal static class TransactionMessages
         {
             if (target is not ReplicatedRecord { HasTransactions: true } record) return NotAMap;
             var (items, view) = (MapItems.At(record, now), record.View(now));
-            if (!Seen.Concat(Wanted).All(item => IsAsSeen(item.Key, items.Get(item.Key)))) return MapMessages.ChangedMeanwhile;
+            var seen = Seen.ToDictionary(item => item.Key, StringComparer.Ordinal);
+            if (!Seen.Concat(Wanted).All(item => AreSame(seen.GetValueOrDefault(item.Key), items.Get(item.Key)))) return MapMessages.ChangedMeanwhile;
 
             var written = new List<(string, Literal)>();
             foreach (var item in Wanted)
@@ -31,19 +32,16 @@ internal static class TransactionMessages
                 stored.Write(item.WithoutOthers(stored.Names), written);
             }
             string[] removed = [.. Seen.Select(item => item.Key).Except(Wanted.Select(item => item.Key), StringComparer.Ordinal)];
-            if (ItemTransaction.WhyTooLarge(written, removed) is { } tooLarge) return tooLarge;
-            operations.AddRange(ItemTransaction.Operations(written, removed).Select(operation => new PatchMessages.Planned(operation)));
+            if (ItemTransaction.TryPlan(written, removed, steps: [], out var why) is not { } planned) return why;
+            operations.AddRange(planned.Select(operation => new PatchMessages.Planned(operation)));
             return null;
         }
 
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => CommandHelpers.Refuse(NotAMap, out why);
 
-        private bool IsAsSeen(string key, StoredItem? present)
-        {
-            var seen = Seen.FirstOrDefault(item => item.Key == key);
-            return Equals(seen?.Itself, present?.Itself) && Equals(seen?.Properties, present?.Properties);
-        }
+        private static bool AreSame(StoredItem? seen, StoredItem? present) =>
+            Equals(seen?.Itself, present?.Itself) && Equals(seen?.Properties, present?.Properties);
     }
 
     private static readonly Reject NotAMap = new(RejectCode.InvalidOperation, "a transaction needs a map that is not nested, and has no schema");

@@ -1,3 +1,4 @@
+using Hhs.Actors.Replay;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -40,17 +41,19 @@ internal abstract class FeedSource(GuardedObject target)
 /// <summary>The items of a map or list.</summary>
 internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record)
 {
+    private ReadEntry? _last;   // The items of one entry are read in a row.
+
     /// <summary>True to report the writes of devices.</summary>
     public bool HasWrites { get; init; }
 
     public override AuthoredWrite? FindWrite(int entry, string key)
     {
         if (!HasWrites || !KeyId.TryParse(record.AuthorOf(entry) ?? "", out var author) || record.IsAdministeredBy(author)) return null;
-        var (log, payload) = (record.Scope.Log, record.Scope.PayloadOf(entry));
-        if (payload.Text("action") is not ("set" or "remove")) return null;
-        var write = ItemWrite.AllIn(payload, out _).FirstOrDefault(each => each.Key == key);
+        if (_last?.Entry != entry) _last = Read(entry);
+        var (log, payload) = (record.Scope.Log, _last.Payload);
         var basedOn = log.VersionOf(log.PrevOf(entry));
-        return write is null || write.IsEcho(payload, record, basedOn) ? null : AuthoredWrite.Of(record, new(log.HashOf(entry), basedOn), payload, write);
+        if (!_last.Writes.TryGetValue(key, out var write) || write.IsEcho(payload, record, basedOn)) return null;
+        return AuthoredWrite.Of(_last.WriteId, record, new(log.HashOf(entry), basedOn), payload, write);
     }
 
     public override IEnumerable<string> MovedBy(FeedStep step) => ListMoves.KeysOf(record, step.Entry, step.After);
@@ -61,6 +64,17 @@ internal sealed class MapFeedSource(ReplicatedRecord record) : FeedSource(record
     protected override IEnumerable<string> WrittenBy(int entry) => MapItems.KeysOf([.. record.FieldsOf([entry])]);
 
     protected override IEnumerable<string> Differing(DagVersion before, DagVersion after) => MapItems.KeysOf(record.FieldsBetween(before, after));
+
+    private sealed record ReadEntry(int Entry, Literal.Map Payload, string WriteId, Dictionary<string, ItemWrite> Writes);
+
+    private ReadEntry Read(int entry)
+    {
+        var payload = record.Scope.PayloadOf(entry);
+        var writes = payload.Text("action") is "set" or "remove" ? ItemWrite.AllIn(payload, out _) : [];
+        int first = TransactionPart.FirstOf(record.Scope, entry, payload);
+        string writeId = WriteIds.ForApp(first == entry ? payload : record.Scope.PayloadOf(first), record.Scope.Log.HashOf(first));
+        return new(entry, payload, writeId, writes.ToDictionary(write => write.Key, StringComparer.Ordinal));
+    }
 }
 
 /// <summary>The items of a log. An item's key is the hash of its entry.</summary>

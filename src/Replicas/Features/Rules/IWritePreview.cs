@@ -11,6 +11,9 @@ internal interface IWritePreview
     /// <summary>Previews a valid entry that is not in the log yet. All its predecessors are in the log.</summary>
     ProposedWrite Of(ReplicatedObject target, Entry entry);
 
+    /// <summary>Previews an entry together with the later parts of its transaction. Only a map has such parts.</summary>
+    ProposedWrite Of(ReplicatedObject target, IReadOnlyList<Entry> parts) => Of(target, parts[0]);
+
     /// <summary>Starts the previews of a backlog that begins with a refused entry. All predecessors of that entry are in the log.</summary>
     IWriteForecast Forecast(ReplicatedObject target, Entry refused);
 

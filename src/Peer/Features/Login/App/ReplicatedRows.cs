@@ -54,7 +54,7 @@ public sealed class ReplicatedRows
     /// <summary>Changes several rows, which the server saves or rejects together. Source: docs/rows/transactions.md.</summary>
     /// <remarks>
     /// The callback runs once, before this method returns, and cannot be asynchronous. If it throws, nothing is written.
-    /// A transaction can have 63 changes: each row counts as one, and so does each changed property of an existing row.
+    /// A transaction can change 2,000 rows, and write 2 MiB. The server also gets the order of its changes.
     /// </remarks>
     /// <exception cref="HhsException">The transaction is too large, or updates a row that does not exist. Nothing is written.</exception>
     public Task TransactAsync(Action<RowTransaction> write, CancellationToken cancel = default)

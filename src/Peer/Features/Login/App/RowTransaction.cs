@@ -14,7 +14,7 @@ public sealed class RowTransaction
     private readonly string _name;
     private readonly MapTransaction _changes = new();
     private readonly string _keyStart = StoredItem.NewKey()[..8];
-    private byte _addCount;
+    private ushort _addCount;
     private volatile bool _hasEnded;
 
     internal RowTransaction(CollectionObject map, string name) => (_map, _name) = (map, name);
@@ -23,7 +23,7 @@ public sealed class RowTransaction
     public string Add<T>(IReplicatedMap<T> table, T row) where T : notnull
     {
         // The keys ascend, because devices list rows by key, and the server gives them their ids in that order.
-        string key = RequireOwn(table).Table!.NewKey($"{_keyStart}{_addCount++:x2}");
+        string key = RequireOwn(table).Table!.NewKey($"{_keyStart}{_addCount++:x4}");
         Put(table, key, row);
         return key;
     }

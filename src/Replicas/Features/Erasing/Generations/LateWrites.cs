@@ -6,6 +6,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 using Hhs.Protocols.Login;
 
 namespace Hhs.Actors.Objects;
@@ -78,7 +79,8 @@ internal sealed record LateWrites(
         var late = Enumerable.Range(0, log.Count)
             .Where(entry => WriteListing.IsWrite(source, entry) && !Corrections.IsCorrection(source, entry) && IsLate(entry))
             .ToLookup(entry => counts?.Invoke(entry) != false);
-        return [.. late[false].Where(entry => reapplied.Includes(source, entry)).DistinctBy(entry => WriteIds.Of(source, entry)).Concat(late[true]).Order()];
+        var applied = late[false].Where(entry => reapplied.Includes(source, entry)).DistinctBy(entry => WriteIds.Of(source, entry));
+        return [.. applied.SelectMany(entry => TransactionPart.From(source.Scope, entry)).Concat(late[true]).Order()];
 
         bool IsLate(int entry)
         {

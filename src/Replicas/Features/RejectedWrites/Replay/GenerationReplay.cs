@@ -49,7 +49,7 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
             Begin(entries[^1], isUndo: false);
             new TextReplay(text, text.View(before, written), text.View(written), writer).Run();
         }
-        else foreach (int entry in entries) Replay(entry, before);
+        else ReplayEach(entries, before);
     }
 
     private DagLog Log => source.Scope.Log;
@@ -57,15 +57,37 @@ internal sealed class GenerationReplay(ReplicatedObject source, IReplayRules rul
     private void Begin(int entry, bool isUndo) =>
         writer.Begin(Log.HashOf(entry), WriteIds.NonceFor(source, entry), writer.Target.Scope.Log.FrontierVersion, isUndo);
 
+    // The first part of a transaction is replayed with all later ones.
+    private void ReplayEach(int[] entries, DagVersion before)
+    {
+        foreach (int entry in entries)
+        {
+            bool isLaterPart = OriginalWrite.PartBefore(source, entry) is { } part && Array.BinarySearch(entries, part) >= 0;
+            if (isLaterPart) writer.Continue(Log.HashOf(entry), Log.HashOf(Log.PrevOf(entry)[0]));
+            else Replay(entry, before);
+        }
+    }
+
     private void Replay(int entry, DagVersion before)
     {
         Begin(entry, undos.IsUndo(entry));
         string writeId = rules.WriteIdOf(source, entry);
-        var intents = _undoFilter.Filter(entry, writeId, [.. rules.Read(source, entry).Select(intent => _unseen.Mark(entry, intent))]);
+        var original = new OriginalWrite(source, rules, entry);
+        var intents = _undoFilter.Filter(entry, writeId, original.MarkedBy(_unseen));
+        writer.Steps = OwnSteps(original, before);
         var remaining = source is ReplicatedRecord record ? [.. intents.Select(intent => Rebase(intent, record, before)).OfType<WriteIntent>()] : intents;
         if (remaining.Count > 0) rules.Write(remaining, writer);
         _undoFilter.Record(writeId, intents, writer.HasRejected);
     }
+
+    // A nested value of a saved item can have erased parts, and so can any value that an undo restores.
+    private List<ItemStep> OwnSteps(OriginalWrite original, DagVersion before) => original.ReadSteps().ConvertAll(step =>
+    {
+        if (step.Values is null || writer.IsUndo) return new ItemStep(step.Key);
+        if (!ItemHistory.Exists(((ReplicatedRecord)source).View(before), step.Key)) return step;
+        var plain = step.Values.Entries.ToArray().Where(each => each.Value is not (Literal.Map or Literal.Array) || ValueMerge.IsEmpty(each.Value));
+        return step with { Values = Literal.Map.FromPairs([.. plain]) };
+    });
 
     // Returns the write for the new object, or null if there is none.
     private WriteIntent? Rebase(WriteIntent intent, ReplicatedRecord record, DagVersion before)

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Replay;
 /// </para>
 /// <para>
 /// A new entry keeps the original's time, author name and predecessors, so it conflicts with the same writes of other users.
-/// A refused entry always loses at least a part of an intent, or gives way to its saved replay. So the rounds of refusal and replay come to an end.
+/// A refused entry always loses its steps or a part of an intent, or gives way to its saved replay. So the rounds of refusal and replay end.
 /// </para>
 /// <para>The class is not thread-safe, and each instance runs once.</para>
 /// </remarks>
@@ -60,6 +60,13 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     /// <summary>Replays the next original.</summary>
     public void Write(int entry)
     {
+        // The first part of a transaction is replayed with all later ones.
+        if (OriginalWrite.PartBefore(plan.Source, entry) is { } previous && plan.Originals.Contains(previous))
+        {
+            writer.Continue(OldLog.HashOf(entry), OldLog.HashOf(previous));
+            _successors[entry] = _successors[previous];
+            return;
+        }
         writer.Begin(OldLog.HashOf(entry), WriteIds.NonceFor(plan.Source, entry), BaseOf(entry), undos.IsUndo(entry));
         Replay(entry);
         _successors[entry] = writer.At;
@@ -100,8 +107,10 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
     {
         bool isOfFormerKey = plan.RoleOf(entry) == KeyRole.Former;
         if (isOfFormerKey && IsSettled(entry)) return;
-        var intents = rules.Read(plan.Source, entry);
+        var original = new OriginalWrite(plan.Source, rules, entry);
+        var intents = original.Intents;
         var refusals = plan.RefusalsOf(entry).Where(refusal => refusal.Reason != RefusalRound.RetiredKeyReason).ToList();
+        if (original.ReadSteps() is [_, ..] steps && refusals.RemoveAll(refusal => TransactionReplay.RefusesSteps(refusal.Reason)) == 0) writer.Steps = steps;
         var replays = ReplaysOf(entry);
         var doneKeys = replays.SelectMany(replay => rules.Read(writer.Target, NewIndexOf(replay))).Select(intent => intent.Key).ToHashSet();
         replays.ForEach(writer.Adopt);
@@ -113,7 +122,7 @@ internal sealed class LogReplay(ReplayPlan plan, IReplayRules rules, UndoRecords
         string? reasonForAll = refusals.Find(refusal => intents.All(intent => intent.Key != refusal.Key)).Reason;
         if (isOfFormerKey) reasonForAll ??= RightLost;
         string writeId = rules.WriteIdOf(plan.Source, entry);
-        var filtered = _undoFilter.Filter(entry, writeId, [.. intents.Select(intent => _unseen.Mark(entry, intent))]);
+        var filtered = _undoFilter.Filter(entry, writeId, original.MarkedBy(_unseen));
         // A transaction is never saved in parts, so its replay leaves nothing to write.
         var open = filtered.Where(intent => !doneKeys.Contains(intent.Key) && !(intent.IsInTransaction && replays.Count > 0));
         var withdrawals = _withdrawals.Prepare(entry, intents, refusals.ConvertAll(refusal => refusal.Key));

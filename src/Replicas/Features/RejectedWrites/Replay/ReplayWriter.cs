@@ -5,6 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
 
@@ -43,6 +44,9 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <summary>Whether the current original is an undo, revert or restore, whose values come from the history.</summary>
     public bool IsUndo { get; private set; }
 
+    /// <summary>If the current original is a transaction, the steps for its replay.</summary>
+    public IReadOnlyList<ItemStep> Steps { get; set; } = [];
+
     /// <summary>If the current original is a transaction, the reason for which its first intent was rejected. Otherwise null.</summary>
     public string? TransactionRejection { get; private set; }
 
@@ -57,10 +61,13 @@ internal sealed class ReplayWriter(LocalObject local, SecretKey author)
     /// <param name="isUndo">The value of <see cref="IsUndo"/>.</param>
     public void Begin(ContentHash original, string nonce, DagVersion at, bool isUndo)
     {
-        (_nonce, At, IsUndo, TransactionRejection) = (nonce, at, isUndo, null);
+        (_nonce, At, IsUndo, TransactionRejection, Steps) = (nonce, at, isUndo, null, []);
         _replayed[original] = _written = [];
         _rejectedKeys.Clear();
     }
+
+    /// <summary>Records a later part of a transaction. It counts as replayed if the first part was, which stands for all new entries.</summary>
+    public void Continue(ContentHash original, ContentHash previous) => _replayed[original] = [.. _replayed[previous].TakeLast(1)];
 
     /// <summary>Gives the new entries of the current original the next revision of its id, so that the server judges them anew.</summary>
     public void ReviseWriteId() => _nonce = WriteIds.WithNextRevision(_nonce);

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Replay;
 
-/// <summary>Writes a map's <see cref="ItemTransaction"/> again as one entry, or rejects all its items.</summary>
+/// <summary>Writes a map's <see cref="ItemTransaction"/> again, or rejects all its items.</summary>
 internal static class TransactionReplay
 {
     /// <summary>Writes the intents of a transaction. If the writer has already rejected another of its intents, these get that reason too.</summary>
@@ -18,16 +18,15 @@ internal static class TransactionReplay
             reason = intent is ItemPut put ? AddPut(put, (ReplicatedRecord)writer.Target, view, written) : AddRemoval((ItemRemoval)intent, view, removed);
             lastKey = intent.Key;
         }
-        reason ??= ItemTransaction.WhyTooLarge(written, removed)?.Detail;
-
-        if (reason is not null)
+        var parts = TransactionPacker.TryPack(written, removed, writer.Steps, out var tooLarge);
+        if (reason is not null || parts is null)
         {
+            reason ??= tooLarge.Detail;
             foreach (var intent in intents) writer.Reject(intent, reason, DeviceRejections.DetailOf(lastKey, reason));
+            return;
         }
-        else if (written.Count + removed.Count > 0)
-        {
-            writer.Write(ItemTransaction.Operation(written, removed), intents, intents.Any(intent => intent is ItemPut { ReplacesUnseen: true }));
-        }
+        bool replacesUnseen = intents.Any(intent => intent is ItemPut { ReplacesUnseen: true });
+        foreach (var part in parts.TakeWhile(_ => writer.TransactionRejection is null)) writer.Write(part, intents, replacesUnseen);
     }
 
     /// <summary>Repeats the removals that the replay of a transaction has made. A rejected transaction has made none.</summary>
@@ -43,8 +42,16 @@ internal static class TransactionReplay
     }
 
     /// <summary>Returns the reason to show for a refused transaction. A server of an earlier release takes the mark for a stray field.</summary>
-    public static string Explain(string reason) => reason is $"The field '{ItemTransaction.Mark}' belongs to no item."
-        or $"The field '{ItemTransaction.RemovalMark}' belongs to no item." ? "The server must be updated before it can save transactions." : reason;
+    public static string Explain(string reason)
+    {
+        if (IsStray(ItemTransaction.Mark, reason) || IsStray(ItemTransaction.RemovalMark, reason)) return $"{MustUpdate} transactions.";
+        return IsStray(TransactionPart.Mark, reason) ? $"{MustUpdate} a transaction of this size." : reason;
+    }
+
+    /// <summary>Returns true if a server of an earlier release has refused only a transaction's steps. It can take a replay without them.</summary>
+    public static bool RefusesSteps(string reason) => IsStray(TransactionSteps.Mark, reason);
+
+    private static bool IsStray(string mark, string reason) => reason == $"The field '{mark}' belongs to no item.";
 
     private static string? AddPut(ItemPut put, ReplicatedRecord record, RecordView view, List<(string, Literal)> written)
     {
@@ -60,4 +67,6 @@ internal static class TransactionReplay
         removed.Add(removal.Key);
         return null;
     }
+
+    private const string MustUpdate = "The server must be updated before it can save";
 }

@@ -31,7 +31,7 @@ internal sealed class WithdrawalWriter(ReplayPlan plan, UndoRecords undos, Repla
     public void Write(IEnumerable<(string Item, string Key)> withdrawals)
     {
         var keys = withdrawals.Where(each => !writer.HasRejected(each.Item)).Select(each => each.Key).Distinct();
-        foreach (string[] batch in keys.Chunk(RecordPayloads.FieldsMax - 1)) writer.Write(ItemTransaction.Echo(batch), []);
+        foreach (var echo in ItemTransaction.Echoes(keys)) writer.Write(echo, []);
     }
 
     private IEnumerable<string> KeysFor(int original, ItemWriteIntent intent)

@@ -32,6 +32,9 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     /// <summary>The account that pays for the entry's memory if it is admitted. See <see cref="MergeLimit"/>.</summary>
     public IMergeAccount? MergePayer { get; init; }
 
+    /// <summary>The entry and the later parts of its transaction, which share its verdict.</summary>
+    public required IReadOnlyList<OfferedEntry> Parts { get; init; }
+
     public OfferedEntry Offer => offer;
 
     public KeyId Author => author;
@@ -76,7 +79,8 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
     private ProposedWrite Preview()
     {
         IsKeyRetired = !MayWrite();
-        return IsKeyRetired ? OfRetiredKey : earlier.ApplyTo(check.Preview.Of(target, offer.Entry), offer.Entry, offer.Device);
+        if (IsKeyRetired) return OfRetiredKey;
+        return earlier.ApplyTo(check.Preview.Of(target, [.. Parts.Select(part => part.Entry)]), offer.Entry, offer.Device);
     }
 
     private bool MayWrite() => MayWriteAt == Log.Count || (bool)new WriterMessages.MayWrite(author).Answer(target, Log.FrontierVersion);

@@ -3,6 +3,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
@@ -133,18 +134,20 @@ internal sealed class ObjectAdmission(
             return;
         }
         var (taken, firstNew) = (0, Replica.Log.Count);
-        while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota)) taken++;
+        while (taken < offered.Count && TryJudge(offered[taken], from, admit, device, quota, ContinuesTransaction(offered, taken))) taken++;
         if (taken < offered.Count) Postpone(offered.Skip(taken), from);
         _revocations?.Repair(firstNew);
         JudgeUnchecked([], from, admit);
     }
 
+    private static bool ContinuesTransaction(IReadOnlyList<Entry> offered, int index) => index > 0 && TransactionPart.Follows(offered[index], offered[index - 1]);
+
     // Returns false if the entry must wait. Its stored size is known only after its admission, so the last entry before the limit may exceed it.
-    private bool TryJudge(Entry entry, object from, Func<Entry, Judgement>? admit, KeyId device, IQuotaAccount quota)
+    private bool TryJudge(Entry entry, object from, Func<Entry, Judgement>? admit, KeyId device, IQuotaAccount quota, bool isLaterPart)
     {
         // Without a check there are no receipts, so any entry or piece of a file may be one that a restore has lost.
         bool mayBeLost = quota.MayReturnData;
-        if (!mayBeLost && !quota.RequestRoom(device, Replica.Id)) return false;
+        if (!mayBeLost && !isLaterPart && !quota.RequestRoom(device, Replica.Id)) return false;
         if (!_merges!.RequestRoom(entry, device, out var payer)) return false;
 
         int unstored = local.Unstored.Count;

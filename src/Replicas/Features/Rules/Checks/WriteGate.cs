@@ -216,13 +216,14 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         EndHistory();
         int mayWriteAt = _lastApproved.Author == author ? _lastApproved.LogLength : 0;
         IMergeAccount? payer = null;
+        var parts = OfferedParts.From(offer, _queue, Target);
         try
         {
             if (check.IsPaused) Pause(offer);
             else if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, [earlier]);
             else if (offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
             else if (Merges?.RequestRoom(offer.Entry, offer.Device, out payer) == false) Postpone(offer.Device);
-            else _review = new(Target, check, offer, author, _verdicts) { MayWriteAt = mayWriteAt, Held = _held, MergePayer = payer };
+            else _review = new(Target, check, offer, author, _verdicts) { Parts = parts, MayWriteAt = mayWriteAt, Held = _held, MergePayer = payer };
         }
         catch (JournalException failure)
         {
@@ -249,7 +250,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         if (check.IsPaused) Pause(review.Offer);
         else if (review.MustHold) Hold(review.Offer);
         else if (review.Refusals.Count > 0) StartBacklog(review);
-        else AdmitApproved(review.Offer, review.Author, review.MergePayer);
+        else AdmitApproved(review.Parts, review.Author, review.MergePayer);
         return null;
     }
 
@@ -288,15 +289,17 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         check.OnPaused(offer.Device);
     }
 
-    private void AdmitApproved(OfferedEntry offer, KeyId author, IMergeAccount? mergePayer)
+    private void AdmitApproved(IReadOnlyList<OfferedEntry> parts, KeyId author, IMergeAccount? mergePayer)
     {
+        var offer = parts[0];
         check.Preview.AroundAdmission(local, setup.Identity);
         var (unstored, firstNew) = (local.Unstored.Count, local.Replica.Log.Count);
-        Finish(offer, offer.Admit);
+        foreach (var part in parts) Finish(part, part.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
         offer.Quota?.Add(local.Unstored.Skip(unstored));
         Merges?.Charge(mergePayer, offer.Entry);
-        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && NeedsRepair(entry)) Repair([entry], isHistory: false);
+        if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && NeedsRepair(entry))
+            Repair(TransactionPart.From(Target.Scope, entry), isHistory: false);
         Revocations?.Repair(firstNew);
         _lastApproved = (author, local.Replica.Log.Count);   // The author may still write, because only the server changes rights.
     }

@@ -3,6 +3,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -57,5 +58,5 @@ internal sealed class AcceptedReplays(ReplicatedObject target)
         _indexed = (Log.Meet(after, version), Log.FrontierVersion);
     }
 
-    private const int PartsMax = 64;   // A write has at most 64 items, and an item is never split.
+    private const int PartsMax = 3 * TransactionPart.CountMax;   // It covers an original, its replay and a correction.
 }

@@ -1,5 +1,6 @@
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Replay;
 
@@ -15,6 +16,8 @@ internal static class Corrections
 
     public static bool IsCorrection(ReplicatedObject target, int entry)
     {
+        // The log's index has the author of most entries, which saves reading the payload.
+        if (KeyId.TryParse((target as GuardedObject)?.AuthorOf(entry) ?? "", out var indexed) && !target.IsAdministeredBy(indexed)) return false;
         var payload = target.Scope.PayloadOf(entry);
         if (Stamp.In(payload)?.Mark != Mark) return false;
         return KeyId.TryParse(payload.Text(SignedPayload.Author) ?? "", out var author) && target.IsAdministeredBy(author);

@@ -3,6 +3,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Replay;
@@ -14,7 +15,12 @@ namespace Hhs.Actors.Replay;
 /// </remarks>
 internal static class WriteIds
 {
-    public static string Of(ReplicatedObject source, int entry) => Of(source.Scope.PayloadOf(entry), source.Scope.Log.HashOf(entry));
+    /// <summary>Returns the id of an entry in the log. The parts of a transaction have that of the first.</summary>
+    public static string Of(ReplicatedObject source, int entry)
+    {
+        var payload = source.Scope.PayloadOf(entry);
+        return InReplay(payload) ?? Of(payload, source.Scope.Log.HashOf(TransactionPart.FirstOf(source.Scope, entry, payload)));
+    }
 
     public static string Of(Literal.Map payload, ContentHash entry) => InReplay(payload) ?? Marker + entry.ToString()[..HashUnits];
 

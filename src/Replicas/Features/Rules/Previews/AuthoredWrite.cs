@@ -20,9 +20,9 @@ namespace Hhs.Actors.Collections;
 internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, byte[] Values, byte[] Seen)
 {
     /// <summary>Reads one item's part of an entry, which need not be in the log yet.</summary>
-    public static AuthoredWrite Of(ReplicatedRecord record, ProposedEntry entry, Literal.Map payload, ItemWrite write)
+    public static AuthoredWrite Of(string id, ReplicatedRecord record, ProposedEntry entry, Literal.Map payload, ItemWrite write)
     {
-        string id = WriteIds.ForApp(payload, entry.Hash), mainField = ItemLayout.Field(write.Key, "");
+        string mainField = ItemLayout.Field(write.Key, "");
         if (write.IsRemoval) return new(id, IsEdit: false, IsSeenErased: false, NoProperties, NoProperties);
 
         var view = record.View(entry.BasedOn);

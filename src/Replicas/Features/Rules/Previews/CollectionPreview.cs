@@ -1,4 +1,5 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Replay;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
@@ -34,16 +35,20 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
     public bool IsOncePerWrite { get; init; }
 
     /// <inheritdoc/>
-    public ProposedWrite Of(ReplicatedObject target, Entry entry)
+    public ProposedWrite Of(ReplicatedObject target, Entry entry) => Of(target, [entry]);
+
+    /// <inheritdoc/>
+    public ProposedWrite Of(ReplicatedObject target, IReadOnlyList<Entry> parts)
     {
+        var entry = parts[0];
         if (!target.Scope.Log.TryVersion(entry.Header.PrevEntryHashes, out var basedOn))
-            throw new ArgumentException("the entry's predecessors are not in the log", nameof(entry));
+            throw new ArgumentException("the entry's predecessors are not in the log", nameof(parts));
         var operation = (Literal.Map)entry.Payload;
         var proposed = new ProposedEntry(entry.Hash, basedOn);
         return (target, operation.Text("action")) switch
         {
             (ReplicatedLog, "append") => OfAppend(entry.Hash, operation["value"]!),
-            (ReplicatedRecord record, "set" or "remove") => OfFields(new(record), proposed, operation),
+            (ReplicatedRecord record, "set" or "remove") => OfFields(new(record), parts, basedOn),
             (ReplicatedRecord record, "add" or "keep" or "update") when isList => new OrderPreview(new(record), proposed).Of(operation),
             _ => Refused(NotAnItem),
         };
@@ -62,23 +67,46 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
 
     private static ProposedWrite OfAppend(ContentHash entry, Literal value) => new([new ItemChange($"{entry}", null, value) { IsStoredWhole = true }], []);
 
-    private ProposedWrite OfFields(PresentItems present, ProposedEntry entry, Literal.Map operation)
+    // The parts change different items. So each is previewed as if it followed the predecessors of the first.
+    private ProposedWrite OfFields(PresentItems present, IReadOnlyList<Entry> parts, DagVersion basedOn)
     {
-        var writes = ItemWrite.AllIn(operation, out string? otherField);
-        if (otherField is not null) return Refused($"The field '{Surrogates.Replace(Reject.Excerpt(otherField))}' belongs to no item.");
+        Literal.Map[] operations = [.. parts.Select(part => (Literal.Map)part.Payload)];
+        if (WhyNotWhole(operations) is { } malformed) return Refused(malformed);
+        string writeId = WriteIds.ForApp(operations[0], parts[0].Hash);
         var changes = new List<ItemChange>();
         var refusals = new List<ItemRefusal>();
-        foreach (var write in writes.Where(write => !write.IsEcho(operation, present.Record, entry.BasedOn)))
+        foreach (var (part, operation) in parts.Zip(operations))
+        {
+            var writes = ItemWrite.AllIn(operation, out string? otherField);
+            if (otherField is not null) return Refused($"The field '{Surrogates.Replace(Reject.Excerpt(otherField))}' belongs to no item.");
+            foreach (var write in writes.Where(write => !write.IsEcho(operation, present.Record, basedOn))) Add(new(part.Hash, basedOn), operation, write);
+        }
+        if (!ItemTransaction.IsTransaction(operations[0])) return new(changes, refusals);
+        var steps = IsOncePerWrite ? TransactionStep.AllIn(operations) : null;
+        return new(changes.ConvertAll(change => change with { IsInTransaction = true, Steps = steps }), refusals);
+
+        void Add(ProposedEntry entry, Literal.Map operation, ItemWrite write)
         {
             var ofItem = IsOncePerWrite ? [] : changes;
             if (new ItemPreview(present, entry, write).AddChangesTo(ofItem) is { } reason) refusals.Add(new(write.Key, reason));
             else if (IsOncePerWrite)
             {
                 var written = ofItem.Find(change => !change.IsMerged) ?? new(write.Key, null, null);
-                changes.Add(written with { Write = AuthoredWrite.Of(present.Record, entry, operation, write) });
+                changes.Add(written with { Write = AuthoredWrite.Of(writeId, present.Record, entry, operation, write) });
             }
         }
-        return new(ItemTransaction.IsTransaction(operation) ? changes.ConvertAll(change => change with { IsInTransaction = true }) : changes, refusals);
+    }
+
+    private static string? WhyNotWhole(Literal.Map[] parts)
+    {
+        if (TransactionPart.In(parts[0]) is not { } first) return null;
+        if (first.Number > 1 || first.Count != parts.Length) return "The transaction is incomplete.";
+        string[] keys = [.. parts.SelectMany(part => ItemWrite.AllIn(part, out _)).Select(write => write.Key)];
+        if (keys.Length > TransactionPacker.ItemsMax) return $"A transaction can change {TransactionPacker.ItemsMax} rows.";
+        // A field can belong to two keys, because a counter's amount is named like a property of another item.
+        return AreDistinct(keys) && AreDistinct(parts.SelectMany(ItemTransaction.FieldsOf)) ? null : "The transaction changes a row in several parts.";
+
+        static bool AreDistinct(IEnumerable<string> names) => names.All(new HashSet<string>(StringComparer.Ordinal).Add);
     }
 
     /// <summary>The reason for refusing an operation that the collection's API never writes.</summary>

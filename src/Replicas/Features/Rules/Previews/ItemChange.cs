@@ -18,6 +18,9 @@ internal sealed record ItemChange(string Key, Literal? Before, Literal? After) :
     /// <summary>True if the entry is a transaction. The refusal of one of its items rejects them all.</summary>
     public bool IsInTransaction { get; init; }
 
+    /// <summary>The steps of the whole transaction. They are set only for a check that runs once for each write.</summary>
+    public IReadOnlyList<TransactionStep>? Steps { get; init; }
+
     /// <summary>The write as its author made it. It is set only for a check that runs once for each write.</summary>
     public AuthoredWrite? Write { get; init; }
 

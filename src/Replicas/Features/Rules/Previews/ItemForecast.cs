@@ -37,7 +37,8 @@ internal sealed class ItemForecast(ReplicatedRecord record, DagVersion basedOn, 
         if (!isValid) return null;
         _writes = ItemWrite.AllIn(operation, out string? otherField);
         foreach (var write in _writes) _onDevice[write.Key] = ItemOnDeviceAfter(write);
-        return otherField is not null || _writes.Any(write => _unknownKeys.Contains(write.Key)) ? null : ChangesTo(AssumedItem);
+        bool isPart = TransactionPart.In(operation) is not null;   // The app must not judge it without the other parts.
+        return isPart || otherField is not null || _writes.Any(write => _unknownKeys.Contains(write.Key)) ? null : ChangesTo(AssumedItem);
     }
 
     public ProposedWrite? PreviewAlone() => ChangesTo(PresentItem);

@@ -50,7 +50,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
     private void RepairItems(ReplicatedRecord record, SortedSet<int> ignored, List<int> voided)
     {
         var items = RepairOf(record, ignored);
-        foreach (int entry in ignored)
+        foreach (int entry in ignored.DistinctBy(entry => WriteIds.Of(target, entry)))
         {
             bool isApplied = target.Scope.PayloadOf(entry).Text("action") is "set" or "remove" ? items.TryApply(entry) : TryApplyToOrder(entry);
             if (!isApplied) writer.Report(RepairOutcome.NotApplied, entry);
@@ -100,7 +100,7 @@ internal sealed class CollectionRepair(GuardedObject target, MergedEntries merge
             ignored.UnionWith(affected.Where(entry => _log.Includes(lost, entry) && !_counts(entry) && counted(entry)));
         }
         ignored.RemoveWhere(entry => CountingCopiesOf(entry).Length > 0);
-        return new(ignored.DistinctBy(entry => WriteIds.Of(target, entry)));
+        return new(ignored.DistinctBy(entry => WriteIds.Of(target, entry)).SelectMany(entry => TransactionPart.From(target.Scope, entry)));
     }
 
     // Returns the writes that the restored server has saved for a key whose revocation has now come back. Their author may have had no right.

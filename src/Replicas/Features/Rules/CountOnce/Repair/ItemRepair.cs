@@ -12,11 +12,12 @@ internal sealed class ItemRepair(ReplicatedRecord record, SavedValues saved, Ref
     private readonly HashSet<string> _corrected = new(StringComparer.Ordinal);
     private readonly HashSet<string> _separated = new(StringComparer.Ordinal);
 
-    /// <summary>Applies an ignored write again. It always writes an entry with that write's id, which records that the write counts.</summary>
+    /// <summary>Applies an ignored write again, with its later parts.</summary>
+    /// <remarks>It always writes an entry with that write's id, which records that the write counts.</remarks>
     public bool TryApply(int ignored)
     {
-        var writes = Plan(FieldsOf(ignored), isForced: true);
-        var transaction = ItemTransaction.IsTransaction(record.Scope.PayloadOf(ignored)) ? writes.TryAsTransaction(out _) : null;
+        var writes = Plan(TransactionPart.From(record.Scope, ignored).SelectMany(FieldsOf), isForced: true);
+        var transaction = ItemTransaction.IsTransaction(record.Scope.PayloadOf(ignored)) ? writes.TryAsTransaction(steps: [], out _) : null;
         return TryWrite(transaction ?? writes.Operations(), Corrections.NonceFor(record, ignored));
     }
 
