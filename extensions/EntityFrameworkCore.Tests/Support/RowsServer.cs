@@ -106,10 +106,13 @@ internal sealed class RowsServer<TDb>(TestDatabase database, Action<HhsBuilder> 
     }
 
     /// <summary>Passes the changes of one entry straight to the check, as a modified client could. Returns the first reason, or null.</summary>
-    public async Task<string?> WriteAsync(IEnumerable<Change<JsonObject>> changes, CancellationToken cancel = default)
+    public Task<string?> WriteAsync(IEnumerable<Change<JsonObject>> changes, CancellationToken cancel = default) => WriteAsync(changes, [], cancel);
+
+    /// <summary>Likewise, with the steps of a transaction.</summary>
+    public async Task<string?> WriteAsync(IEnumerable<Change<JsonObject>> changes, IReadOnlyList<TransactionStep> steps, CancellationToken cancel = default)
     {
         var rows = changes.Select(change => new DeviceWrite(Family, Family.ScopeOf(change.Name)!, change, new ClaimsPrincipal(), cancel));
-        return await EntryWriter.WriteAsync(new([.. rows])) is [var refusal, ..] ? refusal.Reason : null;
+        return await EntryWriter.WriteAsync(new([.. rows]) { Steps = steps }) is [var refusal, ..] ? refusal.Reason : null;
     }
 
     /// <summary>Returns a new device that has opened the user's scope, and has synced.</summary>

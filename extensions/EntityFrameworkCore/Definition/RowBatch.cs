@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>The rows of a device's transaction or single write, as a rule sees them after they are saved, and before they are committed.</summary>
+/// <summary>The rows of a device's transaction or single write, as a rule sees them after they are saved, and as <c>AfterCommit</c> gets them.</summary>
 public sealed class RowBatch<TDb, TScope> where TDb : DbContext where TScope : notnull
 {
     private readonly BatchCall _call;
@@ -13,7 +13,7 @@ public sealed class RowBatch<TDb, TScope> where TDb : DbContext where TScope : n
     /// <summary>The context of the write's transaction. Its queries show the tables as they will be after the commit.</summary>
     /// <remarks>
     /// So they show the new rows with their ids, the edited values, and the effects of cascades, triggers and the tables' rules, but no deleted row.
-    /// The context tracks the added and edited entities. A rule's changes are saved with the batch.
+    /// The context tracks the objects that <c>create</c>, the setters and the tables' rules have changed. A rule's changes are saved with the batch.
     /// </remarks>
     public TDb Db => (TDb)_call.Session.Db;
 

@@ -17,6 +17,7 @@ public sealed class RowChange<TDb, TScope, TEntity> where TDb : DbContext where 
     public required ClaimsPrincipal User { get; init; }
 
     /// <summary>A copy of the row as the table has it now, with its owned types but without related entities. Null for a new row.</summary>
+    /// <remarks>Read its shadow properties with <c>Db.Entry</c>.</remarks>
     public TEntity? Before { get; init; }
 
     /// <summary>The tracked row with the device's values. Null for a deletion.</summary>

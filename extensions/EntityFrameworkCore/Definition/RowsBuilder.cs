@@ -81,6 +81,19 @@ public sealed class RowsBuilder<TDb, TScope> where TDb : DbContext where TScope 
         return this;
     }
 
+    /// <summary>Adds work that runs after a device's transaction or single write is committed, such as sending a mail or starting an outbox.</summary>
+    /// <remarks>
+    /// It runs at most once for each saved batch, and the scope's next write waits for it. An exception is logged, and the write stays saved.
+    /// A crash can skip the call, so let a rule put work that must not get lost into a table.
+    /// </remarks>
+    /// <param name="work">Gets the same entities, context and services as the batch's rules. The context has no transaction any more.</param>
+    public RowsBuilder<TDb, TScope> AfterCommit(Func<RowBatch<TDb, TScope>, Task> work)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        _rows.AfterCommit.Add(call => work(new(call)));
+        return this;
+    }
+
     private static TimeSpan RequirePositive(TimeSpan value)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(value, TimeSpan.Zero);

@@ -21,6 +21,8 @@ internal sealed record RowsDefinition(string Family, Type ContextType, IdFormat 
     public Func<DbUpdateException, string?>? Explain { get; set; }
 
     public List<Func<BatchCall, Task<string?>>> Rules { get; } = [];
+
+    public List<Func<BatchCall, Task>> AfterCommit { get; } = [];
 }
 
 /// <summary>The declarations of one table. The sets name columns by their paths, and scopes have their declared type.</summary>
@@ -44,6 +46,9 @@ internal sealed record TableDefinition(string Name, Type ClrType, Func<DbContext
 
     /// <summary>The columns that earlier apps still write, by their names in an item.</summary>
     public HashSet<string> Dropped { get; } = [];
+
+    /// <summary>The foreign keys that devices get as their values, although their parents may have tables.</summary>
+    public HashSet<DeclaredColumn> PlainValues { get; } = [];
 
     public Dictionary<string, MergeFunction> Merges { get; } = [];
 

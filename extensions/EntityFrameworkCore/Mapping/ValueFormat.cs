@@ -99,6 +99,20 @@ internal sealed class ValueFormat
     /// <summary>Returns true if hostile JSON stands for this C# value.</summary>
     public bool Matches(object? value, JsonElement json) => TryConvert(json, out object? other) && AreEqual(value, other);
 
+    /// <summary>Returns true if hostile JSON is this value's own. That also holds if the app's converter would turn the JSON into another value.</summary>
+    public bool IsPublishedAs(object? value, JsonElement json)
+    {
+        try
+        {
+            return json.ValueKind != JsonValueKind.Undefined && RowItems.AreSame(ToJson(value), JsonNode.Parse(json.GetRawText()));
+        }
+        // A hostile text can have half a surrogate pair, a name twice, or too many levels.
+        catch (Exception error) when (error is InvalidOperationException or ArgumentException or JsonException)
+        {
+            return false;
+        }
+    }
+
     private int? LengthMax => _property.GetMaxLength() is > 0 and var length ? length : null;
 
     private object? ToPlain(object? value) => _converter is null || value is null ? value : _converter.ConvertToProvider(value);

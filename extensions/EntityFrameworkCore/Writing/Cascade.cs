@@ -14,6 +14,9 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
     private readonly IReadOnlyList<RowTable> _tables = write.Family.Tables;
     private readonly List<(IForeignKey ForeignKey, object?[] Key, HashSet<string> Rows)> _outside = [];
 
+    /// <summary>The rows of the scope that the deletion can leave without their parent. <see cref="FindRowsOutsideAsync"/> finds them.</summary>
+    public List<EntityKey> Unlinked { get; } = [];
+
     /// <summary>Notes the synced rows outside the scope that the deletion can reach. Call it before the deletion.</summary>
     public async Task FindRowsOutsideAsync()
     {
@@ -31,8 +34,9 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
                     var whole = await ReadChildrenAsync(foreignKey, key, isWhole: true).ConfigureAwait(false);
                     _outside.Add((foreignKey, key, [.. whole.FindAll(isOutside).Select(child => child.Identity)]));
                 }
-                if (foreignKey.DeleteBehavior is not (DeleteBehavior.Cascade or DeleteBehavior.ClientCascade)) continue;
-                foreach (var child in children.Where(child => !isOutside(child) && visited.Add(child.Identity))) pending.Enqueue(child);
+                var inside = children.Where(child => !isOutside(child));
+                if (foreignKey.DeleteBehavior is not (DeleteBehavior.Cascade or DeleteBehavior.ClientCascade)) Unlinked.AddRange(inside.Select(child => child.Key));
+                else foreach (var child in inside.Where(child => visited.Add(child.Identity))) pending.Enqueue(child);
             }
         }
     }
@@ -106,13 +110,23 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
             rows = QueryParts.Where(rows, row => QueryParts.AreEqual(path.ReadFrom(row), parameter.Body));
         }
         var projection = QueryParts.ArrayOf<T>(row => wanted.Select(column => QueryParts.Read(row, column)));
-        var found = await rows.Select(projection).ToListAsync(write.Cancel).ConfigureAwait(false);
-        return found.ConvertAll(row => new FoundRow(type, wanted.Zip(row).ToDictionary()));
+        try
+        {
+            var found = await rows.Select(projection).ToListAsync(write.Cancel).ConfigureAwait(false);
+            return found.ConvertAll(row => new FoundRow(type, wanted.Zip(row).ToDictionary()));
+        }
+        // Only rows outside the scope are read whole. If one cannot be read, nobody can tell that the deletion leaves it alone.
+        catch (Exception error) when (wanted.Count > KeysOf(type).Count() && RowLoader.IsAboutValue(error))
+        {
+            throw Refuse.InUse();
+        }
     }
 
     /// <summary>A row with the values of its primary and alternate keys, or of all its columns.</summary>
     private sealed record FoundRow(IEntityType Type, Dictionary<IProperty, object?> Values)
     {
+        public EntityKey Key => EntityKey.Of(Type, [.. Type.FindPrimaryKey()!.Properties.Select(part => Values[part])]);
+
         public string Identity => $"{Type.Name} {Hashes.Of([.. Values.Select(pair => TextOf(pair.Key, pair.Value))])}";
 
         private static string? TextOf(IProperty column, object? value) => column.GetRelationalTypeMapping().GenerateSqlLiteral(value);

@@ -8,9 +8,10 @@ using Microsoft.EntityFrameworkCore.Metadata;
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>Sets the written values on one entity, or throws <see cref="WriteRefusedException"/>. Nothing is saved yet, so queries see the old rows.</summary>
-internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext db)
+internal sealed class ColumnWriter(DeviceWrite write, RowTable table, BatchContext context)
 {
-    private readonly References _references = new(write, db);
+    private readonly DbContext _db = context.Db;
+    private readonly References _references = new(write, context.Db);
     private readonly Receipts _receipts = new(write);
     // The columns that the device expects to have its own value, which is undefined if a new row has left the column out.
     private readonly Dictionary<RowColumn, JsonElement> _expected = [];
@@ -66,17 +67,19 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
     /// <summary>Merges each written property with the stored one. Returns false if the row stays as it is.</summary>
     public async Task<bool> MergeIntoAsync(EntityEntry row)
     {
-        foreach (var written in write.Change.Written)
+        var seen = new SeenValues(write, table, table.IdOf(row), _db, context.Effects);
+        foreach (var written in write.Change.Written.Where(written => !IsUntouched(written)))
         {
-            // Resolving a conflict in the map writes the value that the user saw.
-            if (!written.IsSeenErased && written.Value.GetRawText() == written.Seen.GetRawText()) continue;
-            if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written).ConfigureAwait(false);
+            if (table.FindColumn(written.Name) is { } column) await MergeAsync(row, column, written, seen).ConfigureAwait(false);
             else if (!KeepsId(row, written) && !UnwrittenValues.CanSkip(table, written)) throw Refuse.Changing(null, written.Name);
         }
         await SetAsync(row, isNew: false).ConfigureAwait(false);
         row.DetectChanges();
         return _values.Count > 0;
     }
+
+    /// <summary>Returns true if another row has the values that were set on the new one.</summary>
+    public bool AreStoredIn(EntityEntry row) => _values.All(pair => pair.Key.Target is not null || pair.Key.Format.AreEqual(pair.Key.ValueIn(row), pair.Value));
 
     /// <summary>Refuses an edit that the table has dropped, and notes each editable column whose value was rounded, trimmed, filled in or merged.</summary>
     /// <remarks>The device's next offline edit has seen its own value there, which must not count as a new conflict.</remarks>
@@ -86,9 +89,19 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         {
             if (IsDropped(column, stored)) throw Refuse.KeptValue(column);
             KeepMergeBase(column, stored);
-            if (_expected.TryGetValue(column, out var written) && !await MatchesAsync(column, stored, written).ConfigureAwait(false))
+            if (_expected.TryGetValue(column, out var written) && !await _references.MatchesAsync(column, stored, written).ConfigureAwait(false))
                 Adjustments.Add(Receipts.AdjustmentOf(column, written, stored));
         }
+        context.Effects.NoteShown(table, saved.Id, _expected.Select(pair => KeyValuePair.Create(pair.Key, SeenValues.Normalized(pair.Key, pair.Value))));
+    }
+
+    // Resolving a conflict in the map writes the value that the user saw. So does a put of a whole item, but perhaps in another spelling.
+    private bool IsUntouched(WrittenProperty written)
+    {
+        if (written.IsSeenErased) return false;
+        if (written.Value.GetRawText() == written.Seen.GetRawText()) return true;
+        return table.FindColumn(written.Name) is { Target: null, Format: var format }
+            && format.TryConvert(written.Seen, out object? seen) && format.Matches(seen, written.Value);
     }
 
     // A trigger or a setter can keep the former value without an error.
@@ -101,10 +114,12 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         if (_merges.Remove(column, out var merge)) Adjustments.Add(merge.Base.Encrypt(column, MergeBase.KeyOf(write, column, merge.Written, merged)));
     }
 
-    private async Task MergeAsync(EntityEntry row, RowColumn column, WrittenProperty written)
+    private async Task MergeAsync(EntityEntry row, RowColumn column, WrittenProperty written, SeenValues seen)
     {
-        object? stored = await StoredValueAsync(row, column).ConfigureAwait(false);
-        bool isStored = await MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
+        object? stored = column.ValueIn(row);
+        // Devices get a text reference in the spelling of its parent's key, which the entity may lack.
+        if (stored is not null && ParentKeys.CanDiffer(column)) stored = await seen.ReadPublishedAsync(column, stored).ConfigureAwait(false);
+        bool isStored = await _references.MatchesAsync(column, stored, written.Value).ConfigureAwait(false);
         // Two equal edits count as one. But two users who each add 1 to a number have made two changes, which its merge function must see.
         if (isStored && (column.Merge is null || !column.Format.IsNumber || written.IsSeenErased)) return;
         if (column.FollowsReference)
@@ -112,29 +127,14 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             _otherParts[column] = written.Value;
             return;
         }
-        if (UnwrittenValues.FillsInDefault(column, written) && !(column.CanEdit && await HasSeenAsync(column, stored, written).ConfigureAwait(false))) return;
+        bool hasSeen = column.CanEdit && await seen.IsUnchangedAsync(column, stored, written).ConfigureAwait(false);
+        if (!hasSeen && UnwrittenValues.FillsInDefault(column, written)) return;
         if (!column.CanEdit) throw Refuse.Changing(column, written.Name);
         object? value = await ReadAsync(column, written.Value).ConfigureAwait(false);
-        if (await HasSeenAsync(column, stored, written).ConfigureAwait(false)) _expected[column] = written.Value;
+        if (hasSeen) _expected[column] = written.Value;
         else value = await MergeConflictAsync(column, stored, value, written).ConfigureAwait(false);
         if (column.Format.AreEqual(stored, value)) KeepMergeBase(column, stored);
         else (_former[column], _values[column]) = (stored, value);
-    }
-
-    // Devices get a text reference in the spelling of its parent's key, which the entity may lack.
-    private async Task<object?> StoredValueAsync(EntityEntry row, RowColumn column)
-    {
-        object? value = column.ValueIn(row);
-        if (value is null || !ParentKeys.CanDiffer(column)) return value;
-        var published = await table.Queries.ReadOneAsync(db, write.Scope, table.IdOf(row), write.Cancel).ConfigureAwait(false);
-        return published is null ? value : table.Columns.Zip(published.Values).First(pair => pair.First == column).Second;
-    }
-
-    private async Task<bool> HasSeenAsync(RowColumn column, object? stored, WrittenProperty written)
-    {
-        if (written.IsSeenErased) return false;
-        return await MatchesAsync(column, stored, written.Seen).ConfigureAwait(false)
-            || await _receipts.HasAdjustmentAsync(db, Receipts.AdjustmentOf(column, written.Seen, stored)).ConfigureAwait(false);
     }
 
     private async Task<object?> MergeConflictAsync(RowColumn column, object? stored, object? value, WrittenProperty written)
@@ -143,7 +143,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         // The function does not expect null for a required property, which is null while its optional object is missing.
         bool fitsType = column.Property.IsNullable || (seen, stored, value) is (not null, not null, not null);
         if (column.Merge is null || !knowsSeen || !fitsType) throw Refuse.Conflict(column);
-        string? entry = await _receipts.TakeMergeBaseAsync(db, column).ConfigureAwait(false);
+        string? entry = await _receipts.TakeMergeBaseAsync(_db, column).ConfigureAwait(false);
         var earlier = entry is null ? null : MergeBase.Decrypt(column, entry, MergeBase.KeyOf(write, column, written.Seen, stored));
         var start = earlier ?? new(seen, stored);
         _merges[column] = (start, written.Value);
@@ -163,7 +163,7 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
         foreach (var (column, value) in _values)
         {
             var files = FileKeeper.FilesIn(value).Except(FileKeeper.FilesIn(column.Path.ValueIn(row))).ToList();
-            if (!await write.Family.Files.TryClaimAsync(write, db, files).ConfigureAwait(false)) throw Refuse.ForeignFile(column);
+            if (!await write.Family.Files.TryClaimAsync(write, _db, files).ConfigureAwait(false)) throw Refuse.ForeignFile(column);
             Files.AddRange(files);
         }
         var assignments = new Assignments(table, row, isNew);
@@ -178,14 +178,11 @@ internal sealed class ColumnWriter(DeviceWrite write, RowTable table, DbContext 
             await _references.RequireAsync(cause, reference.Target, reference.IdIn(row)!).ConfigureAwait(false);
     }
 
-    private async Task<bool> MatchesAsync(RowColumn column, object? value, JsonElement json) =>
-        column.Target is null ? column.Format.Matches(value, json) : await _references.MatchesAsync(column, value, json).ConfigureAwait(false);
-
     private async Task<bool> IsUnsetAsync(EntityEntry row, RowColumn column, JsonElement json)
     {
         if (UnwrittenValues.IsEmpty(json)) return true;
         if (column.Reference is not { IsComposite: true } && column.Format.Matches(Assignments.DefaultOf(column.Path), json)) return true;
-        return await MatchesAsync(column, column.ValueIn(row), json).ConfigureAwait(false);
+        return await _references.MatchesAsync(column, column.ValueIn(row), json).ConfigureAwait(false);
     }
 
     // An app can save a copy of a new row that it made before the row got its id.

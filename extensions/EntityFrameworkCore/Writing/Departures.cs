@@ -12,14 +12,13 @@ namespace Hhs.EntityFrameworkCore;
 /// </remarks>
 internal sealed class Departures(DeviceWrite write, DbContext db)
 {
-    private readonly List<(RowTable Table, HashSet<string> Ids)> _before = [];
-    private bool _isWatching;
+    private readonly Dictionary<RowTable, HashSet<string>> _before = [];
 
-    /// <summary>Call this when the context has the changes, and has not saved them yet. Only the first save of a batch sees the scope as it was.</summary>
+    /// <summary>Call this when the context has the changes, and has not saved them yet.</summary>
     public Task WatchAsync() => WatchAsync(target => db.ChangeTracker.Entries().Any(target.CanLoseRowsBy));
 
-    /// <summary>Call this before a batch with several saves, whose changes are not known yet.</summary>
-    public Task WatchAllAsync(bool onlyAdds) => WatchAsync(target => !(onlyAdds && target.IsMonotonic));
+    /// <summary>Call this before a batch with several saves, because only the first sees the scope as it was.</summary>
+    public Task WatchAsync(IReadOnlyList<PlannedRow> rows) => WatchAsync(target => rows.Any(target.CanLoseRowsBy));
 
     /// <summary>Returns a hash from <see cref="Receipts.DepartureOf"/> for each row that has left the scope, and still exists.</summary>
     public async Task<List<string>> FindAsync()
@@ -37,10 +36,9 @@ internal sealed class Departures(DeviceWrite write, DbContext db)
 
     private async Task WatchAsync(Func<Target, bool> canLoseRows)
     {
-        if (_isWatching) return;
-        _isWatching = true;
-        foreach (var target in TargetsByFamily.GetValue(write.Family, family => TargetsOf(family, db)).Where(canLoseRows))
-            _before.Add((target.Table, await target.Table.Queries.IdsAsync(db, write.Scope, write.Cancel).ConfigureAwait(false)));
+        var targets = TargetsByFamily.GetValue(write.Family, family => TargetsOf(family, db));
+        foreach (var target in targets.Where(target => !_before.ContainsKey(target.Table) && canLoseRows(target)))
+            _before[target.Table] = await target.Table.Queries.IdsAsync(db, write.Scope, write.Cancel).ConfigureAwait(false);
     }
 
     private static List<Target> TargetsOf(RowFamily family, DbContext db)
@@ -80,6 +78,13 @@ internal sealed class Departures(DeviceWrite write, DbContext db)
             EntityState.Deleted => CascadesToJoined(row.Metadata, []),
             _ => false,
         };
+
+        public bool CanLoseRowsBy(PlannedRow row)
+        {
+            var type = row.Table.EntityType;
+            if (row.IsDeletion) return CascadesToJoined(type, []);
+            return IsJoined(type) && (row.IsAddition ? !IsMonotonic : row.Written.Keys.SelectMany(path => path.Split('.')).Any(Names.Contains));
+        }
 
         private bool IsJoined(IEntityType entity) => Joined.Contains(entity.GetRootType().Name);
 

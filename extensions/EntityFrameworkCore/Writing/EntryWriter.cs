@@ -44,13 +44,14 @@ internal static class EntryWriter
 
     private static async Task<ItemRefusal?> ApplyOrRefuseAsync(WriteBatch batch)
     {
-        var transaction = new WriteTransaction(batch);
+        var trials = new OrderTrials(batch);
         try
         {
-            return await transaction.RunAsync().ConfigureAwait(false);
+            return await trials.RunAsync().ConfigureAwait(false);
         }
         catch (Exception error)
         {
+            var transaction = trials.Deciding;
             var row = transaction.Current;
             if (await new FailedWrite(batch, row, error, transaction.IsOutage).TryRefuseAsync().ConfigureAwait(false) is { } refusal) return refusal;
             if (row.Cancel.IsCancellationRequested) throw;

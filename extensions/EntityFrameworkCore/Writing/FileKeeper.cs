@@ -91,13 +91,17 @@ internal sealed class FileKeeper(RowFamily family)
     /// <summary>Returns the ids of the files in the rows of a write's scope.</summary>
     public async Task<HashSet<string>> KeysInScopeAsync(DeviceWrite write, DbContext db)
     {
-        HashSet<string> keys = [];
-        foreach (var table in Tables)
+        List<RowData> rows = [];
+        try
         {
-            var rows = await table.Queries.ReadAsync(db, [write.Scope], write.Cancel).ConfigureAwait(false);
-            keys.UnionWith(rows.SelectMany(row => row.Values).SelectMany(FilesIn).Select(KeyOf));
+            foreach (var table in Tables) rows.AddRange(await table.Queries.ReadAsync(db, [write.Scope], write.Cancel).ConfigureAwait(false));
         }
-        return keys;
+        // This reads more, but leaves out a row that cannot be read.
+        catch (Exception error) when (RowLoader.IsAboutValue(error))
+        {
+            rows = (await RowReader.ReadAsync(family, db, [write.Scope], write.Cancel).ConfigureAwait(false))[write.Scope].Rows;
+        }
+        return [.. rows.SelectMany(row => row.Values).SelectMany(FilesIn).Select(KeyOf)];
     }
 
     // The core reports a reference with the size 0 as empty without looking, and fails for any other false size.

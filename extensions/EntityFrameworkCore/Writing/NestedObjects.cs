@@ -35,12 +35,22 @@ internal sealed class NestedObjects(RowTable table, EntityEntry row)
     /// <summary>Calls an action with the object at the end of some members. A missing object is created.</summary>
     public void Change(IReadOnlyList<IPropertyBase> objects, Action<object> change) => Change(row.Entity, objects, change);
 
+    /// <summary>Returns the paths of the required members that a stored row lacks in the objects that are about to change.</summary>
+    public HashSet<string> FindMissing(List<Assignment> assignments)
+    {
+        if (row.State is EntityState.Detached or EntityState.Added) return [];
+        var objects = assignments.SelectMany(assignment => assignment.Path.Objects.Take(1)).Distinct();
+        return [.. objects.SelectMany(MembersOf).Where(IsMissing).Select(member => member.Name)];
+    }
+
     /// <summary>Refuses a changed object that lacks a required member. The column of an optional object has no constraint for that.</summary>
-    public void RequireMembers(List<Assignment> assignments)
+    /// <param name="assignments">The assignments that were made.</param>
+    /// <param name="missingBefore">The result of <see cref="FindMissing"/> from before them. The write is not at fault for those members.</param>
+    public void RequireMembers(List<Assignment> assignments, HashSet<string> missingBefore)
     {
         foreach (var (column, path, _) in assignments.Where(assignment => assignment.Path.Objects.Count > 0))
         {
-            if (MembersOf(path.Objects[0]).FirstOrDefault(IsMissing) is not { } missing) continue;
+            if (MembersOf(path.Objects[0]).FirstOrDefault(member => IsMissing(member) && !missingBefore.Contains(member.Name)) is not { } missing) continue;
             throw table.Columns.FirstOrDefault(other => other.Property == missing.Property) is { } synced ? Refuse.Required(synced) : Refuse.Invalid(column);
         }
     }

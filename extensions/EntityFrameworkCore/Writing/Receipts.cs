@@ -33,7 +33,7 @@ internal sealed class Receipts(DeviceWrite write)
     /// <summary>Returns true if a recent write has left a hash from <see cref="DepartureOf"/>.</summary>
     public Task<bool> HasDepartureAsync(DbContext db, RowTable table, string id)
     {
-        var (family, since, departure) = (write.Family.Id, write.Family.UtcNow - DepartureAgeMax, DepartureOf(table, id));
+        var (family, since, departure) = (write.Family.Id, write.Family.UtcNow - BacklogAgeMax, DepartureOf(table, id));
         return db.Set<HhsWrite>().Where(receipt => receipt.FamilyId == family && receipt.Outcome == WriteOutcome.Applied && receipt.Time >= since)
             .AnyAsync(receipt => receipt.Hashes!.Contains(departure), write.Cancel);
     }
@@ -125,8 +125,8 @@ internal sealed class Receipts(DeviceWrite write)
 
     private static string TextOf(JsonElement json) => json.ValueKind == JsonValueKind.Undefined ? "null" : json.GetRawText();
 
-    private static string Hash(params ReadOnlySpan<string?> parts) => Hashes.Of(parts).ToString("N")[..16];
+    public static string Hash(params ReadOnlySpan<string?> parts) => Hashes.Of(parts).ToString("N")[..16];
 
-    // This is long enough for the rest of a backlog. Without a limit, a modified client could take a row back months later.
-    private static readonly TimeSpan DepartureAgeMax = TimeSpan.FromHours(1);
+    /// <summary>The time for the rest of a backlog. Without a limit, a modified client could take a row back months later.</summary>
+    public static readonly TimeSpan BacklogAgeMax = TimeSpan.FromHours(1);
 }

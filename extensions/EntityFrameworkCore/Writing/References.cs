@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -41,18 +42,24 @@ internal sealed class References(DeviceWrite write, DbContext db)
         return id is not null && await MayReferToAsync(table, id).ConfigureAwait(false) ? id : null;
     }
 
-    /// <summary>Returns true if hostile JSON is a key of the row with this id.</summary>
-    public async Task<bool> MatchesAsync(RowColumn column, object? id, JsonElement json)
+    /// <summary>Returns true if hostile JSON stands for a column's value. For a reference, it must be a key of the row with that id.</summary>
+    public async Task<bool> MatchesAsync(RowColumn column, object? value, JsonElement json)
     {
-        if (id is null) return json.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined;
+        if (column.Target is null) return column.Format.Matches(value, json);
+        if (value is null) return json.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined;
         if (KeyIn(json) is not { } key || TableOf(column, key) is not { } table) return false;
-        return key == await _keys.KeyOfAsync(db, table, table.Ids.ToText(id), _cancel).ConfigureAwait(false);
+        return key == await _keys.KeyOfAsync(db, table, table.Ids.ToText(value), _cancel).ConfigureAwait(false);
     }
+
+    /// <summary>Returns a column's value as devices get it.</summary>
+    public async Task<JsonNode?> ToJsonAsync(RowColumn column, object? value) => column.Target is { } target && value is not null
+        ? await _keys.KeyOfAsync(db, target, target.Ids.ToText(value), _cancel).ConfigureAwait(false)
+        : column.Format.ToJson(value);
 
     // This runs before the write, because the reference itself could bring another user's row into the scope.
     private async Task<bool> MayReferToAsync(RowTable table, string id)
     {
-        if (await table.Queries.ReadOneAsync(db, write.Scope, id, _cancel).ConfigureAwait(false) is not null) return true;
+        if ((await table.Queries.IdsInScopeAsync(db, write.Scope, [id], _cancel).ConfigureAwait(false)).Count > 0) return true;
         return await new Receipts(write).HasDepartureAsync(db, table, id).ConfigureAwait(false)
             && (await table.Queries.ExistingAsync(db, [id], _cancel).ConfigureAwait(false)).Contains(id);
     }

@@ -13,6 +13,7 @@ internal static class Setters
     public static void Run(RowTable table, EntityEntry row, List<Assignment> assignments)
     {
         var nested = new NestedObjects(table, row);
+        var missing = nested.FindMissing(assignments);
         var pending = nested.RemoveEmptied(assignments);
         while (pending.Count > 0)
         {
@@ -24,7 +25,7 @@ internal static class Setters
             if (refused.Count == pending.Count) throw refused[0].Error;
             pending = refused.ConvertAll(refusal => refusal.Assignment);
         }
-        nested.RequireMembers(assignments);
+        nested.RequireMembers(assignments, missing);
     }
 
     // Returns the refusal, or null.

@@ -25,6 +25,8 @@ internal sealed class WriteTransaction(WriteBatch batch)
     private readonly ChosenValues _chosen = new();
     private readonly List<Attachment> _files = [];
     private WriteStage _stage;
+    private BatchWriter? _writer;   // of the running attempt, if it has written the rows
+    private (BatchWriter Writer, DbSession Session)? _committed;
 
     /// <summary>After an exception, true if the write cannot have caused it. The app's execution strategy can hide the last attempt's own error.</summary>
     public bool IsOutage { get; private set; } = true;
@@ -41,13 +43,29 @@ internal sealed class WriteTransaction(WriteBatch batch)
         {
             var strategy = session.Db.Database.CreateExecutionStrategy();
             var refusal = await strategy.ExecuteAsync(_ => DecideAsync(mapVersion), _cancel).ConfigureAwait(false);
-            if (refusal is null) await _family.Files.ShareAsync(_scope, _files, _cancel).ConfigureAwait(false);
+            if (refusal is null) await FinishAsync().ConfigureAwait(false);
             return refusal;
         }
     }
 
     /// <summary>Stores a refusal, unless an earlier attempt has decided otherwise, and returns the answer.</summary>
     public Task<ItemRefusal?> RefuseAsync(ItemRefusal refusal) => WithNewDbAsync(session => _receipts.RefuseAsync(session.Db, refusal));
+
+    // The app's work runs outside the gate, because it may save or wait. It needs the context of the attempt that has committed.
+    private async Task FinishAsync()
+    {
+        try
+        {
+            await _family.Files.ShareAsync(_scope, _files, _cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (_committed is var (writer, session))
+            {
+                await using (session.ConfigureAwait(false)) await writer.AfterCommitAsync().ConfigureAwait(false);
+            }
+        }
+    }
 
     private async Task<ItemRefusal?> DecideAsync(long mapVersion)
     {
@@ -64,6 +82,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
                 IsOutage = failure.Kind == FailureKind.Outage;
                 // The next attempt merges with the other transaction's values.
                 if (failure.Kind == FailureKind.Race && ++races < RacesMax) continue;
+                if (failure == ErrorCodes.Duplicate && batch.AddsLink && duplicates++ == 0) continue;
                 if (failure == ErrorCodes.Duplicate && await WithNewDbAsync(session => _chosen.ShouldRepeatAsync(session.Db, _cancel)).ConfigureAwait(false))
                 {
                     if (++duplicates < DuplicatesMax) continue;
@@ -71,18 +90,29 @@ internal sealed class WriteTransaction(WriteBatch batch)
                 }
                 if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is not { } reason) throw;
                 var refusal = (error as WriteRefusedException ?? new(reason, failure.Code ?? RefusalCodes.Rule, ColumnOf(error))).For(Current);
-                // Rows that may be saved singly are tried singly next.
-                return batch.IsAtomic ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
+                return batch.IsRefusalFinal ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
             }
         }
     }
 
-    private Task<ItemRefusal?> AttemptAsync(long mapVersion)
+    private async Task<ItemRefusal?> AttemptAsync(long mapVersion)
     {
-        _stage = WriteStage.Preparing;
+        (_stage, _writer) = (WriteStage.Preparing, null);
         _chosen.BeginAttempt();
         Begin(batch.First);
-        return WithNewDbAsync(session => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, mapVersion), _cancel));
+        var session = _family.OpenDb();
+        try
+        {
+            var refusal = await _gate.RunForDeviceAsync(session.Db, _scope, ApplyIsolatedAsync, _cancel).ConfigureAwait(false);
+            if (_writer is not null) _committed = (_writer, session);
+            return refusal;
+        }
+        finally
+        {
+            if (_committed is null) await session.DisposeAsync().ConfigureAwait(false);
+        }
+
+        Task<ItemRefusal?> ApplyIsolatedAsync() => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, mapVersion), _cancel);
     }
 
     private async Task<ItemRefusal?> ApplyAsync(DbSession session, long mapVersion)
@@ -119,7 +149,8 @@ internal sealed class WriteTransaction(WriteBatch batch)
         var db = session.Db;
         if (await _receipts.FindAsync(db).ConfigureAwait(false) is [_, ..] earlier) return _receipts.RepeatAnswer(earlier);
         _stage = WriteStage.Writing;
-        var rows = await new BatchWriter(batch, session, _chosen, Begin).WriteAsync().ConfigureAwait(false);
+        _writer = new(batch, session, _chosen, Begin);
+        var rows = await _writer.WriteAsync().ConfigureAwait(false);
         _receipts.AddApplied(db, rows);
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
         _files.AddRange(rows.SelectMany(row => row.Files).Except(_files));

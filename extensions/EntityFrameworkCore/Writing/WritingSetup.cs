@@ -20,7 +20,7 @@ internal static class WritingSetup
             List<Change<JsonObject>> changes = [.. entry.Changes.Cast<Change<JsonObject>>()];
             if (family.ScopeOf(changes[0].Name) is not { } scope) return [.. changes.Select(change => NoRows(change.Key))];
             var batch = new WriteBatch([.. changes.Select(change => new DeviceWrite(family, scope, change, entry.User, entry.Cancel))]);
-            return await EntryWriter.WriteAsync(batch with { BeginRow = entry.BeginItem }).ConfigureAwait(false);
+            return await EntryWriter.WriteAsync(batch with { BeginRow = entry.BeginItem, Steps = entry.Steps }).ConfigureAwait(false);
         }
     }
 

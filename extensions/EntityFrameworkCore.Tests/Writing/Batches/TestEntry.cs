@@ -11,6 +11,9 @@ internal sealed class TestEntry(int rep = 1, bool isTransaction = true)
 
     public List<Change<JsonObject>> Changes { get; } = [];
 
+    /// <summary>The changes in the order of the calls.</summary>
+    public List<TransactionStep> Steps { get; } = [];
+
     public static string NewKey(string table) => $"{table}:n{Guid.NewGuid():N}";
 
     /// <summary>Adds a row under a new key, or under the key that follows the table's name.</summary>
@@ -23,8 +26,24 @@ internal sealed class TestEntry(int rep = 1, bool isTransaction = true)
 
     public TestEntry Delete(string key) => With(key, null, null);
 
+    /// <summary>Removes an item that the author has seen.</summary>
+    public TestEntry DeleteSeen(string key)
+    {
+        Delete(key);
+        Changes[^1] = Changes[^1] with { RemovesSeenItem = true };
+        return this;
+    }
+
+    /// <summary>Adds a step whose values a later call replaces.</summary>
+    public TestEntry Step(string key, object values)
+    {
+        Steps.Add(new(key, JsonSerializer.SerializeToElement(values)));
+        return this;
+    }
+
     private TestEntry With(string key, object? values, object? seen)
     {
+        Steps.Add(new(key));
         var former = JsonSerializer.SerializeToNode(seen);
         var written = JsonSerializer.SerializeToElement(values ?? new { }).EnumerateObject()
             .Select(property => new WrittenProperty(property.Name, property.Value, JsonSerializer.SerializeToElement(former?[property.Name])));

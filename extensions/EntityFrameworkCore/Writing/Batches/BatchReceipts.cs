@@ -33,7 +33,7 @@ internal sealed class BatchReceipts(WriteBatch batch)
     }
 
     /// <summary>Adds the receipts of saved rows to the context.</summary>
-    public void AddApplied(DbContext db, IEnumerable<RowWriter> rows)
+    public void AddApplied(DbContext db, IEnumerable<RowResult> rows)
     {
         var now = batch.First.Family.UtcNow;
         foreach (var row in rows)

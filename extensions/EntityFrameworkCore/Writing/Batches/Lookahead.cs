@@ -6,10 +6,11 @@ namespace Hhs.EntityFrameworkCore;
 
 /// <summary>The rows and files that a batch of several rows may use, by the scope as it is before the first row is saved.</summary>
 /// <remarks>While a batch is saved, its scope can have rows that it has neither before nor after. So a step must ask this class, and not the tables.</remarks>
-internal sealed class Lookahead(WriteBatch batch, DbContext db)
+internal sealed class Lookahead(IReadOnlyList<DeviceWrite> writes, BatchContext context)
 {
+    private readonly DbContext _db = context.Db;
     private readonly OrderedDictionary<string, PlannedRow> _rows = [];
-    private readonly Dictionary<string, Change<JsonObject>> _changes = batch.Rows.ToDictionary(row => row.Change.Key, row => row.Change);
+    private readonly Dictionary<string, Change<JsonObject>> _changes = writes.ToDictionary(row => row.Change.Key, row => row.Change);
     // The id is null if the user may not refer to the row.
     private readonly Dictionary<string, string?> _referable = [];
     private readonly Dictionary<RowTable, HashSet<string>> _idsInScope = [];
@@ -30,6 +31,20 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
 
     /// <summary>Returns true if a new row of the batch has an id. A former row with that id is gone then.</summary>
     public bool HasAdded(RowTable table, string id) => _added.Contains(NameOf(table, id));
+
+    /// <summary>Returns a row, unless it is new, and its former and new parents that exist by now.</summary>
+    public IEnumerable<EntityKey> RelatedTo(string key)
+    {
+        var row = _rows[key];
+        var values = new Dictionary<string, object?>(row.Stored);
+        foreach (var (name, value) in row.Written) values[name] = value;
+        foreach (var (column, parent) in row.NewParents)
+        {
+            foreach (var (name, value) in column.Split(ReferableIdOf(parent) is { } id ? column.Target!.Ids.Parse(id) : null)) values[name] = value;
+        }
+        var parents = new[] { row.Stored, values }.SelectMany(each => EntityKey.ParentsOf(row.Table.EntityType, part => each.GetValueOrDefault(part.Name)));
+        return row.Identity is { } own ? parents.Prepend(own.Key) : parents;
+    }
 
     /// <summary>Notes an added or edited row. Returns false if it has the id of an earlier one, which a cascade must have deleted meanwhile.</summary>
     /// <remarks>The new row would otherwise hide that loss, and with it a cascade that has reached other rows by way of the lost one.</remarks>
@@ -68,28 +83,29 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
         var others = row.Table.SettableReferences.Where(other => column.Parts.Any(part => other.ForeignKey.Properties.Contains(part.Property)));
         row.ImpliedParents.UnionWith(others.Where(other => !named.Contains(other.ForeignKey)).Select(other => other.Target));
         foreach (var target in row.ImpliedParents.Where(target => !_idsInScope.ContainsKey(target)))
-            _idsInScope[target] = await target.Queries.IdsAsync(db, row.Write.Scope, row.Write.Cancel).ConfigureAwait(false);
+            _idsInScope[target] = await target.Queries.IdsAsync(_db, row.Write.Scope, row.Write.Cancel).ConfigureAwait(false);
     }
 
     private async Task ReadStoredAsync(PlannedRow row)
     {
-        var entry = await RowWriter.LoadInScopeAsync(row.Write, row.Table, db).ConfigureAwait(false);
+        if (await new RowLoader(row.Write, row.Table, _db).LoadAsync().ConfigureAwait(false) is not { } entry) return;
+        if (!row.IsDeletion) context.Effects.Watch(row.Table, entry);
         row.Identity = RowIdentity.Of(row.Table, entry);
         foreach (var property in entry.Properties) row.Stored[property.Metadata.Name] = property.CurrentValue;
         if (row.IsDeletion)
         {
             if (!row.Table.CanDelete) throw Refuse.Deleting(row.Table);
-            (row.Copy, row.Cascade) = (RowCopy.Of(entry), new(row.Write, db, entry));
+            (row.Copy, row.Cascade) = (new(entry), new(row.Write, _db, entry));
             await row.Cascade.FindRowsOutsideAsync().ConfigureAwait(false);
         }
-        db.ChangeTracker.Clear();
+        _db.ChangeTracker.Clear();
     }
 
     private async Task ReadValueAsync(PlannedRow row, RowColumn column, WrittenProperty written)
     {
         if (!column.Format.TryConvert(written.Value, out object? value)) return;
         row.Written[column.Path.Name] = value;
-        if (Files is null && FileKeeper.FilesIn(value).Any()) Files = await row.Write.Family.Files.KeysInScopeAsync(row.Write, db).ConfigureAwait(false);
+        if (Files is null && FileKeeper.FilesIn(value).Any()) Files = await row.Write.Family.Files.KeysInScopeAsync(row.Write, _db).ConfigureAwait(false);
     }
 
     private async Task ReadReferenceAsync(PlannedRow row, RowColumn column, WrittenProperty written)
@@ -104,7 +120,7 @@ internal sealed class Lookahead(WriteBatch batch, DbContext db)
             return;
         }
         if (!_referable.TryGetValue(key, out string? id))
-            _referable[key] = id = await new References(row.Write, db).FindReferableAsync(target, key).ConfigureAwait(false);
+            _referable[key] = id = await new References(row.Write, _db).FindReferableAsync(target, key).ConfigureAwait(false);
         if (id is null || !References.Accepts(column, target)) return;
         foreach (var (path, value) in column.Split(target.Ids.Parse(id))) row.Written[path] = value;
     }

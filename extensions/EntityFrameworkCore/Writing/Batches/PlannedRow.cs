@@ -9,9 +9,9 @@ internal sealed class PlannedRow(DeviceWrite write, RowTable table)
 
     public bool IsDeletion => write.Change.IsRemoved;
 
-    public bool IsAddition => write.Change is { IsRemoved: false, IsEdit: false };
+    public bool IsAddition => write.IsAddition;
 
-    /// <summary>The id and the key's values of an edited or deleted row.</summary>
+    /// <summary>The id and the key's values of an edited or deleted row. It is null for a link that is gone already.</summary>
     public RowIdentity? Identity { get; set; }
 
     /// <summary>The values of an edited or deleted row, by the names of its properties.</summary>
@@ -30,7 +30,7 @@ internal sealed class PlannedRow(DeviceWrite write, RowTable table)
     public List<RowColumn> Links { get; } = [];
 
     /// <summary>A copy of a deleted row.</summary>
-    public object? Copy { get; set; }
+    public RowCopy? Copy { get; set; }
 
     /// <summary>The rows outside the scope that a deletion must leave alone.</summary>
     public Cascade? Cascade { get; set; }

@@ -1,3 +1,5 @@
+using Hhs.Actors.Collections;
+
 namespace Hhs.EntityFrameworkCore;
 
 /// <summary>The rows of one write that are saved in one database transaction. A single write is a batch of one row.</summary>
@@ -7,6 +9,12 @@ internal sealed record WriteBatch(IReadOnlyList<DeviceWrite> Rows)
     /// <summary>Takes the key of the row that is handled next, and restarts the timeout. So the time for a batch grows with its size.</summary>
     public Action<string> BeginRow { get; init; } = _ => { };
 
+    /// <summary>The hostile steps of a transaction, or none.</summary>
+    public IReadOnlyList<TransactionStep> Steps { get; init; } = [];
+
+    /// <summary>The order in which the rows are tried now, or null if there is only one.</summary>
+    public OrderTrial? Trial { get; init; }
+
     /// <summary>The row that stands for the batch if no single row is at fault.</summary>
     public DeviceWrite First => Rows[0];
 
@@ -15,4 +23,10 @@ internal sealed record WriteBatch(IReadOnlyList<DeviceWrite> Rows)
 
     /// <summary>False for several rows that their device has not marked as a transaction. They may also be saved singly.</summary>
     public bool IsAtomic => Rows.Count == 1 || First.Change.IsInTransaction;
+
+    /// <summary>True if a refusal ends the batch. Otherwise its rows are tried singly next, or in another order.</summary>
+    public bool IsRefusalFinal => IsAtomic && Trial is null;
+
+    /// <summary>True if a duplicate can be a link that a concurrent write has just added. The next attempt then finds that link.</summary>
+    public bool AddsLink => Rows.Any(row => row.IsAddition && row.Family.TableOf(row.Change.Key) is { } table && SameLinks.KeyOf(table) is not null);
 }

@@ -16,8 +16,13 @@ internal sealed class WriteOrder
     private readonly Dictionary<PlannedRow, HashSet<PlannedRow>> _allNeeds = [];
     private readonly HashSet<PlannedRow> _visited = [], _path = [];
     private readonly List<PlannedRow> _ordered = [];
+    private readonly List<(PlannedRow Row, IReadOnlyList<IProperty> Unique)> _freed;
 
-    private WriteOrder(List<PlannedRow> rows) => (_rows, _needs) = (rows, rows.ToDictionary(row => row, _ => new List<PlannedRow>()));
+    private WriteOrder(List<PlannedRow> rows)
+    {
+        (_rows, _needs) = (rows, rows.ToDictionary(row => row, _ => new List<PlannedRow>()));
+        _freed = [.. rows.SelectMany(FreedBy, (row, unique) => (row, unique))];
+    }
 
     /// <summary>Returns the rows in order, and fills <see cref="PlannedRow.Links"/>. The tables must be ordered parents first.</summary>
     public static List<PlannedRow> Of(IReadOnlyList<PlannedRow> rows, IReadOnlyList<RowTable> tables)
@@ -36,11 +41,12 @@ internal sealed class WriteOrder
     private void FindNeeds()
     {
         var byKey = _rows.ToDictionary(row => row.Write.Change.Key);
+        var byTable = _rows.ToLookup(row => row.Table);
         foreach (var row in _rows)
         {
             _needs[row].AddRange(row.NewParents.Values.Select(key => byKey[key]));
-            _needs[row].AddRange(_rows.Where(parent => parent.IsAddition && parent.Table != row.Table && row.ImpliedParents.Contains(parent.Table)));
-            if (row.IsDeletion) _needs[row].AddRange(_rows.Where(child => child != row && IsChildOf(child, row)));
+            _needs[row].AddRange(row.ImpliedParents.Where(table => table != row.Table).SelectMany(table => byTable[table]).Where(parent => parent.IsAddition));
+            if (row.IsDeletion) _needs[row].AddRange(byTable.SelectMany(children => ChildrenOf(row, children)));
         }
         foreach (var row in _rows.Where(row => row.IsAddition))
         {
@@ -58,7 +64,7 @@ internal sealed class WriteOrder
         if (!_visited.Add(row)) return;
         _path.Add(row);
         _needs[row].ForEach(Visit);
-        foreach (var other in _rows.Where(other => !_visited.Contains(other) && FreesValueFor(other, row)))
+        foreach (var (other, _) in _freed.Where(freed => !_visited.Contains(freed.Row) && MayTake(row, freed.Row, freed.Unique)))
         {
             if (!_allNeeds.TryGetValue(other, out var needs)) _allNeeds[other] = needs = AllNeedsOf(other);
             if (!needs.Any(_path.Contains)) Visit(other);
@@ -81,24 +87,35 @@ internal sealed class WriteOrder
     private static bool IsMove(PlannedRow row) =>
         !row.IsAddition && row.Table.EntityType.GetForeignKeys().SelectMany(key => key.Properties).Any(property => Changes(row, property));
 
-    private static bool IsChildOf(PlannedRow child, PlannedRow parent) => !child.IsAddition && child.Table.EntityType.GetForeignKeys()
-        .Where(key => key.PrincipalEntityType.GetRootType() == parent.Table.EntityType.GetRootType())
-        .Any(key => key.Properties.Zip(key.PrincipalKey.Properties).All(pair => AreEqual(StoredIn(child, pair.First), StoredIn(parent, pair.Second))));
+    private static IEnumerable<PlannedRow> ChildrenOf(PlannedRow parent, IGrouping<RowTable, PlannedRow> rows) =>
+        from key in rows.Key.EntityType.GetForeignKeys()
+        where key.PrincipalEntityType.GetRootType() == parent.Table.EntityType.GetRootType()
+        from child in rows
+        where child != parent && !child.IsAddition
+        where key.Properties.Zip(key.PrincipalKey.Properties).All(pair => AreEqual(StoredIn(child, pair.First), StoredIn(parent, pair.Second)))
+        select child;
 
-    private static bool FreesValueFor(PlannedRow giver, PlannedRow taker)
+    // Returns the keys and unique indexes in which a row gives up its value.
+    private static IEnumerable<IReadOnlyList<IProperty>> FreedBy(PlannedRow row)
     {
-        var type = taker.Table.EntityType;
-        if (giver.IsAddition || taker.IsDeletion || giver.Table.EntityType.GetRootType() != type.GetRootType()) return false;
+        if (row.IsAddition) return [];
+        var type = row.Table.EntityType;
         var unique = type.GetKeys().Select(key => key.Properties).Concat(type.GetIndexes().Where(index => index.IsUnique).Select(index => index.Properties));
-        return unique.Any(properties => (giver.IsDeletion || properties.Any(property => Changes(giver, property))) && MayTake(taker, giver, properties));
+        return unique.Where(properties => row.IsDeletion || properties.Any(property => Changes(row, property)));
     }
 
     // The values that the server chooses for a new row are unknown, so they may be equal.
     private static bool MayTake(PlannedRow taker, PlannedRow giver, IReadOnlyList<IProperty> unique)
     {
-        var known = unique.Where(property => !taker.IsAddition || taker.Written.ContainsKey(property.Name)).ToList();
-        return known.Count > 0
-            && known.TrueForAll(property => AreEqual(taker.Written.GetValueOrDefault(property.Name, StoredIn(taker, property)), StoredIn(giver, property)));
+        if (taker.IsDeletion || giver.Table.EntityType.GetRootType() != taker.Table.EntityType.GetRootType()) return false;
+        bool isAnyKnown = false;
+        foreach (var property in unique)
+        {
+            if (!taker.Written.TryGetValue(property.Name, out object? value) && taker.IsAddition) continue;
+            if (!AreEqual(taker.Written.ContainsKey(property.Name) ? value : StoredIn(taker, property), StoredIn(giver, property))) return false;
+            isAnyKnown = true;
+        }
+        return isAnyKnown;
     }
 
     private static bool Changes(PlannedRow row, IProperty property) =>

@@ -41,6 +41,9 @@ public sealed record Change<T>(string Name, string Key, string? UserId, T? Befor
     /// </summary>
     public bool IsEdit { get; init; }
 
+    /// <summary>With a <see cref="WriteId"/>, true if the author has removed an item that she saw. A modified client can remove any key.</summary>
+    internal bool RemovesSeenItem { get; init; }
+
     /// <summary>True if the write is a transaction, whose items are saved or rejected together.</summary>
     internal bool IsInTransaction { get; init; }
 

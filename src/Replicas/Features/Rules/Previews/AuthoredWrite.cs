@@ -16,17 +16,17 @@ namespace Hhs.Actors.Collections;
 /// <param name="IsEdit">See <see cref="Change{T}.IsEdit"/>.</param>
 /// <param name="IsSeenErased">See <see cref="WrittenProperty.IsSeenErased"/>.</param>
 /// <param name="Values">An object with the written properties.</param>
-/// <param name="Seen">An object with the values that the author saw in those properties.</param>
+/// <param name="Seen">An object with the values that the author saw in those properties. For a removal, it has a member if she saw the item.</param>
 internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, byte[] Values, byte[] Seen)
 {
     /// <summary>Reads one item's part of an entry, which need not be in the log yet.</summary>
     public static AuthoredWrite Of(string id, ReplicatedRecord record, ProposedEntry entry, Literal.Map payload, ItemWrite write)
     {
         string mainField = ItemLayout.Field(write.Key, "");
-        if (write.IsRemoval) return new(id, IsEdit: false, IsSeenErased: false, NoProperties, NoProperties);
-
         var view = record.View(entry.BasedOn);
         var seenMain = ItemLayout.AddedValueOf(CandidatesOf(mainField));
+        if (write.IsRemoval) return new(id, IsEdit: false, IsSeenErased: false, NoProperties, seenMain is null ? NoProperties : SeenItem);
+
         var values = new Dictionary<string, Literal>(StringComparer.Ordinal);
         if (write.Main is not null && !write.Main.Equals(seenMain)) AddWholeItem();
         foreach (var (name, property) in write.Properties) values[name] = property.Value;
@@ -62,7 +62,7 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
             .. from name in values.Entries.ToArray().Select(member => member.Key).Order(StringComparer.Ordinal)
                select new WrittenProperty(name, ToJson(values[name]), ToJson(seen[name])) { IsSeenErased = IsSeenErased },
         ];
-        return change with { WriteId = Id, IsEdit = IsEdit, Written = written };
+        return change with { WriteId = Id, IsEdit = IsEdit, Written = written, RemovesSeenItem = change.IsRemoved && seen.Count > 0 };
     }
 
     private static JsonElement ToJson(Literal? value) => value is null || value.Equals(ItemJson.Absent)
@@ -70,5 +70,6 @@ internal sealed record AuthoredWrite(string Id, bool IsEdit, bool IsSeenErased, 
         : JsonElement.Parse(ItemJson.Write(JsonText.Write(value)), new() { MaxDepth = Limits.JsonTextDepthMax });
 
     private static readonly byte[] NoProperties = JsonText.Write(Literal.Map.Empty);
+    private static readonly byte[] SeenItem = JsonText.Write(Literal.Map.Of(("item", true)));
     private static readonly JsonElement JsonNull = JsonElement.Parse("null");
 }

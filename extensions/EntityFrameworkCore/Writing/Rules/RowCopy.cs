@@ -1,26 +1,25 @@
 using System.Collections;
 using System.Reflection;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Copies a tracked row with its owned types, so that a later change of the row does not reach the copy.</summary>
-internal static class RowCopy
+/// <summary>A copy of a tracked row with its owned types and shadow values, which a later change of the row does not reach.</summary>
+internal sealed class RowCopy
 {
-    public static object Of(EntityEntry row)
+    private readonly ShadowValues _shadows = new();
+    private readonly IEntityType _type;
+    private readonly object _entity;
+
+    public RowCopy(EntityEntry row) => (_type, _entity) = (row.Metadata, Of(row));
+
+    /// <summary>Returns the copy. Until the context is cleared, its <c>Entry</c> has the shadow values, but it does not track the copy.</summary>
+    public object ShowIn(DbContext db)
     {
-        object copy = row.CurrentValues.ToObject();
-        foreach (var property in row.Properties.Where(property => !property.Metadata.IsShadowProperty() && !property.Metadata.IsIndexerProperty()))
-        {
-            object? value = property.CurrentValue;
-            if (value is not (null or string or ValueType)) Set(copy, property.Metadata, SnapshotOf(property.Metadata, value));
-        }
-        // EF Core creates an empty object for an optional complex type that is null.
-        foreach (var complex in row.ComplexProperties.Where(complex => complex.CurrentValue is null)) Set(copy, complex.Metadata, null);
-        foreach (var navigation in row.Metadata.GetNavigations().Where(navigation => navigation.ForeignKey.IsOwnership && !navigation.IsOnDependent))
-            CopyOwned(row, copy, navigation);
-        return copy;
+        _shadows.Restore(EntitySet.Of(db, _type).EntryOf(_entity));
+        return _entity;
     }
 
     /// <summary>Returns a value that stays as it is if a setter changes the row's list in place.</summary>
@@ -35,7 +34,22 @@ internal static class RowCopy
         else if (property.PropertyInfo is { CanWrite: true } member) member.SetValue(entity, value, BindingFlags.DoNotWrapExceptions, null, null, null);
     }
 
-    private static void CopyOwned(EntityEntry row, object copy, INavigation navigation)
+    private object Of(EntityEntry row)
+    {
+        object copy = row.CurrentValues.ToObject();
+        _shadows.Add(row, copy);
+        foreach (var property in row.Properties.Where(property => !property.Metadata.IsShadowProperty() && !property.Metadata.IsIndexerProperty()))
+        {
+            object? value = property.CurrentValue;
+            if (value is not (null or string or ValueType)) Set(copy, property.Metadata, SnapshotOf(property.Metadata, value));
+        }
+        // EF Core creates an empty object for an optional complex type that is null.
+        foreach (var complex in row.ComplexProperties.Where(complex => complex.CurrentValue is null)) Set(copy, complex.Metadata, null);
+        foreach (var navigation in ShadowValues.OwnedNavigations(row.Metadata)) CopyOwned(row, copy, navigation);
+        return copy;
+    }
+
+    private void CopyOwned(EntityEntry row, object copy, INavigation navigation)
     {
         if (!navigation.IsCollection)
         {

@@ -1,0 +1,78 @@
+using System.Data.SqlTypes;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.EntityFrameworkCore;
+
+/// <summary>Loads the row of an edit or a deletion through the scope's query, with tracking.</summary>
+/// <remarks>
+/// The write of a row that EF Core cannot load is refused, because the device's later writes would wait behind it.
+/// But if no other row can be loaded either, the app or the schema is at fault, and the write waits.
+/// </remarks>
+internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbContext db)
+{
+    private readonly CancellationToken _cancel = write.Cancel;
+
+    /// <summary>Returns null for the removal of a link that is gone already. Throws <see cref="WriteRefusedException"/> for any other missing row.</summary>
+    /// <remarks>One reason covers a deleted row, another scope's row and a malformed key, so that a user cannot probe which rows exist.</remarks>
+    public async Task<EntityEntry?> LoadAsync()
+    {
+        string? id = await write.Family.Keys.IdOfAsync(db, table, write.Scope, write.Change.Key, _cancel).ConfigureAwait(false);
+        if (id is not null && await FindAsync(id).ConfigureAwait(false) is { } row) return row;
+        return await new SameLinks(write, table, db).IsRemovedAlreadyAsync(id).ConfigureAwait(false) ? null : throw Refuse.Gone(table);
+    }
+
+    /// <summary>Returns null if the scope lacks the row.</summary>
+    public async Task<EntityEntry?> FindAsync(string id)
+    {
+        try
+        {
+            return await table.Queries.FindAsync(db, write.Scope, id, _cancel).ConfigureAwait(false) is { } entity ? db.Entry(entity) : null;
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            if (!await IsRowAtFaultAsync(id, error).ConfigureAwait(false)) throw;
+            LogUnreadable(write.Family.Log, error, table.Name, id, write.Change.UserId);
+            throw Refuse.CannotLoad(table);
+        }
+    }
+
+    /// <summary>Returns false for the errors of a database or a connection. The app's converters can throw any other exception.</summary>
+    public static bool IsAboutValue(Exception error) => error is not IOException && Setters.IsAboutValue(error);
+
+    private async Task<bool> IsRowAtFaultAsync(string id, Exception error)
+    {
+        if (table.Ids.Split(id) is not { } own || await CanLoadAsync(own).ConfigureAwait(false)) return false;
+        var others = await EntitySet.Of(db, table.EntityType).ReadKeysAsync(SamplesMax, _cancel).ConfigureAwait(false);
+        others.RemoveAll(key => table.Ids.Join(key) == id);
+        foreach (object?[] key in others)
+        {
+            if (await CanLoadAsync(key).ConfigureAwait(false)) return true;
+        }
+        return others.Count == 0 && NamesValue(error.GetBaseException());
+    }
+
+    // The providers report a null in a required column with several types, and a column of the wrong type with the same ones.
+    private static bool NamesValue(Exception error) => error is OverflowException or FormatException or ArgumentException or SqlNullValueException
+        || (error is InvalidCastException or InvalidOperationException && error.Message.Contains(" null", StringComparison.OrdinalIgnoreCase));
+
+    private async Task<bool> CanLoadAsync(object?[] key)
+    {
+        try
+        {
+            db.ChangeTracker.Clear();
+            await EntitySet.Of(db, table.EntityType).FindAsync(key, _cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception error) when (IsAboutValue(error))
+        {
+            return false;
+        }
+    }
+
+    [LoggerMessage(135, LogLevel.Error, "{Table} {Id} cannot be loaded, so a write of user '{User}' is refused. Correct the row. HhsWrite has the write's values")]
+    private static partial void LogUnreadable(ILogger log, Exception error, string table, string id, string? user);
+
+    private const int SamplesMax = 50;
+}
