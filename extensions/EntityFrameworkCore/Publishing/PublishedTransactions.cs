@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
-using Hhs.Model.Types.Record;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -34,7 +33,7 @@ internal sealed class PublishedTransactions(RowFamily family, string scope)
     /// <summary>Writes all items or none. An item without a value is missing, or is to be removed.</summary>
     public async Task<EntryOutcome> WriteAsync(IReadOnlyList<(string Key, JsonObject? Shown, JsonObject? Wanted)> items, CancellationToken cancel)
     {
-        if (items.Count > TransactionPacker.ItemsMax) return EntryOutcome.TooLarge;
+        if (items.Count > TransactionMessages.ItemsMax) return EntryOutcome.TooLarge;
         var query = new MapMessages.Get([.. items.Select(item => item.Key)]);
         var seen = await _map.Stored.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
         var present = seen.ToDictionary(item => item.Key, _map.Format.Read);

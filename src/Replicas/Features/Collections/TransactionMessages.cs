@@ -11,6 +11,9 @@ namespace Hhs.Actors.Collections;
 /// <summary>The command with which a server writes an <see cref="ItemTransaction"/>.</summary>
 internal static class TransactionMessages
 {
+    /// <inheritdoc cref="TransactionPacker.ItemsMax"/>
+    public const int ItemsMax = TransactionPacker.ItemsMax;
+
     /// <summary>Replaces some items in one transaction. It is refused with <see cref="MapMessages.ChangedMeanwhile"/> if one of them has changed.</summary>
     /// <param name="Seen">The existing items. Those that <paramref name="Wanted"/> lacks are removed.</param>
     /// <param name="Wanted">The whole new items.</param>
