@@ -162,14 +162,12 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
         var declared = table.Definition.Query(db);
         var rows = declared.Provider.CreateQuery<Row<TScope, TEntity>>(new RowForRewriter().Visit(declared.Expression));
         // A left join can return a scope without a row.
-        rows = rows.Where(row => row.Entity != null);
-        if (scopes is not null)
-        {
-            List<TScope> scopeValues = [.. scopes.Select(scopeFormat.Parse).OfType<TScope>()];
-            rows = rows.Where(row => scopeValues.Contains(row.Scope));
-        }
+        rows = rows.Where(HasEntity);
+        if (scopes is not null) rows = QueryParts.Where(rows, row => IsAmong(Expression.Property(row, ScopeMember), scopes));
         return ids is null ? rows : QueryParts.Where(rows, row => HasId(Expression.Property(row, EntityMember), ids));
     }
+
+    private Expression IsAmong(Expression scope, IEnumerable<string> scopes) => QueryParts.IsIn(scope, scopes.Select(scopeFormat.Parse).OfType<object>());
 
     private Expression HasId(Expression entity, IEnumerable<string> ids) =>
         QueryParts.HasKey(entity, table.KeyProperties, [.. ids.Select(table.Ids.Split).OfType<object?[]>()]);
@@ -231,5 +229,6 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
 
     private static readonly PropertyInfo ScopeMember = RowForRewriter.ScopeOf(typeof(Row<TScope, TEntity>));
     private static readonly PropertyInfo EntityMember = RowForRewriter.EntityOf(typeof(Row<TScope, TEntity>));
+    private static readonly Expression<Func<Row<TScope, TEntity>, bool>> HasEntity = row => row.Entity != null;
     private static readonly Expression<Func<Row<TScope, TEntity>, bool>> HasScope = CreateHasScope();
 }

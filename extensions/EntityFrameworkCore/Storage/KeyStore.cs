@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -7,6 +8,7 @@ namespace Hhs.EntityFrameworkCore;
 internal sealed class KeyStore(Guid familyId)
 {
     private readonly string _family = familyId.ToString("N");
+    private readonly ConditionalWeakTable<DbContext, KeyBuffer> _buffers = [];
 
     /// <summary>Returns the key of each row. Read the rows first, because a new row and its key are committed together.</summary>
     public async Task<RowKeys> FindAsync(DbContext db, IEnumerable<(RowTable Table, string Id)> rows, CancellationToken cancel)
@@ -15,8 +17,8 @@ internal sealed class KeyStore(Guid familyId)
         foreach (var batch in rows.Distinct().Chunk(TableQueries.BatchSize))
         {
             List<Guid> hashes = [.. batch.Select(row => RowHashOf(row.Table, row.Id))];
-            var mapped = await db.Set<HhsKey>().Where(key => hashes.Contains(key.RowHash)).Select(key => new { key.RowHash, key.ItemKey, key.RowId })
-                .ToDictionaryAsync(key => key.RowHash, key => GoneMark.Read(key.ItemKey, key.RowId), cancel).ConfigureAwait(false);
+            var mapped = (await TableIn(db).FindByRowAsync(hashes, cancel).ConfigureAwait(false))
+                .ToDictionary(key => key.RowHash, key => GoneMark.Read(key.ItemKey, key.RowId));
             foreach (var (row, hash) in batch.Zip(hashes))
             {
                 var stored = mapped.GetValueOrDefault(hash);
@@ -68,8 +70,7 @@ internal sealed class KeyStore(Guid familyId)
         List<KeyedRow> rows = [];
         foreach (string[] batch in keys.Chunk(TableQueries.BatchSize))
         {
-            List<Guid> hashes = [.. batch.Select(KeyHashOf)];
-            var mapped = await db.Set<HhsKey>().AsNoTracking().Where(key => hashes.Contains(key.Id)).ToListAsync(cancel).ConfigureAwait(false);
+            var mapped = await TableIn(db).FindByKeyAsync([.. batch.Select(KeyHashOf)], cancel).ConfigureAwait(false);
             rows.AddRange(mapped.Select(key => GoneMark.Read(key.ItemKey, key.RowId)));
         }
         return rows;
@@ -80,25 +81,46 @@ internal sealed class KeyStore(Guid familyId)
         (await IdsOfAsync(db, table, scope, [key], cancel).ConfigureAwait(false)).GetValueOrDefault(key);
 
     /// <summary>Gives a row an unused key in the devices' form. Call it in a transaction, and then save the context.</summary>
-    public async Task MapAsync(DbContext db, RowTable table, string id, string key, CancellationToken cancel)
-    {
-        // The database can reuse the id of a deleted row, whose key must not lead to the new row.
-        var rowHash = RowHashOf(table, id);
-        await db.Set<HhsKey>().Where(old => old.RowHash == rowHash).ExecuteDeleteAsync(cancel).ConfigureAwait(false);
-        Add(db, table, new(key, id));
-    }
+    /// <remarks>The database can reuse the id of a deleted row, whose key must not lead to the new row. So that key is deleted.</remarks>
+    public Task MapAsync(DbContext db, RowTable table, string id, string key, CancellationToken cancel) =>
+        TableIn(db).ReplaceAsync(Create(table, new(key, id)), cancel);
 
     /// <summary>Adds the key or the mark of a row that has neither to the context.</summary>
-    public void Add(DbContext db, RowTable table, KeyedRow row) => db.Add(new HhsKey
+    public void Add(DbContext db, RowTable table, KeyedRow row) => db.Add(Create(table, row));
+
+    /// <summary>Runs work that only adds rows, with a <see cref="KeyBuffer"/>. Call it in a transaction, and then save the context.</summary>
+    /// <param name="db">The context that the work uses.</param>
+    /// <param name="keys">The keys of the new rows, which are looked up in one query. There are at most <see cref="TableQueries.BatchSize"/>.</param>
+    /// <param name="add">The work.</param>
+    /// <param name="cancel">Cancels the queries.</param>
+    public async Task BufferAsync(DbContext db, IEnumerable<string> keys, Func<Task> add, CancellationToken cancel)
+    {
+        var buffer = new KeyBuffer(db);
+        _buffers.Add(db, buffer);
+        try
+        {
+            await buffer.FindByKeyAsync([.. keys.Select(KeyHashOf)], cancel).ConfigureAwait(false);
+            await add().ConfigureAwait(false);
+            await buffer.FlushAsync(cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _buffers.Remove(db);
+        }
+    }
+
+    public Guid KeyHashOf(string key) => Hashes.Of(_family, key);
+
+    public Guid RowHashOf(RowTable table, string id) => Hashes.Of(_family, table.Name, id);
+
+    private KeyTable TableIn(DbContext db) => _buffers.TryGetValue(db, out var buffer) ? buffer : new KeyTable(db);
+
+    private HhsKey Create(RowTable table, KeyedRow row) => new()
     {
         Id = KeyHashOf(row.Key),
         RowHash = RowHashOf(table, row.Id),
         FamilyId = familyId,
         ItemKey = row.Mark ?? row.Key,
         RowId = row.Mark is null ? row.Id : GoneMark.RowIdOf(row),
-    });
-
-    public Guid KeyHashOf(string key) => Hashes.Of(_family, key);
-
-    public Guid RowHashOf(RowTable table, string id) => Hashes.Of(_family, table.Name, id);
+    };
 }
