@@ -14,29 +14,35 @@ internal static class BacklogCosts
         await using var carers = new Carers(server, [.. Enumerable.Repeat(Groups, turns.Total)]);
         await carers.FillAsync();
         using var http = new HttpClient { BaseAddress = plain.AddressFor(0), DefaultRequestHeaders = { Authorization = new("Bearer", "ann") } };
-        string[] texts = [.. Enumerable.Range(0, writes).Select(number => Item.Of(number).Title)];
 
         var costs = await turns.TakeAsync(SendBacklogAsync, PostAsync);
         Print(new(output, $"{writes} offline additions"), costs[0], costs[1], writes);
 
         async Task<Cost> SendBacklogAsync(int carer)
         {
-            await carers.AddOfflineAsync(carer, await carers.FindVisitAsync(carer), texts);
+            await carers.AddOfflineAsync(carer, await NewTasksAsync(carer));
             return await turns.MeasureAsync(server, () => carers.SendBacklogAsync(carer));
         }
 
         // Both databases were filled alike, so they have the same visits.
         async Task<Cost> PostAsync(int carer)
         {
-            int visitId = await carers.FindVisitAsync(carer);
+            var tasks = await NewTasksAsync(carer);
             return await turns.MeasureAsync(plain, async () =>
             {
-                foreach (string text in texts)
+                foreach (var (visitId, text) in tasks)
                 {
                     using var answer = await http.PostAsJsonAsync("care/tasks", new { visitId, text, done = false });
                     answer.EnsureSuccessStatusCode();
                 }
             });
+        }
+
+        // Each task has another visit than the one before, which is the more expensive case.
+        async Task<(int Visit, string Text)[]> NewTasksAsync(int carer)
+        {
+            int[] visits = await carers.FindVisitsAsync(carer);
+            return [.. Enumerable.Range(0, writes).Select(number => (visits[number % visits.Length], Item.Of(number).Title))];
         }
     }
 

@@ -40,7 +40,11 @@ internal sealed class Carers : IAsyncDisposable
     }
 
     /// <summary>Returns the id of one of a carer's visits.</summary>
-    public async Task<int> FindVisitAsync(int carer) => (await VisitsOf(carer).ToDictionaryAsync()).Keys.Max(key => int.Parse(key["Visit:".Length..]));
+    public async Task<int> FindVisitAsync(int carer) => (await FindVisitsAsync(carer))[^1];
+
+    /// <summary>Returns the ids of a carer's visits, in ascending order.</summary>
+    public async Task<int[]> FindVisitsAsync(int carer) =>
+        [.. (await VisitsOf(carer).ToDictionaryAsync()).Keys.Select(key => int.Parse(key["Visit:".Length..])).Order()];
 
     /// <summary>Calls a route that changes a visit. Returns the duration of its SaveChanges, and the time until a carer's device shows the change.</summary>
     public async Task<(TimeSpan Save, TimeSpan Arrival)> TimeChangeAsync(string route, int carer, int visit, Func<JsonObject, bool> isChanged)
@@ -64,11 +68,11 @@ internal sealed class Carers : IAsyncDisposable
         return clock.Elapsed;
     }
 
-    /// <summary>Takes a carer's device offline, and adds tasks to a visit there, each in a write of its own.</summary>
-    public async Task AddOfflineAsync(int carer, int visit, IEnumerable<string> texts)
+    /// <summary>Takes a carer's device offline, and adds tasks there, each in a write of its own.</summary>
+    public async Task AddOfflineAsync(int carer, IEnumerable<(int Visit, string Text)> tasks)
     {
         await RestartAsync(carer, new(_server.AddressFor(carer), "nowhere"));
-        foreach (string text in texts) await TasksOf(carer).AddAsync(new() { ["visitId"] = $"Visit:{visit}", ["text"] = text, ["done"] = false });
+        foreach (var (visit, text) in tasks) await TasksOf(carer).AddAsync(new() { ["visitId"] = $"Visit:{visit}", ["text"] = text, ["done"] = false });
     }
 
     /// <summary>Lets a carer's device connect again, and waits until each of its tasks has an id.</summary>
