@@ -178,8 +178,8 @@ public sealed class HhsBuilder
     }
 
     /// <summary>Gives the maps that were just registered a check that applies each entry as a whole.</summary>
-    internal void CheckEntries(EntryCheck check) =>
-        _registered!.Rule = new(_registered.Name, _registered.CreateReader!(new() { OncePerWrite = true }), null) { EntryCheck = check };
+    internal void CheckEntries(EntryCheck check, AdditionsCheck? additions = null) => _registered!.Rule =
+        new(_registered.Name, _registered.CreateReader!(new() { OncePerWrite = true }), null) { EntryCheck = check, AdditionsCheck = additions };
 
     /// <summary>Names the collections that a user's devices hold, in the family that was just registered. Source: docs/server/many-collections.md.</summary>
     /// <remarks>

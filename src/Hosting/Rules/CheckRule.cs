@@ -34,6 +34,9 @@ internal sealed class CheckRule
     /// <summary>A check that takes the place of <see cref="Callback"/>, and gets all changes of an entry at once.</summary>
     public EntryCheck? EntryCheck { get; init; }
 
+    /// <summary>A cheaper way than <see cref="EntryCheck"/> for the additions of a backlog, or null.</summary>
+    public AdditionsCheck? AdditionsCheck { get; init; }
+
     /// <summary>Throws if the callback takes a service that the app has not registered.</summary>
     public void RequireServices(IServiceProvider services)
     {

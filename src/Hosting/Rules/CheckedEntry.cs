@@ -7,6 +7,10 @@ namespace Hhs.Hosting;
 /// <summary>A check that applies all changes of a map's entry in one call, and returns the refused items. It runs once for each write.</summary>
 internal delegate Task<IReadOnlyList<ItemRefusal>> EntryCheck(CheckedEntry entry);
 
+/// <summary>Applies the first few of a device's consecutive additions together, and returns their number. The others get an <see cref="EntryCheck"/>.</summary>
+/// <param name="additions">Each of its changes is a write of its own.</param>
+internal delegate Task<int> AdditionsCheck(CheckedEntry additions);
+
 /// <summary>The input of an <see cref="EntryCheck"/>.</summary>
 /// <param name="Changes">One change for each item, at least one. They have the type that a public check would get.</param>
 /// <param name="User">The writer.</param>

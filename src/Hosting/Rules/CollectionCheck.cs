@@ -22,7 +22,7 @@ namespace Hhs.Hosting;
 /// </para>
 /// <para>The app's code runs on the thread pool. If it throws or times out, the write is neither accepted nor refused.</para>
 /// </remarks>
-internal sealed partial class CollectionCheck(string name, ContentHash id, CheckRule rule, IServiceProvider services) : IObjectCheck
+internal sealed partial class CollectionCheck(string name, ContentHash id, CheckRule rule, IServiceProvider services) : IObjectCheck, IAdditionsCheck
 {
     private readonly HhsUsers _users = services.GetRequiredService<HhsUsers>();
     private readonly AuthorLogins _logins = new(name, id, services.GetRequiredService<HhsUsers>(), services.GetRequiredService<HostedNode>());
@@ -38,6 +38,8 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
 
     public bool IsOncePerWrite => rule.Reader.IsOncePerWrite;
 
+    public IAdditionsCheck? Additions => rule.AdditionsCheck is null ? null : this;
+
     public bool IsPaused => _users.Recovery?.Policy.HoldsCheckedWrites == true;
 
     public async Task<IReadOnlyList<ItemRefusal>> CheckAsync(KeyId author, IReadOnlyList<IProposedChange> changes)
@@ -47,14 +49,30 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         try
         {
             var refusals = await Task.Run(() => AskAppAsync(author, changes, currentKey, timeout)).WaitAsync(timeout.Token).ConfigureAwait(false);
-            _logged.TryRemove(author, out _);
-            if (_waitingDevices.TryRemove(author, out var device)) _users.Report(new(device, name, CheckOutcome.Recovered, []));
+            EndFailure(author);
             return refusals;
         }
         catch (Exception failure) when (failure is not WritePausedException)
         {
             ReportFailure(author, Reject.Excerpt(currentKey.Value!), failure, timeout.IsCancellationRequested);
             throw;
+        }
+    }
+
+    public async Task<int> ApplyAsync(KeyId author, IReadOnlyList<IProposedChange> additions)
+    {
+        using var timeout = new CancellationTokenSource(_users.Options.CallbackTimeout);
+        var cancel = timeout.Token;
+        try
+        {
+            int applied = await Task.Run(() => AskAboutAdditionsAsync(author, additions, cancel)).WaitAsync(cancel).ConfigureAwait(false);
+            if (applied > 0) EndFailure(author);
+            return applied;
+        }
+        // The single check of the failing write meets the same error, and reports it.
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return 0;
         }
     }
 
@@ -106,6 +124,21 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
         return [.. refusals, .. await check(entry with { Changes = read, Steps = steps }).ConfigureAwait(false)];
     }
 
+    private async Task<int> AskAboutAdditionsAsync(KeyId author, IReadOnlyList<IProposedChange> additions, CancellationToken cancel)
+    {
+        var login = await _logins.FindAsync(author).ConfigureAwait(false);
+        List<object> read = [];
+        foreach (var proposed in additions)
+        {
+            if (rule.Reader.Read(proposed, name, login.UserId!, out object? change) is not null) break;
+            read.Add(change!);
+        }
+        if (read.Count == 0) return 0;
+        int applied = await rule.AdditionsCheck!(new(read, login.Claims, services, _ => { }, cancel)).ConfigureAwait(false);
+        if (applied > 0) _users.OldData?.OnApproved(name, login.UserId!, [.. additions.Take(applied)]);
+        return applied;
+    }
+
     private async Task<List<ItemRefusal>> AskAboutItemsAsync(
         IReadOnlyList<IProposedChange> changes, string userId, ClaimsPrincipal user, Action<string> beginItem, CancellationToken cancel)
     {
@@ -128,6 +161,12 @@ internal sealed partial class CollectionCheck(string name, ContentHash id, Check
     }
 
     private static bool IsTransaction(IReadOnlyList<IProposedChange> changes) => changes[0] is ItemChange { IsInTransaction: true };
+
+    private void EndFailure(KeyId author)
+    {
+        _logged.TryRemove(author, out _);
+        if (_waitingDevices.TryRemove(author, out var device)) _users.Report(new(device, name, CheckOutcome.Recovered, []));
+    }
 
     private void ReportFailure(KeyId author, string key, Exception failure, bool isTimeout)
     {

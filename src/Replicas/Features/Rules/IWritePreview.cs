@@ -14,6 +14,12 @@ internal interface IWritePreview
     /// <summary>Previews an entry together with the later parts of its transaction. Only a map has such parts.</summary>
     ProposedWrite Of(ReplicatedObject target, IReadOnlyList<Entry> parts) => Of(target, parts[0]);
 
+    /// <summary>Previews an entry that only adds one item with a new key. Returns null for any other entry, also for a malformed one.</summary>
+    /// <param name="target">The object.</param>
+    /// <param name="entry">The entry, which is not validated.</param>
+    /// <param name="basedOn">Those of the entry's ancestors that are in the log. The preview holds only if the others have not written the key.</param>
+    ProposedWrite? OfAddition(ReplicatedObject target, Entry entry, DagVersion basedOn) => null;
+
     /// <summary>Starts the previews of a backlog that begins with a refused entry. All predecessors of that entry are in the log.</summary>
     IWriteForecast Forecast(ReplicatedObject target, Entry refused);
 

@@ -14,7 +14,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Tests.Login;
 
 /// <summary>A server's log of texts with a check. The test plays the driver and the app, so it decides the order of all events.</summary>
-internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, IDisposable
+internal sealed class GatedLog : IObjectCheck, IAdditionsCheck, IWritePreview, IForeignObjects, IDisposable
 {
     public static readonly SecretKey Server = NewKey(), Ann = NewKey(), Bob = NewKey();
 
@@ -22,6 +22,7 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     private readonly ContentHash _id;
     private readonly List<ObjectEffect.Await> _awaited = [];
     private TaskCompletionSource<IReadOnlyList<ItemRefusal>>? _answer;
+    private TaskCompletionSource<int>? _applied;
 
     /// <summary>The appended text, and the number of times that the log already has it.</summary>
     private sealed record Appended(string Key, int Before) : IProposedChange;
@@ -69,6 +70,9 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     /// <summary>The texts that the app was asked about.</summary>
     public List<string> Asked { get; } = [];
 
+    /// <summary>The texts of each run that the app was asked to apply. A text that begins with a plus counts as an addition.</summary>
+    public List<string[]> Runs { get; } = [];
+
     public List<(KeyId Device, RefusalRound Round)> Sent { get; } = [];
 
     public List<(KeyId Device, ContentHash Entry)> Held { get; } = [];
@@ -85,6 +89,8 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public string[] Texts => [.. Enumerable.Range(0, Target.Scope.Log.Count).Select(entry => Target.Scope.PayloadOf(entry).Text("value")).OfType<string>()];
 
     IWritePreview IObjectCheck.Preview => this;
+
+    IAdditionsCheck IObjectCheck.Additions => this;
 
     private ReplicatedObject Target => Machine.Local.Replica.Object!;
 
@@ -106,12 +112,28 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
     public Entry[] Chain(SecretKey author, Position heads, params string[] texts) => [.. texts.Select(text =>
     {
         var operation = Literal.Map.Of(("action", "append"), ("value", text));
-        var entry = Entry.Make(BoundSignature.Sign(operation, author, Target.Scope, Target.TypeId, heads), heads);
+        var entry = Received(BoundSignature.Sign(operation, author, Target.Scope, Target.TypeId, heads), heads);
         heads = Position.Of(entry.Hash);
         return entry;
     })];
 
+    /// <summary>Returns an entry as the sync reads it from a message.</summary>
+    public static Entry Received(Literal.Map payload, Position heads) =>
+        Entry.TryRead(JsonText.Write(payload), heads, Spelling.Ours, out var entry, out var why) ? entry : throw new ArgumentException(why.Detail);
+
     public void Offer(SecretKey device, params Entry[] entries) => Machine.Judge(entries, from: "sync", sender: device.KeyId);
+
+    /// <summary>Offers entries after verifying their signatures together, as a node does for a backlog.</summary>
+    public void OfferVerified(SecretKey device, params Entry[] entries)
+    {
+        var claims = entries.Select(entry => Target.SignatureOf((Literal.Map)entry.Payload, entry.Header.PrevEntryHashes)!);
+        Target.Scope.VerifiedSignatures.Own = null;
+        Target.Scope.VerifiedSignatures.Set(SignatureClaim.Verify([.. claims]));
+        Offer(device, entries);
+    }
+
+    /// <summary>Ends the call for a run, of which the app has applied so many additions.</summary>
+    public void Apply(int count) => EndCheck(_ => _applied!.SetResult(count));
 
     public void Approve() => EndCheck(answer => answer.SetResult([]));
 
@@ -155,6 +177,13 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
         return _answer.Task;
     }
 
+    Task<int> IAdditionsCheck.ApplyAsync(KeyId author, IReadOnlyList<IProposedChange> additions)
+    {
+        Runs.Add([.. additions.Select(addition => addition.Key)]);
+        _applied = new();
+        return _applied.Task;
+    }
+
     void IObjectCheck.OnHeld(KeyId device, ContentHash entry) => Held.Add((device, entry));
 
     void IObjectCheck.OnRefused(KeyId device, RefusalRound round) => Sent.Add((device, round));
@@ -164,6 +193,14 @@ internal sealed class GatedLog : IObjectCheck, IWritePreview, IForeignObjects, I
         string text = ((Literal.Map)entry.Payload).Text("value")!;
         return new([new Appended(text, Texts.Count(other => other == text))], []);
     }
+
+    ProposedWrite? IWritePreview.OfAddition(ReplicatedObject target, Entry entry, DagVersion basedOn) =>
+        ((Literal.Map)entry.Payload).Text("value") switch
+        {
+            "+malformed" => throw new FormatException(),
+            ['+', ..] => Of(target, entry),
+            _ => null,
+        };
 
     IWriteForecast IWritePreview.Forecast(ReplicatedObject target, Entry refused) => new Forecast(this);
 

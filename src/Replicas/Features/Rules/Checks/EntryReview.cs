@@ -91,7 +91,7 @@ internal sealed class EntryReview(ReplicatedObject target, IObjectCheck check, O
             throw new InvalidOperationException($"the server changed the item during each of {AttemptsMax} checks. A check must not write the item");
         _proposal = proposal;
         _isEarly = proposal.NeedsCheck && check.MayReadOtherCollections && !Held.IsInOrder(offer.Device, offer.Entry.Hash);
-        _answer = proposal.NeedsCheck ? check.CheckAsync(author, proposal.Changes) : Task.FromResult(proposal.Refusals);
+        _answer = proposal.NeedsCheck && !offer.IsApplied ? check.CheckAsync(author, proposal.Changes) : Task.FromResult(proposal.Refusals);
     }
 
     private const int AttemptsMax = 8;

@@ -37,6 +37,9 @@ internal interface IObjectCheck
     /// <summary>True if the check applies each write that it approves. It is then asked only about the next entry, and only once.</summary>
     bool IsOncePerWrite => false;
 
+    /// <summary>Applies several additions in one call, or is null. Only a check that runs once for each write can have it.</summary>
+    IAdditionsCheck? Additions => null;
+
     /// <summary>True while the server recovers from a restore. Saved writes then come back, and all others wait without a verdict.</summary>
     bool IsPaused => false;
 
@@ -68,4 +71,13 @@ internal interface IObjectCheck
     void Repair(MergedEntries merged)
     {
     }
+}
+
+/// <summary>The part of a check that applies consecutive additions together, because that is cheaper. See <see cref="AdditionRuns"/>.</summary>
+internal interface IAdditionsCheck
+{
+    /// <summary>Applies the first few additions, or all, or none, and returns their number. The task needs a timeout.</summary>
+    /// <param name="author">The key that has signed the writes. It may write at present.</param>
+    /// <param name="additions">At least two. Each is a write of its own, and they come in the device's order.</param>
+    Task<int> ApplyAsync(KeyId author, IReadOnlyList<IProposedChange> additions);
 }

@@ -43,7 +43,8 @@ internal interface IMergeAccount
 
 internal static class QuotaAccountExtensions
 {
-    public static void Add(this IQuotaAccount account, IEnumerable<JournalEntry> admitted) => account.Add(BytesOf(admitted));
+    public static void Add(this IQuotaAccount account, IEnumerable<JournalEntry> admitted, int paidBytes = 0) =>
+        account.Add(Math.Max(0, BytesOf(admitted) - paidBytes));
 
     public static void AddReturned(this IQuotaAccount account, IEnumerable<JournalEntry> admitted) => account.AddReturned(BytesOf(admitted));
 

@@ -11,7 +11,14 @@ namespace Hhs.Actors.Objects;
 /// <param name="Signature">The entry's signature if it is already verified, and otherwise null.</param>
 /// <param name="Admit">A wrapper around <see cref="Replica.Admit"/>, or null.</param>
 /// <param name="Quota">The account of the device's user, or null if there is no limit.</param>
-internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit, IQuotaAccount? Quota);
+internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit, IQuotaAccount? Quota)
+{
+    /// <summary>The bytes that were counted for the quota when the app applied the write, or 0. See <see cref="AdditionRuns"/>.</summary>
+    public int PaidBytes { get; set; }
+
+    /// <summary>True if the app has applied the write already, and so is not asked about it.</summary>
+    public bool IsApplied => PaidBytes > 0;
+}
 
 /// <summary>Queue of offered entries in which devices take turns, so that one device's backlog does not delay the live writes of others.</summary>
 /// <remarks>Each device's entries keep their order. The sync state machine bounds their number and size.</remarks>

@@ -30,6 +30,7 @@ namespace Hhs.Actors.Objects;
 /// <para>Threading: not thread-safe. It never waits, and asks the driver to call it again with <see cref="ObjectEffect.Await"/>.</para>
 /// <para>
 /// Neighbours: <see cref="OfferQueue"/> orders the entries, <see cref="EntryReview"/> asks the app, and <see cref="BacklogReview"/> looks past a refusal.
+/// <see cref="AdditionRuns"/> lets the app apply several additions in one call.
 /// <see cref="RefusalStore"/> remembers refusals, <see cref="EarlierVerdicts"/> recognizes repeated writes,
 /// <see cref="AcceptedHistory"/> evaluates receipts, and <see cref="HeldEntries"/> has the holds.
 /// </para>
@@ -83,9 +84,11 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     public bool IsEmpty => _queue.IsEmpty;
 
     /// <summary>True while the app is being asked.</summary>
-    public bool IsChecking => _review is not null || _backlog is not null;
+    public bool IsChecking => _review is not null || _backlog is not null || Runs.Answer is not null;
 
     private ReplicatedObject Target => local.Replica.Object!;
+
+    private AdditionRuns Runs => field ??= new(() => Target, check, _queue, _verdicts);
 
     /// <summary>Queues the entries that a device has sent. See <see cref="ObjectMachine.Judge"/>.</summary>
     public void Offer(IReadOnlyList<Entry> entries, object from, KeyId device, Func<Entry, Judgement>? admit, IQuotaAccount? quota)
@@ -182,6 +185,8 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
     {
         for (int count = 0; count < BatchEntriesMax; count++)
         {
+            if (Runs.Answer is { IsCompleted: false } applied) return applied;
+            if (Runs.Answer is not null) Runs.Finish();
             if (_review is not null && ContinueReview(_review) is { } answer) return answer;
             if (_backlog is not null && ContinueBacklog(_backlog) is { } backlogAnswer) return backlogAnswer;
             if (_phase == Phase.Closed || _queue.Peek(IsWaitingFor) is not { } next) return null;
@@ -221,9 +226,10 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         {
             if (check.IsPaused) Pause(offer);
             else if (_refusals.Find(author, offer.Entry.Hash) is { } earlier) SendRefusal(offer, [earlier]);
-            else if (offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
+            else if (!offer.IsApplied && offer.Quota?.RequestRoom(offer.Device, local.Replica.Id) == false) Postpone(offer.Device);
             else if (Merges?.RequestRoom(offer.Entry, offer.Device, out payer) == false) Postpone(offer.Device);
-            else _review = new(Target, check, offer, author, _verdicts) { Parts = parts, MayWriteAt = mayWriteAt, Held = _held, MergePayer = payer };
+            else if (offer.IsApplied || !Runs.TryStart(offer, author))
+                _review = new(Target, check, offer, author, _verdicts) { Parts = parts, MayWriteAt = mayWriteAt, Held = _held, MergePayer = payer };
         }
         catch (JournalException failure)
         {
@@ -296,7 +302,7 @@ internal sealed class WriteGate(LocalObject local, IObjectCheck check, ObjectMac
         var (unstored, firstNew) = (local.Unstored.Count, local.Replica.Log.Count);
         foreach (var part in parts) Finish(part, part.Admit);
         check.Preview.AroundAdmission(local, setup.Identity);
-        offer.Quota?.Add(local.Unstored.Skip(unstored));
+        offer.Quota?.Add(local.Unstored.Skip(unstored), offer.PaidBytes);
         Merges?.Charge(mergePayer, offer.Entry);
         if (local.Replica.Log.TryIndex(offer.Entry.Hash, out int entry) && NeedsRepair(entry))
             Repair(TransactionPart.From(Target.Scope, entry), isHistory: false);

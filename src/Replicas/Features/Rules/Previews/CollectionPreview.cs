@@ -4,6 +4,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 
@@ -52,6 +53,17 @@ internal sealed class CollectionPreview(bool isList) : IWritePreview
             (ReplicatedRecord record, "add" or "keep" or "update") when isList => new OrderPreview(new(record), proposed).Of(operation),
             _ => Refused(NotAnItem),
         };
+    }
+
+    /// <inheritdoc/>
+    public ProposedWrite? OfAddition(ReplicatedObject target, Entry entry, DagVersion basedOn)
+    {
+        if (target is not ReplicatedRecord record || entry.Payload is not Literal.Map payload || payload.Text("action") != "set") return null;
+        if (RecordPayloads.CheckSet(GuardedObject.WithoutEnvelope(payload), schema: null) is not null) return null;
+        if (!GuardedObject.HasValidNonce(payload) || ItemTransaction.IsTransaction(payload)) return null;
+        if (ItemWrite.AllIn(payload, out _).ToArray() is not [{ Main: not null, Properties.Count: 0 } write]) return null;
+        if (record.WasWritten(ItemLayout.Field(write.Key, "")) || WriteIds.HasUnseenMark(payload)) return null;
+        return OfFields(new(record), [entry], basedOn);
     }
 
     /// <inheritdoc/>
