@@ -31,7 +31,7 @@ internal abstract class TableQueries
     /// <summary>Returns those of the rows that exist, in any scope or none. Global filters apply.</summary>
     public abstract Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel);
 
-    /// <summary>Returns those of the rows that the scope has.</summary>
+    /// <summary>Returns those of the rows that the scope has. It reads only their ids.</summary>
     public abstract Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel);
 
     /// <summary>Reads only the ids of a scope's rows.</summary>
@@ -68,6 +68,8 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
 {
     private readonly int _idsPerBatch = BatchSize / table.KeyProperties.Count;
     private Expression<Func<Row<TScope, TEntity>, object?[]>>? _projection;
+
+    private Expression<Func<Row<TScope, TEntity>, object?[]>> IdProjection => field ??= Projection(_ => []);
 
     public override async Task<List<RowData>> ReadAsync(DbContext db, IEnumerable<string> scopes, CancellationToken cancel)
     {
@@ -111,14 +113,15 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
     public override Task<HashSet<string>> ExistingAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel) =>
         IdsAmongAsync(QueryParts.SetOf<TEntity>(db, table.EntityType), ids, cancel);
 
-    public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel) =>
-        [.. (await ReadManyAsync(db, scope, ids, cancel).ConfigureAwait(false)).Select(row => row.Id)];
-
-    public override async Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel)
+    public override async Task<HashSet<string>> IdsInScopeAsync(DbContext db, string scope, IEnumerable<string> ids, CancellationToken cancel)
     {
-        var found = await Filter(db, [scope], null).Select(Projection(_ => [])).ToListAsync(cancel).ConfigureAwait(false);
-        return [.. found.Where(values => scopeFormat.ToText(values[0]!) == scope).Select(values => table.Ids.Join(values.AsSpan(1)))];
+        HashSet<string> present = [];
+        foreach (string[] batch in ids.Distinct().Chunk(_idsPerBatch))
+            present.UnionWith((await ReadIdsAsync(db, scope, batch, cancel).ConfigureAwait(false)).Intersect(batch));
+        return present;
     }
+
+    public override Task<HashSet<string>> IdsAsync(DbContext db, string scope, CancellationToken cancel) => ReadIdsAsync(db, scope, null, cancel);
 
     public override Task<HashSet<string>> IdsInTableAsync(DbContext db, IEnumerable<string> ids, CancellationToken cancel) =>
         IdsAmongAsync(QueryParts.SetOf<TEntity>(db, table.EntityType).IgnoreQueryFilters(), ids, cancel);
@@ -145,7 +148,7 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
     }
 
     public override IQueryable<object?[]> ScopesAndKeysQuery(DbContext db, IEnumerable<string>? ids) =>
-        Filter(db, null, ids).Where(HasScope).Select(Projection(_ => []));
+        Filter(db, null, ids).Where(HasScope).Select(IdProjection);
 
     public override EntityEntry SharedEntryOf(DbContext db, object entity) => db.Set<TEntity>(table.EntityType.Name).Entry((TEntity)entity);
 
@@ -173,6 +176,12 @@ internal sealed class TableQueries<TScope, TEntity>(RowTable table, IdFormat sco
         QueryParts.HasKey(entity, table.KeyProperties, [.. ids.Select(table.Ids.Split).OfType<object?[]>()]);
 
     private IEnumerable<Expression> KeyOf(Expression entity) => table.KeyProperties.Select(key => QueryParts.Read(entity, key));
+
+    private async Task<HashSet<string>> ReadIdsAsync(DbContext db, string scope, IEnumerable<string>? ids, CancellationToken cancel)
+    {
+        var found = await Filter(db, [scope], ids).Select(IdProjection).ToListAsync(cancel).ConfigureAwait(false);
+        return [.. found.Where(values => scopeFormat.ToText(values[0]!) == scope).Select(values => table.Ids.Join(values.AsSpan(1)))];
+    }
 
     private async Task<HashSet<string>> IdsAmongAsync(IQueryable<TEntity> rows, IEnumerable<string> ids, CancellationToken cancel)
     {
