@@ -23,6 +23,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
     private readonly DbWriteGate _gate = batch.First.Family.Services.GetRequiredService<DbWriteGate>();
     private readonly BatchReceipts _receipts = new(batch);
     private readonly ChosenValues _chosen = new();
+    private readonly Savepoints _savepoints = new();
     private readonly List<Attachment> _files = [];
     private WriteStage _stage;
     private BatchWriter? _writer;   // of the running attempt, if it has written the rows
@@ -37,12 +38,12 @@ internal sealed class WriteTransaction(WriteBatch batch)
     public async Task<ItemRefusal?> RunAsync()
     {
         Begin(batch.First);
-        long mapVersion = VersionMarker.VersionOf(await _family.Maps[_scope].GetAsync(VersionMarker.Key, _cancel).ConfigureAwait(false));
+        var scopeLock = await ScopeLock.PrepareAsync(batch.First).ConfigureAwait(false);
         var session = _family.OpenDb();
         await using (session.ConfigureAwait(false))
         {
             var strategy = session.Db.Database.CreateExecutionStrategy();
-            var refusal = await strategy.ExecuteAsync(_ => DecideAsync(mapVersion), _cancel).ConfigureAwait(false);
+            var refusal = await strategy.ExecuteAsync(_ => DecideAsync(scopeLock), _cancel).ConfigureAwait(false);
             if (refusal is null) await FinishAsync().ConfigureAwait(false);
             return refusal;
         }
@@ -67,14 +68,18 @@ internal sealed class WriteTransaction(WriteBatch batch)
         }
     }
 
-    private async Task<ItemRefusal?> DecideAsync(long mapVersion)
+    private async Task<ItemRefusal?> DecideAsync(ScopeLock scopeLock)
     {
         for (int races = 0, duplicates = 0; ;)
         {
             try
             {
-                if (races + duplicates == 0) return await AttemptAsync(mapVersion).ConfigureAwait(false);
-                return await _gate.RunRepeatedAsync(() => AttemptAsync(mapVersion), _cancel).ConfigureAwait(false);
+                if (races + duplicates == 0) return await AttemptAsync(scopeLock).ConfigureAwait(false);
+                return await _gate.RunRepeatedAsync(() => AttemptAsync(scopeLock), _cancel).ConfigureAwait(false);
+            }
+            catch (CaughtSaveException)
+            {
+                // The next attempt has savepoints.
             }
             catch (Exception error)
             {
@@ -95,7 +100,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
         }
     }
 
-    private async Task<ItemRefusal?> AttemptAsync(long mapVersion)
+    private async Task<ItemRefusal?> AttemptAsync(ScopeLock scopeLock)
     {
         (_stage, _writer) = (WriteStage.Preparing, null);
         _chosen.BeginAttempt();
@@ -112,36 +117,19 @@ internal sealed class WriteTransaction(WriteBatch batch)
             if (_committed is null) await session.DisposeAsync().ConfigureAwait(false);
         }
 
-        Task<ItemRefusal?> ApplyIsolatedAsync() => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, mapVersion), _cancel);
+        Task<ItemRefusal?> ApplyIsolatedAsync() => WriteIsolation.RunAsync(session.Db, () => ApplyAsync(session, scopeLock), _cancel);
     }
 
-    private async Task<ItemRefusal?> ApplyAsync(DbSession session, long mapVersion)
+    private async Task<ItemRefusal?> ApplyAsync(DbSession session, ScopeLock scopeLock)
     {
-        var db = session.Db;
-        await _family.Scopes.EnsureAsync(db, _scope, _cancel).ConfigureAwait(false);
-        var isolation = WriteIsolation.LevelOf(db.Database.ProviderName, batch.Rows.Any(row => row.Change.IsRemoved));
-        var transaction = await db.Database.BeginTransactionAsync(isolation, _cancel).ConfigureAwait(false);
+        var transaction = await scopeLock.BeginAsync(session.Db, batch.Rows.Any(row => row.Change.IsRemoved)).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
-            if (await TryLockScopeAsync(db, mapVersion).ConfigureAwait(false))
-            {
-                var refusal = await WriteOnceAsync(session).ConfigureAwait(false);
-                _stage = WriteStage.Committing;
-                await transaction.CommitAsync(_cancel).ConfigureAwait(false);
-                return refusal;
-            }
+            var refusal = await _savepoints.AvoidAsync(session.Db, () => WriteOnceAsync(session)).ConfigureAwait(false);
+            _stage = WriteStage.Committing;
+            await transaction.CommitAsync(_cancel).ConfigureAwait(false);
+            return refusal;
         }
-        await _family.Scopes.IsRunningAsync(db, _scope, mapVersion, _cancel).ConfigureAwait(false);
-        throw new InvalidOperationException($"the sync of '{_family.Name}' is paused, so the write waits: see RowSync.RestoreReportAsync");
-    }
-
-    // Raising the version locks the scope's row, and tells the comparison that the map is about to change. Returns false if the write must wait.
-    private async Task<bool> TryLockScopeAsync(DbContext db, long mapVersion)
-    {
-        int raised = await _family.Scopes.Query(db, _scope)
-            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, row => row.Version + 1), _cancel).ConfigureAwait(false);
-        if (raised < 0) throw new InvalidOperationException("the database does not count changed rows: turn NOCOUNT off in SQL Server's 'user options'");
-        return raised > 0 && await _family.Scopes.StatusAsync(db, _scope, mapVersion + 1, _cancel).ConfigureAwait(false) == ScopeStatus.Running;
     }
 
     private async Task<ItemRefusal?> WriteOnceAsync(DbSession session)
