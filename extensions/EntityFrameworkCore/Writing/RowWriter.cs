@@ -64,7 +64,8 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
     }
 
     /// <summary>Requires the saved row in the scope. It adds a new or deleted row's <see cref="HhsKey"/> to the context, which the caller saves.</summary>
-    public async Task ConfirmAsync()
+    /// <param name="read">The row, if the caller has just read it through the scope's query.</param>
+    public async Task ConfirmAsync(RowData? read)
     {
         if (Identity is not { Id: var id }) return;
         if (write.Change.IsRemoved)
@@ -72,7 +73,7 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
             await new GoneRows(write.Family, _db, _cancel).MarkDeletedAsync(table, new(_key, id), write.Change.Before).ConfigureAwait(false);
             return;
         }
-        Saved = await ReadSavedAsync(id).ConfigureAwait(false) ?? throw Refuse.OutOfScope(table);
+        Saved = read ?? await ReadSavedAsync(id).ConfigureAwait(false) ?? throw Refuse.OutOfScope(table);
         if (!write.Change.IsEdit) await _keys.MapAsync(_db, table, Saved.Id, _key, _cancel).ConfigureAwait(false);
     }
 

@@ -17,10 +17,12 @@ internal sealed class BatchReceipts(WriteBatch batch)
     public static string? TransactionIn(string? hashes) =>
         hashes?.Split(' ').FirstOrDefault(word => word.StartsWith(TransactionPrefix, StringComparison.Ordinal));
 
-    public Task<List<HhsWrite>> FindAsync(DbContext db)
+    public async Task<List<HhsWrite>> FindAsync(DbContext db)
     {
-        List<Guid> ids = [.. _rows.Keys];
-        return db.Set<HhsWrite>().AsNoTracking().Where(receipt => ids.Contains(receipt.Id)).ToListAsync(batch.First.Cancel);
+        List<HhsWrite> found = [];
+        foreach (var ids in _rows.Keys.Chunk(TableQueries.BatchSize))
+            found.AddRange(await db.Set<HhsWrite>().AsNoTracking().WhereIn(receipt => receipt.Id, ids).ToListAsync(batch.First.Cancel).ConfigureAwait(false));
+        return found;
     }
 
     /// <summary>Returns the answer to a batch that has at least one receipt: null to accept it, or else the refusal.</summary>

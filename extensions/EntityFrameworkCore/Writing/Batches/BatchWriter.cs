@@ -94,6 +94,7 @@ internal sealed class BatchWriter(WriteBatch batch, DbSession session, ChosenVal
     private async Task<Lookahead> LookAheadAsync(BatchContext context, IReadOnlyList<DeviceWrite> writes)
     {
         var lookahead = new Lookahead(writes, context);
+        await lookahead.ReadParentsAsync().ConfigureAwait(false);
         foreach (var write in writes)
         {
             begin(write);
@@ -104,7 +105,8 @@ internal sealed class BatchWriter(WriteBatch batch, DbSession session, ChosenVal
 
     private async Task ConfirmAsync(List<RowWriter> rows, bool savesKeys)
     {
-        await ForEachAsync(rows, row => row.ConfirmAsync()).ConfigureAwait(false);
+        var read = await SavedRowReader.ReadAsync(rows, session.Db).ConfigureAwait(false);
+        await ForEachAsync(rows, row => row.ConfirmAsync(read.GetValueOrDefault(row))).ConfigureAwait(false);
         // The comparison of a reference needs the key of its new parent.
         if (savesKeys) await session.Db.SaveChangesAsync(batch.First.Cancel).ConfigureAwait(false);
         await ForEachAsync(rows, row => row.CompareAsync()).ConfigureAwait(false);

@@ -58,6 +58,25 @@ internal sealed class Lookahead(IReadOnlyList<DeviceWrite> writes, BatchContext 
         return isFirst;
     }
 
+    /// <summary>Finds the scope's rows that the batch refers to, with a few queries for all. It only saves <see cref="ReadAsync"/> a query for each.</summary>
+    public async Task ReadParentsAsync()
+    {
+        var (family, scope, cancel) = (writes[0].Family, writes[0].Scope, writes[0].Cancel);
+        var named = from write in writes
+                    let table = family.TableOf(write.Change.Key)
+                    from written in write.Change.Written
+                    where table?.FindColumn(written.Name)?.Target is not null
+                    select References.KeyIn(written.Value);
+        foreach (var keys in named.OfType<string>().Where(key => !_changes.ContainsKey(key)).GroupBy(family.TableOf))
+        {
+            if (keys.Key is not { } target) continue;
+            var ids = await family.Keys.IdsOfAsync(_db, target, scope, keys, cancel).ConfigureAwait(false);
+            var inScope = await target.Queries.IdsInScopeAsync(_db, scope, ids.Values, cancel).ConfigureAwait(false);
+            foreach (var (key, id) in ids.Where(pair => inScope.Contains(pair.Value))) _referable[key] = id;
+            await context.Effects.WatchAsync(inScope.Select(id => EntityKey.Of(target.EntityType, target.Ids.Split(id)!))).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Reads the facts about one row, or throws <see cref="WriteRefusedException"/> if the scope lacks a row that is edited or deleted.</summary>
     public async Task ReadAsync(DeviceWrite write, RowTable table)
     {
