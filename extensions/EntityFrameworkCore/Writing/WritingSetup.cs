@@ -11,7 +11,7 @@ internal static class WritingSetup
 {
     public static void Add(HhsBuilder maps, RowsDefinition rows)
     {
-        maps.CheckEntries(ApplyAsync);
+        maps.CheckEntries(ApplyAsync, ApplyAdditionsAsync);
         maps.AddMaps<KeptFile>(FileKeeper.FamilyOf(rows.Family)).Check((Change<KeptFile> _) => "Only the server can change this.");
 
         async Task<IReadOnlyList<ItemRefusal>> ApplyAsync(CheckedEntry entry)
@@ -21,6 +21,14 @@ internal static class WritingSetup
             if (family.ScopeOf(changes[0].Name) is not { } scope) return [.. changes.Select(change => NoRows(change.Key))];
             var batch = new WriteBatch([.. changes.Select(change => new DeviceWrite(family, scope, change, entry.User, entry.Cancel))]);
             return await EntryWriter.WriteAsync(batch with { BeginRow = entry.BeginItem, Steps = entry.Steps }).ConfigureAwait(false);
+        }
+
+        Task<int> ApplyAdditionsAsync(CheckedEntry run)
+        {
+            var family = run.Services.GetRequiredKeyedService<RowFamily>(rows.Family);
+            List<Change<JsonObject>> changes = [.. run.Changes.Cast<Change<JsonObject>>()];
+            if (family.ScopeOf(changes[0].Name) is not { } scope) return Task.FromResult(0);
+            return AdditionRun.ApplyAsync(changes.Select(change => new DeviceWrite(family, scope, change, run.User, run.Cancel)));
         }
     }
 
