@@ -1,7 +1,9 @@
 using System.ComponentModel.DataAnnotations;
 using System.Data.Common;
 using System.Data.SqlTypes;
+using Hhs.EntityFrameworkCore.Tests.Mapping;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Hhs.EntityFrameworkCore.Tests.Writing;
@@ -27,6 +29,8 @@ public sealed class DatabaseErrorTests
     [InlineData("55P03", "", "Temporary")]
     [InlineData("40001", "", "Race")]
     [InlineData("40P01", "", "Race")]
+    [InlineData("23514", "ExecConstraints", Refused)]
+    [InlineData("23514", "ExecFindPartition", "Unknown")]
     [InlineData("21000", "", "Unknown")]
     [InlineData("54001", "", "Unknown")]
     public void An_error_of_PostgreSQL_has_its_meaning(string state, string routine, string expected) =>
@@ -50,6 +54,9 @@ public sealed class DatabaseErrorTests
 
     [Theory]
     [InlineData(2627, 14, "", Duplicate)]
+    [InlineData(547, 16, "The DELETE statement conflicted with the REFERENCE constraint \"FK_a\".", DatabaseErrors.InUse)]
+    [InlineData(547, 16, "The INSERT statement conflicted with the FOREIGN KEY SAME TABLE constraint \"FK_a\".", DatabaseErrors.InUse)]
+    [InlineData(547, 16, "The INSERT statement conflicted with the CHECK constraint \"CK_REFERENCE\".", Refused)]
     [InlineData(33504, 16, "", Refused)]
     [InlineData(50000, 18, "", Refused)]
     [InlineData(8115, 16, "converting expression to data type int", Invalid)]
@@ -80,7 +87,10 @@ public sealed class DatabaseErrorTests
     [InlineData(3989, "", "Outage")]
     [InlineData(0, "", "Temporary")]
     [InlineData(1205, "", "Temporary")]
+    [InlineData(1020, "", "Race")]
     [InlineData(1213, "", "Race")]
+    [InlineData(167, "", "Outage")]
+    [InlineData(1364, "", "Outage")]
     [InlineData(1242, "", "Unknown")]
     public void An_error_of_MySQL_has_its_meaning_without_a_state(int number, string message, string expected) =>
         AssertMeaning(expected, new MySqlException(number, message));
@@ -113,6 +123,24 @@ public sealed class DatabaseErrorTests
         Assert.Equal(Explained, DatabaseErrors.ReasonOf(error, WriteStage.Committing, wrapped => wrapped.InnerException == error ? Explained : null));
         Assert.Null(DatabaseErrors.ReasonOf(error, WriteStage.Writing, _ => Explained));
         Assert.Null(DatabaseErrors.ReasonOf(new FormatException(), WriteStage.Writing, _ => Explained));
+    }
+
+    [Theory]
+    [InlineData(2627, "Violation of PRIMARY KEY constraint 'PK__1'. Cannot insert duplicate key in object 'dbo.Visits'. The value is (7).", "Visits.Id")]
+    [InlineData(2601, "Cannot insert duplicate key row in object 'dbo.Visits' with unique index 'IX_Visits_ClientId_Start'.", null)]
+    [InlineData(515, "Cannot insert the value NULL into column 'Region', table 'care.dbo.Visits'; column does not allow nulls.", "Visits.Region")]
+    [InlineData(515, "Cannot insert the value NULL into column 'Notes', table 'care.dbo.Visits'; column does not allow nulls.", null)]
+    public async Task The_message_of_SQL_Server_tells_an_operators_fault_from_a_bad_value(int number, string message, string? column)
+    {
+        using var services = ShopDb.ServicesOf(db => db.UseSqlServer(), hhs => CareDb.AddRows(hhs));
+        var family = services.GetRequiredService<RowFamily>();
+        using var session = family.OpenDb();
+        var batch = new WriteBatch([new DeviceWrite(family, "1", new TestEntry().Add("Visit", new { }).Changes[0], new(), default)]);
+
+        var fault = await new OperatorFaults(batch, FailedSave.None, session.Db).FindAsync(new SqlException(number, 14, message), WriteStage.Writing);
+
+        if (column is null) Assert.Null(fault);
+        else Assert.Contains(column, fault?.Advice);
     }
 
     // The expected meaning is a reason, or the name of a kind.

@@ -14,6 +14,12 @@ internal sealed class ChosenValues
     private List<Chosen> _current = [];
     private List<Chosen>? _previous;
 
+    /// <summary>The attempt's last save, if that has failed.</summary>
+    public FailedSave FailedSave { get; private set; } = FailedSave.None;
+
+    /// <summary>True if the model shows that the value which was last found taken must be unique. If that keeps happening, a counter is behind.</summary>
+    public bool IsTakenValueUnique { get; private set; }
+
     /// <summary>Returns the properties that the next save writes.</summary>
     public static List<PropertyEntry> PropertiesIn(DbContext db) =>
     [
@@ -24,11 +30,15 @@ internal sealed class ChosenValues
            select property,
     ];
 
-    public void BeginAttempt() => _current = [];
+    public void BeginAttempt() => (_current, FailedSave) = ([], FailedSave.None);
 
     /// <summary>Notes the values of a save, also of a failed one.</summary>
-    public void Note(List<PropertyEntry> properties) => _current.AddRange(
-        properties.Where(MayBeTaken).Select(property => new Chosen(property.EntityEntry.Metadata.Name, property.Metadata.Name, property.CurrentValue!)));
+    public void Note(List<PropertyEntry> properties)
+    {
+        _current.AddRange(properties.Where(MayBeTaken).Select(Chosen.Of));
+        bool hasFailed = properties is [{ EntityEntry.State: EntityState.Added or EntityState.Modified }, ..];
+        FailedSave = hasFailed ? new(properties) : FailedSave.None;
+    }
 
     /// <summary>Returns true if an attempt that has met a duplicate should be repeated. Call it after the rollback.</summary>
     public async Task<bool> ShouldRepeatAsync(DbContext db, CancellationToken cancel)
@@ -37,11 +47,13 @@ internal sealed class ChosenValues
         _previous = _current;
         if (previous is null) return _current.Count > 0;
         // The first value is the lowest of a series, and the last one is that of the failed save.
-        foreach (var values in previous.Except(_current).GroupBy(chosen => (chosen.Type, chosen.Property)))
+        foreach (var values in previous.Except(_current).OrderByDescending(chosen => chosen.IsUnique).GroupBy(chosen => (chosen.Type, chosen.Property)))
         {
             foreach (var chosen in new[] { values.First(), values.Last() }.Distinct())
             {
-                if (await IsTakenAsync(db, chosen, cancel).ConfigureAwait(false)) return true;
+                if (!await IsTakenAsync(db, chosen, cancel).ConfigureAwait(false)) continue;
+                IsTakenValueUnique = chosen.IsUnique;
+                return true;
             }
         }
         return false;
@@ -68,5 +80,9 @@ internal sealed class ChosenValues
         }
     }
 
-    private sealed record Chosen(string Type, string Property, object Value);
+    private sealed record Chosen(string Type, string Property, object Value, bool IsUnique)
+    {
+        public static Chosen Of(PropertyEntry entry) =>
+            new(entry.EntityEntry.Metadata.Name, entry.Metadata.Name, entry.CurrentValue!, entry.Metadata.IsKey() || entry.Metadata.IsUniqueIndex());
+    }
 }

@@ -16,7 +16,7 @@ internal static class DatabaseErrors
     public static WriteFailure Classify(Exception error, WriteStage stage)
     {
         if (error is WriteRefusedException) return new(FailureKind.Refusal, error.Message);
-        var database = ChainOf(error).OfType<DbException>().FirstOrDefault();
+        var database = DatabaseErrorIn(error);
         var failure = database is null ? OfCode(error) : OfDatabase(database);
         if (stage == WriteStage.Preparing) return new(failure.Kind == FailureKind.Race ? FailureKind.Race : FailureKind.Outage);
         if (failure.Kind is FailureKind.Refusal or FailureKind.Unknown && ChainOf(error).Any(IsTemporary)) return new(FailureKind.Temporary);
@@ -33,6 +33,12 @@ internal static class DatabaseErrors
         bool asksApp = reason is not null || (kind == FailureKind.Unknown && isFromSaving);
         return asksApp ? explain?.Invoke(error as DbUpdateException ?? new(error.Message, error)) ?? reason : null;
     }
+
+    public static DbException? DatabaseErrorIn(Exception error) => ChainOf(error).OfType<DbException>().FirstOrDefault();
+
+    /// <summary>Returns true if PostgreSQL or its driver could not put an integer into a smaller type.</summary>
+    public static bool IsIntegerTooLarge(Exception error) =>
+        ChainOf(error).Any(cause => cause is OverflowException || PropertyOf(cause, "Routine") is "int84" or "int82" or "i4toi2");
 
     private static bool IsTemporary(Exception error) => error is DbException { IsTransient: true }
         or TimeoutException or IOException or SocketException or HttpRequestException or OperationCanceledException or OutOfMemoryException;

@@ -28,6 +28,7 @@ internal static class ErrorCodes
         515 => Required,
         511 or 1946 or 2628 or 8152 => TooLong,
         220 or 232 or 241 or 242 or 245 or 8114 or 8115 or 8134 => Invalid,
+        547 when NamesForeignKey(message) => InUse,
         547 or 550 or 3609 or 33504 or >= 50000 => Refused,   // Numbers from 50,000 are those of THROW and RAISERROR, as in a trigger.
         207 or 208 or 229 or 230 or 2812 or 4121 => Outage,   // a missing migration or grant
         1101 or 1105 or 3906 or 9002 or 11728 or 40544 => Outage,   // full, read-only, or at the end of a sequence
@@ -38,17 +39,18 @@ internal static class ErrorCodes
     // Oracle's driver reports no state, so the numbers must suffice.
     public static WriteFailure OfMySql(int number, string? state, string message) => number switch
     {
-        1213 => Race,
+        1020 or 1213 => Race,   // The first is a lost race in MariaDB.
         1062 when IsLastId(message) => Outage,
         1062 or 1586 => Duplicate,
         1216 or 1217 or 1451 or 1452 => InUse,
-        1048 or 1364 => Required,
+        1048 => Required,
+        1526 => NoPartition,
         1118 or 1406 => TooLong,
         1264 or 1265 or 1292 or 1365 or 1366 or 1367 or 1411 or 1690 or 3140 => Invalid,
         1054 when Has(message, "'Infinity'") || Has(message, "'NaN'") => Invalid,   // The driver sends these numbers as names, like a missing column.
         1369 or 1643 or 1644 or 3819 => Refused,
-        1044 or 1049 or 1054 or 1142 or 1143 or 1146 or 1305 or 1449 => Outage,   // a missing migration or grant
-        3 or 1021 or 1030 or 1036 or 1114 or 1290 or 1467 or 1792 or 1836 or 3989 => Outage,   // full, read-only, or out of ids
+        1044 or 1049 or 1054 or 1142 or 1143 or 1146 or 1305 or 1364 or 1449 => Outage,   // a missing migration or grant
+        3 or 167 or 1021 or 1030 or 1036 or 1114 or 1290 or 1467 or 1792 or 1836 or 3989 => Outage,   // full, read-only, or out of ids
         1037 or 1038 or 1041 or 1180 or 1205 or 1206 or 1226 or 1317 or 3024 or 3100 => Temporary,   // resources, timeouts, and a failed commit
         <= 0 or 1040 or 1042 or 1047 or 1053 or (>= 1152 and <= 1161) or (>= 2000 and < 3000) or 4031 => Temporary,   // the connection
         _ => state is null ? Unknown : OfSqlState(state, null),
@@ -64,6 +66,7 @@ internal static class ErrorCodes
         "23505" or "23P01" => Duplicate,
         "23001" or "23503" => InUse,
         "23502" => Required,
+        "23514" when routine == "ExecFindPartition" => NoPartition,
         "22001" or "54000" => TooLong,
         ['2', '2', ..] => Invalid,
         // A trigger raises the class P0 in PostgreSQL, 45 in MySQL, or a class of the app's own.
@@ -79,13 +82,17 @@ internal static class ErrorCodes
     // InnoDB gives out the highest value of an AUTO_INCREMENT column again and again.
     private static bool IsLastId(string message) => Has(message, "PRIMARY") && (Has(message, $"'{int.MaxValue}'") || Has(message, $"'{uint.MaxValue}'"));
 
+    // SQL Server has one number for foreign keys and checks. The kind comes before the constraint's quoted name.
+    private static bool NamesForeignKey(string message) => message.Split('"')[0] is var kind && (Has(kind, "FOREIGN KEY") || Has(kind, "REFERENCE"));
+
     private static bool Has(string message, string text) => message.Contains(text, StringComparison.Ordinal);
 
     public static readonly WriteFailure Invalid = new(FailureKind.Refusal, "A value is out of range, or has the wrong format.") { Code = RefusalCodes.Invalid };
     public static readonly WriteFailure Refused = new(FailureKind.Refusal, "The database does not allow this change.") { Code = RefusalCodes.Constraint };
     public static readonly WriteFailure Duplicate = new(FailureKind.Refusal, "Another row already has this value.") { Code = RefusalCodes.Duplicate };
+    public static readonly WriteFailure Required = new(FailureKind.Refusal, "A required value is missing.") { Code = RefusalCodes.Required };
+    public static readonly WriteFailure NoPartition = new(FailureKind.Unknown) { Code = RefusalCodes.Constraint };
     private static readonly WriteFailure InUse = new(FailureKind.Refusal, DatabaseErrors.InUse) { Code = RefusalCodes.ForeignKey };
-    private static readonly WriteFailure Required = new(FailureKind.Refusal, "A required value is missing.") { Code = RefusalCodes.Required };
     private static readonly WriteFailure TooLong = new(FailureKind.Refusal, "A value is too long.") { Code = RefusalCodes.TooLong };
     private static readonly WriteFailure Race = new(FailureKind.Race), Outage = new(FailureKind.Outage);
     private static readonly WriteFailure Temporary = new(FailureKind.Temporary), Unknown = new(FailureKind.Unknown);
