@@ -84,6 +84,25 @@ public sealed class TableBuilder<TDb, TScope, TEntity> where TDb : DbContext whe
         return this;
     }
 
+    /// <summary>Gives devices the value of a foreign key, such as <c>7</c>, instead of a reference, such as <c>Kind:7</c>. They cannot set it.</summary>
+    /// <remarks>
+    /// Call it for earlier apps when you begin to sync the parent's table. Later apps can get and set the reference too, if you list the property again
+    /// under another name. Source: docs/rows/schema.md#sync-one-more-table.
+    /// </remarks>
+    /// <param name="columns">Synced columns, such as <c>t => t.KindId</c>. If a property is listed twice, the name on devices tells which is meant.</param>
+    /// <exception cref="ArgumentException">A column is not synced.</exception>
+    public TableBuilder<TDb, TScope, TEntity> AsPlainValue(Expression<Func<TEntity, object?>> columns)
+    {
+        foreach (var column in ColumnNames.WithDeviceNames(columns))
+        {
+            var listed = _table.Columns.Where(other => other.Path == column.Path).ToList();
+            var meant = listed is [var only] ? only : listed.Find(other => other.Name == column.Name);
+            _table.PlainValues.Add(meant ?? throw new ArgumentException(
+                $"{_table.Name} has no synced column {column.Name}: pass it to AsPlainValue as it is listed in Table", nameof(columns)));
+        }
+        return this;
+    }
+
     /// <summary>Merges two edits of one column. Without this, the database's value stays, and the device's write is refused with a reason.</summary>
     /// <remarks>A user's successive edits count as one: the function gets the same first two values again, with her latest one.</remarks>
     /// <param name="column">An editable column, such as <c>v => v.Notes</c>.</param>

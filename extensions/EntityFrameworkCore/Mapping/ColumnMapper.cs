@@ -16,6 +16,7 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
     {
         if (FindId() is not { } id || !Settable.Contains(id.Path)) return null;
         var column = MapColumn(id);
+        if (_declared.PlainValues.Contains(id) && _references.ReferencesOf(column.Path, out _).Count > 0) throw RefusePlain(id.Path);
         return column.Target is null ? column : throw Refuse($"devices cannot set {id.Path}, because it is both the key and a reference. "
             + $"List it under another name, as in '{column.Target.Name}Id = row.{id.Path}'.");
     }
@@ -56,6 +57,8 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
         var path = PathOf(declared);
         var references = _references.ReferencesOf(path, out string? problem);
         var own = references.Find(reference => ReferenceMapper.MainPartOf(reference.ForeignKey, part => IsSynced(path.Beside(part).Name)) == path.Property);
+        bool isPlain = _declared.PlainValues.Contains(declared);
+        if (isPlain) own = null;
         bool canEdit = _declared.Editable.Contains(name);
         var format = own is { IsComposite: true } ? ValueFormat.OfId(path, declared.Name) : ValueFormat.Of(path, declared.Name, canEdit)
             ?? throw Refuse($"{name} is a {path.Property.ClrType.Name}, which cannot be synced. Give it a value converter to a type such as string.");
@@ -64,7 +67,7 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
         if (canSet && (WhyReadOnly(path, canEdit, references.Count > 0) ?? problem) is { } why) throw Refuse($"devices cannot set {name}, because {why}.");
         var merge = _declared.Merges.GetValueOrDefault(name);
         if (merge is not null && references.Count > 0) throw Refuse($"{name} is a reference, so it cannot have a merge function.");
-        if (own is null && references.Count > 0) return new(path, declared.Name, format, null, false, false, null) { FollowsReference = true };
+        if (own is null && references.Count > 0) return new(path, declared.Name, format, null, false, false, null) { FollowsReference = canSet || !isPlain };
         return new(path, declared.Name, format, own, canSet && table.CanAdd, canEdit, merge);
     }
 
@@ -98,9 +101,14 @@ internal sealed class ColumnMapper(RowsDefinition rows, RowTable table, IReadOnl
         string name = part.Path.Name;
         var main = columns.FindAll(column => column.Reference?.Parts.Any(other => other.Name == name) == true);
         if (!Settable.Contains(name) || main.Exists(column => column.CanSetOnAdd || column.CanEdit)) return;
+        if (main.Count == 0 && _declared.PlainValues.Any(column => column.Path == name)) throw RefusePlain(name);
         throw Refuse($"devices cannot set {name}, because it is part of a composite foreign key. "
             + $"Let them set {main.FirstOrDefault()?.Path.Name ?? "its last column"}, in which that reference travels.");
     }
+
+    // Only a reference is checked against the scope.
+    private InvalidOperationException RefusePlain(string path) => Refuse($"devices cannot set {path}, because they get only its plain value. "
+        + $"List it again under another name, as in 'Parent = row.{path}', and they can set that reference.");
 
     private InvalidOperationException Refuse(string cause) => TableMapper.Error(rows, _declared, cause);
 

@@ -20,7 +20,7 @@ internal sealed record RowColumn(
     /// <summary>The table that the column refers to, or null if it is no reference to a synced table.</summary>
     public RowTable? Target => Reference?.Target;
 
-    /// <summary>True for a part of a composite foreign key that travels in another column. Only that reference can set it.</summary>
+    /// <summary>True for the plain value of a foreign key, or of a part of one, that travels in another column. Only that reference can set it.</summary>
     public bool FollowsReference { get; init; }
 
     /// <summary>The name in an item.</summary>
