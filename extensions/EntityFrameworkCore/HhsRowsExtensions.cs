@@ -3,6 +3,7 @@ using Hhs.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
@@ -41,7 +42,8 @@ public static class HhsRowsExtensions
         hhs.Services.AddKeyedSingleton(family, (services, _) => new RowFamily(rows, services));
         hhs.Services.AddSingleton(services => services.GetRequiredKeyedService<RowFamily>(family));
         hhs.Services.AddKeyedSingleton(family, (services, _) => new RowSync(services.GetRequiredKeyedService<RowFamily>(family)));
-        hhs.Services.AddSingleton(services => services.GetRequiredKeyedService<RowSync>(family));
+        hhs.Services.TryAddSingleton(services => new RowSync(services.GetServices<RowFamily>()));
+        hhs.Services.AddKeyedSingleton(family, (services, _) => new NewReferences(services.GetRequiredKeyedService<RowFamily>(family)));
         hhs.Services.AddSingleton<IHostedService>(services => new StartupCheck(services.GetRequiredKeyedService<RowFamily>(family)));
         WritingSetup.Add(maps, rows);
         PublishingSetup.Add<TDb>(maps, rows);
