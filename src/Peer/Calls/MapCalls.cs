@@ -42,6 +42,7 @@ internal static class MapCalls
         Once("map.splice", SpliceAsync),
         Idempotent("map.find", FindAsync),
         Idempotent("map.count", CountAsync),
+        Idempotent("map.checkTable", async call => await call.AskAsync<string>(new ServerTables.Check(call.Text("table"))).ConfigureAwait(false)),
     ];
 
     /// <summary>Builds the find request from the call's <c>query</c> argument.</summary>

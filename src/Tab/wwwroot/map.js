@@ -126,6 +126,7 @@ export class ReplicatedMap extends ReplicatedObject {
 /** The items of a map whose keys begin with one name and a colon. The peer applies the argument `table` to items and keys (MapTable.cs). */
 class MapTable extends ReplicatedMap {
   #table;
+  #hasWarned = false;
 
   constructor(link, told, path) {
     super(link, told, path);
@@ -144,9 +145,21 @@ class MapTable extends ReplicatedMap {
     return super.resolve(conflict, choice);
   }
 
-  ask(call, args) { return TableCalls.test(call) ? super.ask(call, { ...args, table: this.#table }) : Promise.reject(this.#needsMap()); }
+  ask(call, args) {
+    if (!TableCalls.test(call)) return Promise.reject(this.#needsMap());
+    const answer = super.ask(call, { ...args, table: this.#table });
+    if (Reads.test(call)) answer.then(found => isEmpty(found) && this.#warnIfUnknown(), () => {});
+    return answer;
+  }
 
-  told(from, signal, as) { return super.told({ ...from, table: this.#table }, signal, as); }
+  async *told(from, signal, as) {
+    if (!as && !from.all) this.#warnIfUnknown();   // The listener of an unknown table would get no message.
+    for await (const round of super.told({ ...from, table: this.#table }, signal, as)) {
+      const rows = round[0].found ?? round[0].items;
+      if (rows?.every(({ removed }) => removed)) this.#warnIfUnknown();
+      yield round;
+    }
+  }
 
   view(terms, ...rest) { return super.view([this.#table, terms], ...rest); }
 
@@ -154,6 +167,14 @@ class MapTable extends ReplicatedMap {
 
   /** @param {string} key */
   #has(key) { return key.startsWith(`${this.#table}:`); }
+
+  // A table that the server does not have would otherwise look empty. The read itself reports a failure.
+  async #warnIfUnknown() {
+    const warning = !this.#hasWarned && await this.ask('map.checkTable').catch(() => '');
+    if (!warning || this.#hasWarned) return;
+    this.#hasWarned = true;
+    console.warn(`hhs: '${this.name}': ${warning}`);
+  }
 
   #needsMap() { return new HhsError('InvalidOperation', `this call concerns all tables: make it on the map '${this.name}', not on its table ${this.#table}`); }
 }
@@ -217,6 +238,10 @@ class RowTransaction {
 const TableName = /^[\p{L}\p{Nd}_]{1,64}$/u;
 // Any other call would show or change the other tables, too.
 const TableCalls = /^(map\.\w+|object\.(compare|conflicts|resolve|status|whenHere|whenSynced))$/;
+const Reads = /^map\.(get|all|find|count)$/;
+
+/** @param {unknown} result */
+const isEmpty = result => !result || (Array.isArray(result) && result.length === 0);
 
 /** @param {string} key */
 function tableOf(key) {

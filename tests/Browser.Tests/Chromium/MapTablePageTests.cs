@@ -88,6 +88,32 @@ public sealed class MapTablePageTests(ChromiumFixture chromium) : IClassFixture<
         await RunAsync(first, $"{Open} {Show} same(views.map(view => hhs.isCurrent(view.value)), [false, false]);");
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Each_kind_of_read_of_a_table_that_the_server_lacks_warns_once_on_the_console()
+    {
+        await RunAsync(await _site.LogInAsync("ann"), """
+            await use('map', 'carers');
+            const warnings = [];
+            console.warn = warning => warnings.push(warning);
+            // Calls are answered in their order, so the second read ends after the check of the first.
+            const readTwice = async table => [await table.all(), await table.all()];
+            await readTwice(carers.table('Silent'));
+            await carers.put('#version', { version: 1, tables: 'Task, Visit' });
+            await readTwice(carers.table('Visit'));
+
+            const reads = {
+              All: readTwice, Got: table => table.get('Got:1'), Counted: table => table.count(), Found: table => table.find({ take: 1 }),
+              Watched: table => table.watch().next(), Queried: table => table.watch({ take: 1 }).next(),
+            };
+            for (const [name, read] of Object.entries(reads)) {
+              await read(carers.table(name));
+              await until(() => warnings.length > 0);
+              same(warnings.splice(0), [`hhs: 'carers/a': the server had no table '${name}' at the last sync. Its tables are Task, Visit`]);
+            }
+            await h.close();
+            """);
+    }
+
     private const string Open = """
         window.h = await hhs.open({ server: '/sync', storedResults: true });
         await use('map', 'carers');

@@ -47,6 +47,7 @@ internal sealed class MapItems
     /// </summary>
     public static MapItems At(ReplicatedRecord record, DagVersion at, MapTable? table = null)
     {
+        table?.WarnIfUnknown(record);
         var items = Latest(record, table);
         items.MoveTo(at);
         return items;

@@ -233,6 +233,7 @@ internal static class MapMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedRecord record) return null;
+            Table?.WarnIfUnknown(record);
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             changed = [.. changed.Where(key => Table?.Contains(key) != false && !MapItems.IsWithdrawal(record, key))];
             if (changed.Count == 0) return null;

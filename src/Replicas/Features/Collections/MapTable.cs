@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
@@ -18,6 +19,9 @@ internal sealed class MapTable
 
     public string Name { get; }
 
+    /// <summary>Gets a warning at each read of a table that the server does not have. It must not block or throw.</summary>
+    public Action<string>? OnUnknown { get; init; }
+
     /// <summary>Returns the reason why a text cannot be the name of a table, or null if it is a valid name.</summary>
     public static string? WhyInvalid(string name) => name.Length is > 0 and <= NameLengthMax && name.All(c => char.IsLetterOrDigit(c) || c == '_')
         ? null
@@ -27,6 +31,12 @@ internal sealed class MapTable
     public static string NameOf(string key) => key.Split(Separator, 2) is [var name, _] && WhyInvalid(name) is null ? name : "";
 
     public bool Contains(string key) => key.StartsWith(_prefix, StringComparison.Ordinal);
+
+    /// <summary>Calls <see cref="OnUnknown"/> if the map's server does not have this table.</summary>
+    public void WarnIfUnknown(ReplicatedRecord map)
+    {
+        if (OnUnknown is not null && ServerTables.WhyUnknown(map, Name) is { } warning) OnUnknown(warning);
+    }
 
     /// <summary>Throws if a key that is to be written does not belong to this table.</summary>
     public void Require(string key)

@@ -155,8 +155,12 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
 
     // Methods that read items.
 
-    public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>
-        await FindAsync(key, cancel).ConfigureAwait(false) is { } found ? format.Read(found) : default;
+    public async Task<T?> GetAsync(string key, CancellationToken cancel = default)
+    {
+        if (await FindAsync(key, cancel).ConfigureAwait(false) is { } found) return format.Read(found);
+        await WarnIfUnknownAsync(cancel).ConfigureAwait(false);
+        return default;
+    }
 
     public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count { Table = Table }, cancel);
 
@@ -413,6 +417,13 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         // This reads the cache of the whole map, because the write that may follow relies on that cache being current.
         var query = format.Versioned(new MapMessages.Get([key]));
         return (await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false)).FirstOrDefault();
+    }
+
+    // The other reads pass the table to the record, which makes this check.
+    private async Task WarnIfUnknownAsync(CancellationToken cancel)
+    {
+        if (Table is not { OnUnknown: { } warn }) return;
+        if (await record.AskAsync<string>(new ServerTables.Check(Table.Name), cancel).ConfigureAwait(false) is [_, ..] warning) warn(warning);
     }
 
     private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(

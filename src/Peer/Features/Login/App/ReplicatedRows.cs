@@ -23,7 +23,7 @@ public sealed class ReplicatedRows
     private readonly AppSyncStates _states;
     private readonly CollectionObject _map;
     private readonly ConcurrentDictionary<(string Name, object Serializer), object> _tables = [];
-    private readonly ConcurrentDictionary<string, bool> _warnedTables = [];
+    private readonly ConcurrentDictionary<(string Table, string Subject), bool> _warned = [];
     private readonly AppWarnings _warnings;
     private readonly ItemCallQueue _calls = new();
 
@@ -40,6 +40,7 @@ public sealed class ReplicatedRows
     /// <summary>Returns a table: the items whose keys begin with its name and a colon.</summary>
     /// <remarks>
     /// A write with any other key throws <see cref="HhsException"/>, and a read finds nothing.
+    /// If you read a table that the server does not have, <see cref="HhsPeer.Warn"/> gets the names of its tables.
     /// The methods that invite, join or return the underlying record throw <see cref="NotSupportedException"/>.
     /// </remarks>
     /// <param name="type">The source-generated JSON metadata of a row, such as <c>AppJson.Default.Visit</c>. The class may lack some columns.</param>
@@ -136,16 +137,16 @@ public sealed class ReplicatedRows
         var (table, serializer) = (TableOf<T>(name), ItemSerializer<T>.ForWeb(type));
         return (ReplicatedMap<T>)_tables.GetOrAdd((table.Name, serializer), _ => new ReplicatedMap<T>(_map, serializer)
         {
-            Table = table,
+            Table = new(table.Name) { OnUnknown = why => WarnOnce(table.Name, "unknown", $"'{Name}': {why}") },
             Calls = _calls,
-            OnUnreadable = why => WarnOnce(table.Name, why),
+            OnUnreadable = why => WarnOnce(table.Name, "unreadable", $"rows of {table.Name} in '{Name}' are left out, and UnreadableAsync lists them: {why}"),
         });
     }
 
-    // A class that does not fit the columns hides all rows, which would look like an empty table.
-    private void WarnOnce(string table, string why)
+    // A wrong name, or a class that does not fit the columns, would otherwise look like an empty table.
+    private void WarnOnce(string table, string subject, string warning)
     {
-        if (_warnedTables.TryAdd(table, true)) _warnings.Post($"rows of {table} in '{Name}' are left out, and UnreadableAsync lists them: {why}");
+        if (_warned.TryAdd((table, subject), true)) _warnings.Post(warning);
     }
 
     private static MapTable TableOf<T>(string? name)
