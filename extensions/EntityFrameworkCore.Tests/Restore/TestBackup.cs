@@ -41,10 +41,13 @@ internal sealed class TestBackup : IDisposable
     private static void CopySqlite(string from, string to)
     {
         using SqliteConnection source = new(from), target = new(to);
-        source.Open();
-        target.Open();
-        using var wait = new SqliteCommand($"pragma busy_timeout = {(int)Hang.Wait.TotalMilliseconds}", target);
-        wait.ExecuteNonQuery();
+        // The source can be locked too, while the app's last connection closes.
+        foreach (var connection in (SqliteConnection[])[source, target])
+        {
+            connection.Open();
+            using var wait = new SqliteCommand($"pragma busy_timeout = {(int)Hang.Wait.TotalMilliseconds}", connection);
+            wait.ExecuteNonQuery();
+        }
         source.BackupDatabase(target);
     }
 
