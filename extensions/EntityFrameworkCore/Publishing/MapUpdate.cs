@@ -25,10 +25,11 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     private readonly ConcurrentDictionary<Guid, bool> _unpublishable = [];   // The values are unused.
     private readonly PublishedTransactions _transactions = new(family, scope);
     private IReadOnlyDictionary<string, JsonObject> _shown = null!;
+    private JsonObject? _marker;
     private Dictionary<string, string> _transactionsByKey = [];
 
     /// <summary>The version in the map's marker, as last read or written.</summary>
-    public long MapVersion { get; private set; }
+    public long MapVersion => VersionMarker.VersionOf(_marker);
 
     /// <summary>True if the map had no item when it was read, not even the marker.</summary>
     public bool WasEmpty => _shown.Count == 0;
@@ -81,6 +82,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
             kept.Add(key);
             var difference = new Difference(key, _shown.GetValueOrDefault(key), wanted);
             if (RowItems.AreSame(wanted, difference.Shown)) continue;
+            if (difference.Shown is not null) NewReferences.Of(family).Check(row.Table, difference.Shown);
             if (knownUnpublishable.Count > 0 && knownUnpublishable.Contains(difference.Hash)) _unpublishable[difference.Hash] = true;
             else _differences.Add(difference);
         }
@@ -101,14 +103,8 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     }
 
     /// <summary>Raises the map's marker to a version that the tables have committed.</summary>
-    public async Task WriteMarkerAsync(long version, CancellationToken cancel)
-    {
-        if (version == MapVersion) return;
-        var marker = VersionMarker.Create(version);
-        if (MapVersion == 0) await _map.PutAsync(VersionMarker.Key, marker, cancel).ConfigureAwait(false);
-        else await _map.UpdateAsync(VersionMarker.Key, now => VersionMarker.VersionOf(now) < version ? marker : now, cancel).ConfigureAwait(false);
-        MapVersion = version;
-    }
+    public async Task WriteMarkerAsync(long version, CancellationToken cancel) =>
+        _marker = await VersionMarker.WriteAsync(family, scope, _marker, version, cancel).ConfigureAwait(false);
 
     /// <summary>Writes the marker, and then the items. Parents arrive before their children, and leave after them.</summary>
     public async Task WriteAsync(long version, CancellationToken cancel)
@@ -133,7 +129,7 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     }
 
     private void Show(IReadOnlyDictionary<string, JsonObject> items) =>
-        (_shown, MapVersion) = (items, VersionMarker.VersionOf(items.GetValueOrDefault(VersionMarker.Key)));
+        (_shown, _marker) = (items, items.GetValueOrDefault(VersionMarker.Key));
 
     // An item that is no object counts as absent, as in ToDictionaryAsync.
     private async Task<Dictionary<string, JsonObject>> GetAsync(IEnumerable<string> keys, CancellationToken cancel)
