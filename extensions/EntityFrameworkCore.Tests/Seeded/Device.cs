@@ -83,7 +83,7 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
 
     public async Task ActAsync()
     {
-        int kind = script.Steps.Next(17);
+        int kind = script.Steps.Next(19);
         await (kind switch
         {
             0 or 1 => AddJobAsync(),
@@ -93,6 +93,7 @@ internal sealed class Device(string name, int worker, Script script) : IAsyncDis
             6 or 7 => WithRowAsync("Job", job => EditAsync(job, "remarks", script.NextValue())),
             8 or 9 => WithRowAsync("Job", job => EditAsync(job, "notes", SometimesBad(script.NextValue()))),
             10 or 11 => EditOwnJobAsync(kind == 10 ? "notes" : "remarks"),
+            12 or 13 => new ProjectWriter(this, script).WriteAsync(),
             _ => TransactAsync(),
         });
     }

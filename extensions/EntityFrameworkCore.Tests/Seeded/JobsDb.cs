@@ -3,7 +3,7 @@ using Hhs.Hosting;
 
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
-/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers, and her orders with their lines.</summary>
+/// <summary>The tables of the seeded test. A worker gets her jobs, with their steps and customers, her orders and her projects.</summary>
 internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(options)
 {
     public DbSet<Customer> Customers => Set<Customer>();
@@ -15,6 +15,10 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
     public DbSet<Order> Orders => Set<Order>();
 
     public DbSet<Line> Lines => Set<Line>();
+
+    public DbSet<Project> Projects => Set<Project>();
+
+    public DbSet<Memo> Memos => Set<Memo>();
 
     public DbSet<Audit> Audits => Set<Audit>();
 
@@ -34,6 +38,7 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
             .CanEdit(s => s.Notes)
             .CanDelete();
         OrderTables.Declare(rows);
+        ProjectTables.Declare(rows);
     });
 
     public async Task CreateAsync()
@@ -41,6 +46,7 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
         await Database.EnsureCreatedAsync();
         if (Database.IsSqlite()) await Database.ExecuteSqlRawAsync("pragma journal_mode = wal");
         await new Triggers(this).CreateAsync();
+        await ProjectTables.FillAsync(this);
     }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
@@ -48,6 +54,7 @@ internal sealed class JobsDb(DbContextOptions<JobsDb> options) : DbContext(optio
         modelBuilder.Entity<Job>().ToTable(table => table.HasCheckConstraint("NotesAreValid", $"\"Notes\" not like '%{BadValue.ForConstraint.Mark}'"));
         modelBuilder.Entity<Job>().HasOne<Customer>().WithMany().HasForeignKey(job => job.CustomerId);
         OrderTables.AddTo(modelBuilder);
+        ProjectTables.AddTo(modelBuilder);
         modelBuilder.AddRowTables();
     }
 }

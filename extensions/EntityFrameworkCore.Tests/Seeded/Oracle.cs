@@ -3,18 +3,21 @@ using System.Text.Json.Nodes;
 namespace Hhs.EntityFrameworkCore.Tests.Seeded;
 
 /// <summary>Judges devices by the tables and the record of their triggers. It uses no code of the package.</summary>
-internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Order> orders, List<Audit> audits)
+internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Order> orders, ProjectRules projects, List<Audit> audits)
 {
     private readonly List<Audit> _ofJobs = audits.FindAll(audit => audit.Table is "Jobs" or "Steps");
     private readonly List<Audit> _ofOrders = audits.FindAll(audit => audit.Table is "Orders" or "Lines");
 
     public IReadOnlyList<Audit> Audits => audits;
 
+    public ProjectRules Projects => projects;
+
     public static async Task<Oracle> ReadAsync(Deployment deployment)
     {
         await using var db = deployment.OpenDb();
         var (jobs, orders) = (await db.Jobs.Include(job => job.Steps).ToListAsync(), await db.Orders.Include(order => order.Lines).ToListAsync());
-        return new(await db.Customers.ToListAsync(), jobs, orders, await db.Audits.OrderBy(audit => audit.Id).ToListAsync());
+        var projects = await ProjectRules.ReadAsync(db);
+        return new(await db.Customers.ToListAsync(), jobs, orders, projects, await db.Audits.OrderBy(audit => audit.Id).ToListAsync());
     }
 
     /// <summary>Fails if the tables have an order without lines. That holds at any moment.</summary>
@@ -37,6 +40,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Orde
             .. ownOrders.Select(o => $"Order {o.Id}: name={o.Name}, notes={o.Notes}"),
             .. ownOrders.SelectMany(order => order.Lines)
                 .Select(l => $"Line {l.OrderId},{l.Product}: name={l.Name}, notes={l.Notes}, orderId={l.OrderId}, product={l.Product}"),
+            .. projects.RowsOf(device.Worker),
         ];
         var items = (await device.Map.ToDictionaryAsync()).Where(item => item.Key != VersionMarker.Key).ToDictionary();
         string[] extra = [.. items.Select(Describe).Where(row => !wanted.Remove(row))];
@@ -81,7 +85,7 @@ internal sealed class Oracle(List<Customer> customers, List<Job> jobs, List<Orde
             await device.Watcher.StopAsync();
             faults.AddRange(device.Watcher.Faults);
         }
-        return [.. faults, .. JudgeDeletions(removed, office), .. JudgeInsertions(), .. JudgeValues()];
+        return [.. faults, .. JudgeDeletions(removed, office), .. JudgeInsertions(), .. JudgeValues(), .. projects.Judge()];
     }
 
     private IEnumerable<string> JudgeDeletions(HashSet<string> removed, Office office)

@@ -32,21 +32,49 @@ internal sealed class SeededRun : IAsyncDisposable
 
     /// <summary>Runs rounds of some writes and one fault. The first fault is a crash between the database's commit and the store's.</summary>
     /// <remarks>The rounds after the second also have a scene, so a short run stays short.</remarks>
-    public async Task RunAsync(int rounds)
+    public Task RunAsync(int rounds) => PlayAndJudgeAsync(async () =>
+    {
+        for (int round = 0; round < rounds; round++)
+        {
+            await WorkAsync(steps: 15);
+            if (round >= 2) await _scenes.PlayAsync(_script.Seed + round);
+            await (round == 0 ? StrikeAsync(new(Moment.AfterReceiptCommits, 0, isCrash: true)) : AnyFaultAsync());
+            await Oracle.AssertOrdersHaveLinesAsync(_deployment);
+        }
+        await WorkAsync(steps: 10);
+        await SettleAsync();
+        await Oracle.AssertOrdersHaveLinesAsync(_deployment);
+    });
+
+    /// <summary>Runs no faults, and only transactions that try to take over another user's rows. Each is decided before the next.</summary>
+    public Task RunTakeoversAsync(int count) => PlayAndJudgeAsync(async () =>
+    {
+        // Without this, a server that refuses everything would pass.
+        var (ann, free) = (_devices[0], $"{ProjectTables.Free}1");
+        await new ProjectWriter(ann, _script).ReplaceAsync(free);
+        await _waits.ForSyncAsync([ann]);
+        Assert.Equal(ann.Worker, (await Oracle.ReadAsync(_deployment)).Projects.OwnerOf(free));
+        for (int i = 0; i < count; i++)
+        {
+            var device = AnyDevice();
+            await new ProjectWriter(device, _script).WriteAsync();
+            await _waits.ForSyncAsync([device]);
+        }
+        await SyncAllAsync();
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var device in _devices) await device.DisposeAsync();
+        await _deployment.DisposeAsync();
+    }
+
+    private async Task PlayAndJudgeAsync(Func<Task> play)
     {
         try
         {
             await StartAsync();
-            for (int round = 0; round < rounds; round++)
-            {
-                await WorkAsync(steps: 15);
-                if (round >= 2) await _scenes.PlayAsync(_script.Seed + round);
-                await (round == 0 ? StrikeAsync(new(Moment.AfterReceiptCommits, 0, isCrash: true)) : AnyFaultAsync());
-                await Oracle.AssertOrdersHaveLinesAsync(_deployment);
-            }
-            await WorkAsync(steps: 10);
-            await SettleAsync();
-            await Oracle.AssertOrdersHaveLinesAsync(_deployment);
+            await play();
             var faults = await (await Oracle.ReadAsync(_deployment)).JudgeAsync(_devices, _office, _script);
             Assert.True(faults.Count == 0, string.Join('\n', faults));
         }
@@ -54,12 +82,6 @@ internal sealed class SeededRun : IAsyncDisposable
         {
             throw new InvalidOperationException($"seed {_script.Seed}: {failure.Message}\n{await DescribeAsync()}", failure);
         }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var device in _devices) await device.DisposeAsync();
-        await _deployment.DisposeAsync();
     }
 
     private async Task StartAsync()
@@ -194,6 +216,7 @@ internal sealed class SeededRun : IAsyncDisposable
         var oracle = await Oracle.ReadAsync(_deployment);
         _differences = [.. (await Task.WhenAll(_devices.Select(oracle.DifferencesAsync))).SelectMany(lines => lines)];
         await _waits.AssertNotPausedAsync();
+        Assert.Empty(oracle.Projects.Judge());
         return _differences.Length == 0;
     }, "each device equals its queries");
 

@@ -17,6 +17,14 @@ public sealed class SeededTests
     public Task After_a_crash_each_device_equals_its_queries_and_each_write_is_applied_once_or_rejected(Provider provider, int instances, int seed) =>
         RunAsync(provider, instances, seed, rounds: 2);
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(Provider.Sqlite, 1), InlineData(Provider.Postgres, 2)]
+    public async Task No_transaction_takes_over_the_rows_of_another_user_through_a_deferred_key(Provider provider, int seed)
+    {
+        await using var run = new SeededRun(provider, instances: 1, Setting("HHS_FIRST_SEED") ?? seed);
+        await run.RunTakeoversAsync(Setting("HHS_TAKEOVERS") ?? 40);
+    }
+
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
     [MemberData(nameof(SeedsForOneInstance))]
     public async Task After_many_faults_of_one_instance_each_write_is_applied_once_or_rejected(Provider provider, int[] seeds)
