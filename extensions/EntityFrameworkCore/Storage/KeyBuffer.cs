@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
 
-/// <summary>Serves one transaction that only adds rows. It reads each key once, and holds the new keys back, so that they are stored together.</summary>
+/// <summary>Serves one transaction that deletes no row. It reads each key once, and holds the new keys back, so that they are stored together.</summary>
 /// <remarks>Its answers are those that the table would give if it had the new keys.</remarks>
 internal sealed class KeyBuffer(DbContext db) : KeyTable(db)
 {
@@ -23,7 +23,10 @@ internal sealed class KeyBuffer(DbContext db) : KeyTable(db)
     }
 
     /// <summary>Adds the new keys to the context, which the caller saves. The buffer is of no use afterwards.</summary>
-    public Task FlushAsync(CancellationToken cancel) => ReplaceAllAsync(_newByRow.Values, cancel);
+    public async Task FlushAsync(CancellationToken cancel)
+    {
+        foreach (var keys in _newByRow.Values.Chunk(TableQueries.BatchSize)) await ReplaceAllAsync(keys, cancel).ConfigureAwait(false);
+    }
 
     private async Task<List<HhsKey>> FindAsync(
         Dictionary<Guid, HhsKey?> known, IReadOnlyList<Guid> hashes, Func<HhsKey, Guid> hashOf, Func<List<Guid>, Task<List<HhsKey>>> read)

@@ -88,20 +88,21 @@ internal sealed class KeyStore(Guid familyId)
     /// <summary>Adds the key or the mark of a row that has neither to the context.</summary>
     public void Add(DbContext db, RowTable table, KeyedRow row) => db.Add(Create(table, row));
 
-    /// <summary>Runs work that only adds rows, with a <see cref="KeyBuffer"/>. Call it in a transaction, and then save the context.</summary>
+    /// <summary>Runs work that deletes no row, with a <see cref="KeyBuffer"/>. Call it in a transaction, and then save the context.</summary>
     /// <param name="db">The context that the work uses.</param>
-    /// <param name="keys">The keys of the new rows, which are looked up in one query. There are at most <see cref="TableQueries.BatchSize"/>.</param>
-    /// <param name="add">The work.</param>
+    /// <param name="keys">The keys of the rows that the work adds, which are looked up together.</param>
+    /// <param name="work">The work.</param>
     /// <param name="cancel">Cancels the queries.</param>
-    public async Task BufferAsync(DbContext db, IEnumerable<string> keys, Func<Task> add, CancellationToken cancel)
+    public async Task<T> BufferAsync<T>(DbContext db, IEnumerable<string> keys, Func<Task<T>> work, CancellationToken cancel)
     {
         var buffer = new KeyBuffer(db);
         _buffers.Add(db, buffer);
         try
         {
-            await buffer.FindByKeyAsync([.. keys.Select(KeyHashOf)], cancel).ConfigureAwait(false);
-            await add().ConfigureAwait(false);
+            await FindMappedAsync(db, keys, cancel).ConfigureAwait(false);
+            var result = await work().ConfigureAwait(false);
             await buffer.FlushAsync(cancel).ConfigureAwait(false);
+            return result;
         }
         finally
         {

@@ -79,14 +79,15 @@ internal sealed class AdditionRun
 
     private async Task<int> SaveAsync(DbSession session)
     {
-        await _family.Keys.BufferAsync(session.Db, _additions.Select(write => write.Change.Key), () => SaveRowsAsync(session), _cancel).ConfigureAwait(false);
+        var keys = _additions.Select(write => write.Change.Key);
+        int count = await _family.Keys.BufferAsync(session.Db, keys, () => SaveRowsAsync(session), _cancel).ConfigureAwait(false);
         foreach (var row in _saved) new BatchReceipts(new([row.Write])).AddApplied(session.Db, [row]);
         await session.Db.SaveChangesAsync(_cancel).ConfigureAwait(false);
-        return _saved.Count;
+        return count;
     }
 
     // The first row shows the pace, so that the next batch takes no more rows than fit into the time.
-    private async Task SaveRowsAsync(DbSession session)
+    private async Task<int> SaveRowsAsync(DbSession session)
     {
         long start = _family.Clock.GetTimestamp();
         for (double fitting = 1; fitting >= 1 && _saved.Count < _additions.Count;)
@@ -97,6 +98,7 @@ internal sealed class AdditionRun
             session.Db.ChangeTracker.Clear();
             fitting = _saved.Count * ((DurationMax / _family.Clock.GetElapsedTime(start)) - 1);
         }
+        return _saved.Count;
     }
 
     // The rows of a batch share the queries of their checks. So they must not depend on each other, and a rule for batches must see each write alone.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
 
 namespace Hhs.EntityFrameworkCore;
@@ -5,7 +6,7 @@ namespace Hhs.EntityFrameworkCore;
 /// <summary>Saves the app's entities through the app's own <c>SaveChanges</c>.</summary>
 internal sealed class RowSaver(DbContext db, Departures departures, ChosenValues chosen, CancellationToken cancel)
 {
-    private readonly bool _isSync = OverridesOnlySyncSave(db.GetType());
+    private readonly bool _isSync = IsSyncByContext.GetOrAdd(db.GetType(), OverridesOnlySyncSave);
 
     public async Task SaveAsync()
     {
@@ -33,4 +34,6 @@ internal sealed class RowSaver(DbContext db, Departures departures, ChosenValues
         var overridden = context.GetMethods().Where(method => method.DeclaringType != typeof(DbContext)).Select(method => method.Name).ToHashSet();
         return overridden.Contains(nameof(DbContext.SaveChanges)) && !overridden.Contains(nameof(DbContext.SaveChangesAsync));
     }
+
+    private static readonly ConcurrentDictionary<Type, bool> IsSyncByContext = new();
 }

@@ -21,6 +21,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
     private readonly string _scope = batch.First.Scope;
     private readonly CancellationToken _cancel = batch.First.Cancel;
     private readonly DbWriteGate _gate = batch.First.Family.Services.GetRequiredService<DbWriteGate>();
+    private readonly bool _isDeletion = batch.Rows.Any(row => row.Change.IsRemoved);
     private readonly BatchReceipts _receipts = new(batch);
     private readonly ChosenValues _chosen = new();
     private readonly Savepoints _savepoints = new();
@@ -122,7 +123,7 @@ internal sealed class WriteTransaction(WriteBatch batch)
 
     private async Task<ItemRefusal?> ApplyAsync(DbSession session, ScopeLock scopeLock)
     {
-        var transaction = await scopeLock.BeginAsync(session.Db, batch.Rows.Any(row => row.Change.IsRemoved)).ConfigureAwait(false);
+        var transaction = await scopeLock.BeginAsync(session.Db, _isDeletion).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
             var refusal = await _savepoints.AvoidAsync(session.Db, () => WriteOnceAsync(session)).ConfigureAwait(false);
@@ -138,11 +139,17 @@ internal sealed class WriteTransaction(WriteBatch batch)
         if (await _receipts.FindAsync(db).ConfigureAwait(false) is [_, ..] earlier) return _receipts.RepeatAnswer(earlier);
         _stage = WriteStage.Writing;
         _writer = new(batch, session, _chosen, Begin);
-        var rows = await _writer.WriteAsync().ConfigureAwait(false);
+        var rows = await WriteRowsAsync(db, _writer).ConfigureAwait(false);
         _receipts.AddApplied(db, rows);
         await db.SaveChangesAsync(_cancel).ConfigureAwait(false);
         _files.AddRange(rows.SelectMany(row => row.Files).Except(_files));
         return null;
+    }
+
+    private Task<List<RowResult>> WriteRowsAsync(DbContext db, BatchWriter writer)
+    {
+        if (_isDeletion) return writer.WriteAsync();
+        return _family.Keys.BufferAsync(db, batch.Rows.Where(row => row.IsAddition).Select(row => row.Change.Key), writer.WriteAsync, _cancel);
     }
 
     // The constraints of a deletion belong to other rows, and a deferred constraint can be that of any row of the batch.

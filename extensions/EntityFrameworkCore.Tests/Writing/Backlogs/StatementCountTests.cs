@@ -20,7 +20,7 @@ public sealed class StatementCountTests
             "SELECT", "SELECT",             // An earlier receipt, and an earlier use of the key.
             "SELECT", "SELECT",             // The visit's key, and its scope.
             "SELECT", "INSERT", "SELECT",   // The visit's values, the row, and its scope.
-            "DELETE", "SELECT",             // A former key of the row's id, and the effects on the visit.
+            "SELECT", "DELETE",             // The effects on the visit, and a former key of the row's id.
             "INSERT", "INSERT",             // The new key, and the receipt.
         ];
         Assert.Equal(expected, statements);
@@ -40,5 +40,20 @@ public sealed class StatementCountTests
         Assert.Equal(1 + 3 + 20, (await app.AddedTextsAsync()).Length);
 
         Task AddAsync(int count) => app.RunAsync(Enumerable.Range(3, count).Select(visit => NewTask("task", $"Visit:{visit}")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_transaction_takes_one_command_for_each_new_row_and_a_few_for_all()
+    {
+        const int Rows = TableQueries.BatchSize + 1;
+        await using var app = await StartAsync(Provider.Postgres);
+        var entry = new TestEntry();
+        for (int row = 0; row < Rows; row++) entry.Add("VisitTask", new { visitId = "Visit:1", text = $"{row}" });
+
+        string[] statements = await app.StatementsOfAsync(() => app.Server.WriteAsync(entry.Changes.Select(change => change with { Name = "carers/1" })));
+
+        Assert.InRange(statements.Length, Rows, Rows + 30);
+        Assert.Equal(Rows, (await app.AddedTextsAsync()).Length);
+        Assert.Equal(Rows, await app.Server.WithDbAsync(db => db.Set<HhsKey>().CountAsync()));
     }
 }
