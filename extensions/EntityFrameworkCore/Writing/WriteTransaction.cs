@@ -92,13 +92,23 @@ internal sealed class WriteTransaction(WriteBatch batch)
                 if (failure == ErrorCodes.Duplicate && await WithNewDbAsync(session => _chosen.ShouldRepeatAsync(session.Db, _cancel)).ConfigureAwait(false))
                 {
                     if (++duplicates < DuplicatesMax) continue;
+                    IsOutage = _chosen.IsTakenValueUnique;
                     throw;
                 }
+                if (OperatorFaults.MayCause(failure)) await ThrowIfOperatorsFaultAsync(error).ConfigureAwait(false);
                 if (DatabaseErrors.ReasonOf(error, _stage, _family.Definition.Explain) is not { } reason) throw;
                 var refusal = (error as WriteRefusedException ?? new(reason, failure.Code ?? RefusalCodes.Rule, ColumnOf(error))).For(Current);
                 return batch.IsRefusalFinal ? await RefuseAsync(refusal).ConfigureAwait(false) : refusal;
             }
         }
+    }
+
+    private async Task ThrowIfOperatorsFaultAsync(Exception error)
+    {
+        var fault = await WithNewDbAsync(session => new OperatorFaults(batch, _chosen.FailedSave, session.Db).FindAsync(error, _stage)).ConfigureAwait(false);
+        if (fault is null) return;
+        IsOutage = fault.IsCertain;
+        throw new InvalidOperationException(fault.Advice, error);
     }
 
     private async Task<ItemRefusal?> AttemptAsync(ScopeLock scopeLock)
