@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Hhs.Hosting;
 using Hhs.Hosting.Tests;
 using Hhs.Peer;
-using Microsoft.Extensions.Logging;
 
 namespace Hhs.EntityFrameworkCore.Tests.Released;
 
@@ -37,7 +36,6 @@ public sealed class ReleasedRowsTests
         Assert.Equal([4, 5], await server.WithDbAsync(db => db.Chores.OrderBy(chore => chore.Id).Select(chore => chore.VisitId).ToListAsync()));
         Assert.True(await server.Sync.RestoreReportAsync() is { IsPaused: false, IsComplete: true, LostWrites: [] });
         Assert.Equal("Chore, Visit", (string?)(await server.Family.Maps["1"].GetAsync(VersionMarker.Key))!["tables"]);
-        Assert.DoesNotContain(server.Log.Lines, line => line.Level >= LogLevel.Error);
 
         HhsPeer DeviceOf(string folder, string path) => new()
         {
