@@ -70,6 +70,14 @@ public sealed class AffectedScopesTests
         Assert.Equal("1:all 2:all", await app.RowsAsync(db => db.Set<Company>().Single().Name = "Renamed"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Any_edit_can_move_rows_if_the_query_reads_a_computed_column()
+    {
+        await using var app = await App.StartAsync(Provider.Sqlite, db =>
+            db.Jobs.Where(job => EF.Property<int>(job.Team, "NameLength") == 0).Select(job => Row.For(job.TeamId, job)));
+        Assert.Equal("1:all", await app.RowsAsync(db => db.Teams.Find(1)!.Name = "Renamed"));
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("plain", "1:3"), InlineData("collection", "1:3"), InlineData("negation", "1:3"), InlineData("take", "1:all")]
     [InlineData("collection twice", "1:all"), InlineData("variable", "1:all"), InlineData("raw", "1:all"), InlineData("cycle", "1:all")]
@@ -160,6 +168,7 @@ public sealed class AffectedScopesTests
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {
             modelBuilder.Entity<Team>().HasQueryFilter(team => !team.IsArchived);
+            if (Database.IsSqlite()) modelBuilder.Entity<Team>().Property<int>("NameLength").HasComputedColumnSql("length(Name)");
             modelBuilder.Entity<Member>().HasKey(member => new { member.TeamId, member.UserId });
             modelBuilder.Entity<Job>().HasOne(job => job.Team).WithMany(team => team.Jobs);
             modelBuilder.Entity<Job>().HasMany(job => job.Helpers).WithMany();

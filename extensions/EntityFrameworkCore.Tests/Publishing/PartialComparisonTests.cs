@@ -110,6 +110,20 @@ public sealed class PartialComparisonTests
         Assert.DoesNotContain("VisitTask:2", await ann.KeysAsync());
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_deletion_that_can_cascade_asks_for_the_whole_scope()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await TradeDb.StartAsync(database);
+        await server.SaveAsync(own => own.Add(new TradeDb.Folder { RepId = 1 }));
+
+        await using var db = database.Open<TradeDb>();
+        db.Remove(db.Folders.Single());
+        var save = new RunningSave(new(server.Family, db));
+        save.Collect(db.ChangeTracker);
+        Assert.True((await save.Former.FindScopesAsync(db, default))["1"].IsWhole);
+    }
+
     [Theory(Timeout = Hang.Test), InlineData(Provider.Sqlite), InlineData(Provider.Postgres)]
     public async Task One_row_brings_the_other_rows_of_the_transactions_that_the_map_lacks(Provider provider)
     {

@@ -66,7 +66,7 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
         var reader = new PartReader(family, db, changed, new(family, row.Scope, results.PublishedUntil(row.Scope)), cancel);
         if (await reader.FindDifferencesAsync(update, () => ReadRowsAsync(attempt, began)).ConfigureAwait(false) is not { } rows) return null;
         results.AddUnpublishable(row.Scope, update.Unpublishable);
-        if (await CheckMarkerAsync(attempt).ConfigureAwait(false) is not ComparisonState.Ready and var behind) return ComparisonRules.OutcomeOf(behind);
+        if (await CheckMarkerAsync(attempt).ConfigureAwait(false) is { } stopped) return stopped;
 
         var (state, later) = await ReadStateAgainAsync(attempt, began).ConfigureAwait(false);
         // Rows without a difference do not prove that the tables have the map's other items.
@@ -83,7 +83,7 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
         var (db, row, changed, update, cancel) = attempt;
         changed.MakeWhole();
         await update.ReadMapAsync(cancel).ConfigureAwait(false);
-        if (await CheckMarkerAsync(attempt).ConfigureAwait(false) is not ComparisonState.Ready and var behind) return ComparisonRules.OutcomeOf(behind);
+        if (await CheckMarkerAsync(attempt).ConfigureAwait(false) is { } stopped) return stopped;
         var (began, readAt) = (Now, family.UtcNow);
         var rows = await ReadRowsAsync(attempt, began).ConfigureAwait(false);
         // A new scope stays unpublished, so that no device opens it and takes the table for empty.
@@ -112,13 +112,14 @@ internal sealed class ScopeComparison(RowFamily family, OpenScopes open, Compari
         return outcome;
     }
 
-    private async Task<ComparisonState> CheckMarkerAsync(Attempt attempt)
+    // Returns null unless the map is newer than the tables.
+    private async Task<ComparisonOutcome?> CheckMarkerAsync(Attempt attempt)
     {
         var (db, row, _, update, cancel) = attempt;
-        if (RestoreRules.StatusOf(isPaused: false, update.MapVersion, row.Version) != ScopeStatus.Restored) return ComparisonState.Ready;
+        if (RestoreRules.StatusOf(isPaused: false, update.MapVersion, row.Version) != ScopeStatus.Restored) return null;
         // The row may only be outdated, so this reads it again before it pauses the family.
         bool isRunning = await family.Scopes.IsRunningAsync(db, row.Scope, update.MapVersion, cancel).ConfigureAwait(false);
-        return isRunning ? ComparisonState.Overtaken : ComparisonState.Paused;
+        return ComparisonRules.OutcomeOf(isRunning ? ComparisonState.Overtaken : ComparisonState.Paused);
     }
 
     private async Task<(ComparisonState State, HhsScope Row)> ReadStateAgainAsync(Attempt attempt, Moment began)

@@ -112,8 +112,8 @@ internal sealed partial class QueryDependencies
             if (shape.IsOpaque) names.UnionWith(PropertiesOf(entity).Select(property => property.Name));
             var lookups = LookupsOf(entity, shape);
             var reach = lookups == ownRows ? OwnReachIn(shape) : JoinedReachIn(shape);
-            bool readsComputed = PropertiesOf(entity).Any(property => property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate) && names.Contains(property.Name));
-            return new(names, lookups, entity == own ? ownRows : [], reach) { ReadsComputed = readsComputed };
+            var computed = PropertiesOf(entity).Where(property => property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate));
+            return new(names, lookups, entity == own ? ownRows : [], reach) { ReadsComputed = computed.Any(property => names.Contains(property.Name)) };
         }
 
         MoveReach OwnReachIn(QueryShape shape) => shape.AreRowsIndependent(own) ? MoveReach.OwnRow : MoveReach.Scope;
