@@ -112,7 +112,9 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
         await WriteMarkerAsync(version, cancel).ConfigureAwait(false);
         var transactions = _differences.Where(item => _transactionsByKey.ContainsKey(item.Key)).GroupBy(item => _transactionsByKey[item.Key])
             .Where(rows => rows.Count() > 1).ToList();
-        if (transactions.Count > 0 && await WriteTogetherAsync(_differences, cancel).ConfigureAwait(false) == EntryOutcome.Written) return;
+        // Devices of earlier releases show a transaction of several entries in parts, so other rows must not make a small one large.
+        bool isOneEntry = transactions.Count > 0 && _differences.Sum(item => item.FieldCount) <= FieldsPerEntry;
+        if (isOneEntry && await WriteTogetherAsync(_differences, cancel).ConfigureAwait(false) == EntryOutcome.Written) return;
 
         List<Difference> others = [.. _differences.Except(transactions.SelectMany(rows => rows))];
         await PutSinglyAsync(others, cancel).ConfigureAwait(false);
@@ -234,8 +236,8 @@ internal sealed partial class MapUpdate(RowFamily family, string scope, IReadOnl
     {
         public Guid Hash => Hashes.Of(Key, Wanted?.ToJsonString());
 
-        /// <summary>The number of fields that the change writes: one for the item, and one for each property. Both items must exist.</summary>
-        public int FieldCount => 1 + Dropped.Count() + Differing.Count();
+        /// <summary>The number of fields that the change writes: one for the item, and one for each changed property.</summary>
+        public int FieldCount => Shown is null || Wanted is null ? 1 : 1 + Dropped.Count() + Differing.Count();
 
         private IEnumerable<string> Dropped => Shown!.Select(property => property.Key).Where(name => !Wanted!.ContainsKey(name));
 
