@@ -30,7 +30,8 @@ public sealed class AdditionRunTests
 
         Assert.Single(await ann.ReasonsAsync());
 
-        Assert.InRange(app.Commits - commits, 2, texts.Length / 2);
+        // The sizes of the runs depend on the pieces in which the backlog arrives.
+        Assert.InRange(app.Commits - commits, 2, texts.Length - 1);
         Assert.Equal(texts.Append("before").Append("after"), await app.AddedTextsAsync());
         var done = await app.Server.WithDbAsync(db => db.Tasks.SingleAsync(t => t.Done));
         Assert.Equal((texts[^1], 3), (done.Text, done.VisitId));

@@ -68,6 +68,19 @@ public sealed class AdditionRunTests : IDisposable
     }
 
     [Fact]
+    public void A_backlog_whose_signatures_are_not_verified_yet_forms_a_run_up_to_a_forged_entry()
+    {
+        string[] texts = [.. Enumerable.Range(1, AdditionRuns.BacklogMin - 1).Select(number => $"+{number}")];
+        var signed = _log.Chain(Ann, texts);
+        var heads = Position.Of(signed[^1].Hash);
+        var forged = Received(((Literal.Map)_log.Chain(Ann, heads, "+last")[0].Payload).With("value", "+forged"), heads);
+
+        _log.Offer(Ann, [.. signed, forged]);
+
+        Assert.Equal(texts, Assert.Single(_log.Runs));
+    }
+
+    [Fact]
     public void A_run_has_a_limited_number_of_additions()
     {
         _log.OfferVerified(Ann, _log.Chain(Ann, [.. Enumerable.Range(0, AdditionRuns.EntriesMax + 2).Select(number => $"+{number}")]));

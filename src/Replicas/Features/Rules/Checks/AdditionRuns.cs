@@ -1,7 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Objects;
 
@@ -60,8 +62,8 @@ internal sealed class AdditionRuns(Func<ReplicatedObject> target, IObjectCheck c
         target().Scope.Log.TryVersion(first.Entry.Header.PrevEntryHashes, out var basedOn);
         for (int bytes = 0; run.Count < EntriesMax && queue.At(first.Device, run.Count) is { } next;)
         {
-            if (run.Count > 0 && !Follows(next, run[^1].Offer.Entry, author)) break;
             if (_failed.Contains(next.Entry.Hash) || next.Entry.CanonicalText is not { } text) break;
+            if (run.Count > 0 && !Follows(next, run[^1].Offer.Entry, author)) break;
             bytes += text.Length;
             if (bytes > BytesMax || AdditionIn(next, basedOn!) is not { } change || !keys.Add(change.Key)) break;
             run.Add((next, change));
@@ -83,11 +85,20 @@ internal sealed class AdditionRuns(Func<ReplicatedObject> target, IObjectCheck c
         }
     }
 
-    private static bool Follows(OfferedEntry next, Entry previous, KeyId author) =>
-        next.Signature is { } signature
-        && signature.Binding.PrevEntryHashes.Equals(next.Entry.Header.PrevEntryHashes)
-        && next.Entry.Header.PrevEntryHashes.Equals(Position.Of([previous.Hash]))
-        && EntryReview.AuthorOf(next.Entry) == author;
+    private bool Follows(OfferedEntry next, Entry previous, KeyId author)
+    {
+        var predecessors = next.Entry.Header.PrevEntryHashes;
+        if (!predecessors.Equals(Position.Of([previous.Hash])) || EntryReview.AuthorOf(next.Entry) != author) return false;
+        // A backlog is usually verified as it arrives, but not if it comes in small pieces, or before the permissions are loaded.
+        if (next.Signature is null && queue.At(next.Device, BacklogMin - 1) is not null) next.Signature = Verify(next.Entry);
+        return next.Signature?.Binding.PrevEntryHashes.Equals(predecessors) == true;
+    }
+
+    private SignatureClaim? Verify(Entry entry) =>
+        target().SignatureOf((Literal.Map)entry.Payload, entry.Header.PrevEntryHashes) is { } claim && SignatureClaim.Verify([claim]) is [_] ? claim : null;
+
+    /// <summary>The fewest queued entries of a device that count as a backlog. Fewer writes would gain little from a run.</summary>
+    public const int BacklogMin = 8;
 
     /// <summary>The most additions in a run.</summary>
     public const int EntriesMax = 64;

@@ -13,6 +13,8 @@ namespace Hhs.Actors.Objects;
 /// <param name="Quota">The account of the device's user, or null if there is no limit.</param>
 internal sealed record OfferedEntry(Entry Entry, KeyId Device, SignatureClaim? Signature, Func<Entry, Judgement>? Admit, IQuotaAccount? Quota)
 {
+    public SignatureClaim? Signature { get; set; } = Signature;
+
     /// <summary>The bytes that were counted for the quota when the app applied the write, or 0. See <see cref="AdditionRuns"/>.</summary>
     public int PaidBytes { get; set; }
 
