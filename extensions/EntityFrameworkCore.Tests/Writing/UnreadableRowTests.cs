@@ -48,7 +48,20 @@ public sealed class UnreadableRowTests
         Assert.Null(await server.WriteAsync(edit.Changes));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_whose_rule_cannot_load_its_parent_is_refused_but_another_error_of_the_rule_makes_it_wait()
+    {
+        using var database = new TestDatabase(Provider.Postgres);
+        await using var server = await StartAsync(database, cards => cards.Check(async change =>
+            (await change.Db.Boards.SingleAsync(b => b.Id == change.After!.BoardId)).Name ?? throw new InvalidOperationException("a bug")));
+        await RunAsync(server, """alter table "Boards" alter "Points" drop not null; update "Boards" set "Points" = null where "Id" = 1""");
+
+        Assert.Equal("The server cannot read the Board.", await server.WriteAsync(new TestEntry().Edit("Card:1", new { }, new { notes = "new" }).Changes));
+        Assert.Equal("The server cannot read the Board.", await server.WriteAsync(new TestEntry().Add("Card", new { boardId = "Board:1" }).Changes));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => server.WriteAsync(new TestEntry().Add("Card", new { boardId = "Board:2" }).Changes));
+    }
+
     private static Task<int> RunAsync(RowsServer<BoardDb> server, string sql) => server.WithDbAsync(db => db.Database.ExecuteSqlRawAsync(sql));
 
-    private const string CannotRead = "The server cannot read this Card.";
+    private const string CannotRead = "The server cannot read the Card.";
 }

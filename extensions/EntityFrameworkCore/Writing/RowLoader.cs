@@ -1,6 +1,7 @@
 using System.Data.SqlTypes;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Hhs.EntityFrameworkCore;
@@ -32,23 +33,35 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
         }
         catch (Exception error) when (IsAboutValue(error))
         {
-            if (!await IsRowAtFaultAsync(id, error).ConfigureAwait(false)) throw;
-            LogUnreadable(write.Family.Log, error, table.Name, id, write.Change.UserId);
-            throw Refuse.CannotLoad(table);
+            await RequireLoadableAsync([EntityKey.Of(table.EntityType, table.Ids.Split(id)!)], error).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>After an error, refuses the write if one of these rows is synced, and has a value that cannot be read.</summary>
+    public async Task RequireLoadableAsync(IEnumerable<EntityKey> rows, Exception error)
+    {
+        foreach (var row in rows.Distinct())
+        {
+            var synced = write.Family.Tables.FirstOrDefault(other => other.EntityType.GetRootType().Name == row.Type);
+            if (synced is null || !await IsAtFaultAsync(synced.EntityType.GetRootType(), row, error).ConfigureAwait(false)) continue;
+            LogUnreadable(write.Family.Log, error, synced.Name, synced.Ids.Join(row.Values), write.Change.UserId);
+            throw Refuse.CannotLoad(synced);
         }
     }
 
     /// <summary>Returns false for the errors of a database or a connection. The app's converters can throw any other exception.</summary>
     public static bool IsAboutValue(Exception error) => error is not IOException && Setters.IsAboutValue(error);
 
-    private async Task<bool> IsRowAtFaultAsync(string id, Exception error)
+    private async Task<bool> IsAtFaultAsync(IEntityType type, EntityKey row, Exception error)
     {
-        if (table.Ids.Split(id) is not { } own || await CanLoadAsync(own).ConfigureAwait(false)) return false;
-        var others = await EntitySet.Of(db, table.EntityType).ReadKeysAsync(SamplesMax, _cancel).ConfigureAwait(false);
-        others.RemoveAll(key => table.Ids.Join(key) == id);
+        var set = EntitySet.Of(db, type);
+        if (await CanLoadAsync(set, row.Values).ConfigureAwait(false)) return false;
+        var others = await set.ReadKeysAsync(SamplesMax, _cancel).ConfigureAwait(false);
+        others.RemoveAll(key => EntityKey.Of(type, key) == row);
         foreach (object?[] key in others)
         {
-            if (await CanLoadAsync(key).ConfigureAwait(false)) return true;
+            if (await CanLoadAsync(set, key).ConfigureAwait(false)) return true;
         }
         return others.Count == 0 && NamesValue(error.GetBaseException());
     }
@@ -57,12 +70,12 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
     private static bool NamesValue(Exception error) => error is OverflowException or FormatException or ArgumentException or SqlNullValueException
         || (error is InvalidCastException or InvalidOperationException && error.Message.Contains(" null", StringComparison.OrdinalIgnoreCase));
 
-    private async Task<bool> CanLoadAsync(object?[] key)
+    private async Task<bool> CanLoadAsync(EntitySet set, object?[] key)
     {
         try
         {
             db.ChangeTracker.Clear();
-            await EntitySet.Of(db, table.EntityType).FindAsync(key, _cancel).ConfigureAwait(false);
+            await set.FindAsync(key, _cancel).ConfigureAwait(false);
             return true;
         }
         catch (Exception error) when (IsAboutValue(error))

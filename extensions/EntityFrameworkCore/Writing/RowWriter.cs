@@ -43,9 +43,19 @@ internal sealed class RowWriter(DeviceWrite write, RowTable table, BatchContext 
     public async Task WriteAsync()
     {
         if (context.Kept is { Keys.Count: > 0 } kept) await kept.AttachKeptAsync(await FindRelatedAsync().ConfigureAwait(false)).ConfigureAwait(false);
-        if (write.Change.IsRemoved) await DeleteAsync().ConfigureAwait(false);
-        else if (write.Change.IsEdit) await EditAsync().ConfigureAwait(false);
-        else await AddAsync().ConfigureAwait(false);
+        try
+        {
+            if (write.Change.IsRemoved) await DeleteAsync().ConfigureAwait(false);
+            else if (write.Change.IsEdit) await EditAsync().ConfigureAwait(false);
+            else await AddAsync().ConfigureAwait(false);
+        }
+        // The app's rule may have tried to load a parent that cannot be read.
+        catch (Exception error) when (error is not (WriteRefusedException or DbUpdateException) && RowLoader.IsAboutValue(error))
+        {
+            _db.ChangeTracker.Clear();
+            await _loader.RequireLoadableAsync(await FindRelatedAsync().ConfigureAwait(false), error).ConfigureAwait(false);
+            throw;
+        }
         // The app's code would otherwise see the row again in the next save.
         _db.ChangeTracker.Clear();
     }

@@ -27,7 +27,7 @@ internal sealed class SalonDb(DbContextOptions<SalonDb> options) : DbContext(opt
         modelBuilder.Entity<Item>().Property<int>("OrderId");
         var order = modelBuilder.Entity<Order>();
         order.Property(o => o.Priority).HasDefaultValue(5);
-        order.Property<string>("Region").HasDefaultValue("north");
+        order.Property<string>("Region").HasMaxLength(20).HasDefaultValue("north");
         order.OwnsOne(o => o.Address, address => address.Property<int?>("Zone")).Navigation(o => o.Address).IsRequired();
         // MySQL's provider has no JSON columns, so the stamps get a table there.
         if (Database.IsSqlite() || Database.IsNpgsql()) order.OwnsMany(o => o.Stamps, stamp => stamp.ToJson());

@@ -51,7 +51,7 @@ internal static class Refuse
 
     public static WriteRefusedException UnreadableRow() => new(ErrorCodes.Invalid.Reason!, RefusalCodes.Invalid);
 
-    public static WriteRefusedException CannotLoad(RowTable table) => new($"The server cannot read this {table.Name}.", RefusalCodes.Failed);
+    public static WriteRefusedException CannotLoad(RowTable table) => new($"The server cannot read the {table.Name}.", RefusalCodes.Failed);
 
     public static WriteRefusedException KeptValue(RowColumn column) =>
         new($"{column.Name} cannot be changed to this value.", RefusalCodes.Invalid, column.JsonName);
