@@ -45,13 +45,17 @@ public sealed class RareShapeTests
         [
             ("Person:b,2", "FriendsId does not fit the row's other columns."),
             ("Person:a,2", "Its Person was deleted, or is no longer yours."),
-            (person, "Another row already has this value."),
         ];
         foreach (var (friend, reason) in refusals)
         {
             var entry = new TestEntry().Add("PersonPerson", new { personId = "Person:a,1", friendsId = friend }).Add("Person", new { number = 8 });
             Assert.Equal(reason, await server.WriteAsync(entry.Changes));
         }
+
+        string same = TestEntry.NewKey("PersonPerson");
+        Assert.Null(await server.WriteAsync(new TestEntry().Add(same, new { personId = "Person:a,1", friendsId = person }).Changes));
+        Assert.Empty(await ItemsAsync(server, same));
+        Assert.Equal([item], await ItemsAsync(server, again));
     }
 
     private static async Task<RowsServer<PeopleDb>> StartAsync(TestDatabase database)
