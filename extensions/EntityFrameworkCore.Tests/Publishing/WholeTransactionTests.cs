@@ -2,6 +2,7 @@ using System.Data.Common;
 using Hhs.Actors.Collections;
 using Hhs.EntityFrameworkCore.Tests.Restore;
 using Hhs.EntityFrameworkCore.Tests.Writing;
+using Hhs.Model.Json;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Hhs.EntityFrameworkCore.Tests.Publishing;
@@ -29,6 +30,23 @@ public sealed class WholeTransactionTests
             var items = await server.Family.Maps["1"].ToDictionaryAsync();
             Assert.All(entry.Changes, change => Assert.Equal(!change.IsRemoved, items.ContainsKey(change.Key)));
         }
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task A_large_transaction_that_only_the_tables_have_is_published_as_one_transaction()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await TradeDb.StartAsync(database);
+        await server.Sync.RefreshAsync(1);
+        string order = TestEntry.NewKey("Order");
+        var entry = new TestEntry().Add(order, new { buyerId = "Buyer:1" });
+        for (int i = 0; i < 70; i++) entry = entry.AddLine(order, 3, position: i);
+        Assert.Null(await server.WriteAsync(entry.Changes));
+        await server.Sync.RefreshAsync(1);
+
+        var log = await (await server.Family.Maps["1"].RecordAsync()).Object.LogAsync().ToListAsync();
+        var parts = log.Select(each => ((Literal.Map)each.Payload)["fields"]).OfType<Literal.Map>().Where(fields => fields.Has("~hhs-part")).ToList();
+        Assert.All(entry.Changes, change => Assert.Contains(parts, fields => fields.Has($"{change.Key}/")));
     }
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Long")]

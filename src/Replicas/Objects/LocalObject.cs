@@ -184,7 +184,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <param name="admit">See <see cref="Write"/>.</param>
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered, Func<Entry, Judgement>? admit = null)
     {
-        List<ContentHash> known = [], deferred = [];
+        List<ContentHash> known = [], deferred = [], postponed = [];
         List<(ContentHash, Reject)> refused = [];
         admit ??= Admit;
         foreach (var entry in offered)
@@ -197,12 +197,15 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
                 case Judgement.Waiting:
                     // Report the entry as deferred only if all its predecessors are in the log.
                     // Otherwise the missing predecessor was already reported as refused or deferred. That report also applies to this entry.
-                    if (replica.Log.MissingOf(entry.Header.PrevEntryHashes).Count == 0) deferred.Add(entry.Hash);
+                    if (replica.Log.MissingOf(entry.Header.PrevEntryHashes).Count == 0) (NeedsSuccessors(entry) ? postponed : deferred).Add(entry.Hash);
                     break;
             }
         }
-        return new(known, refused, deferred);
+        return new(known, refused, deferred) { Postponed = postponed };
     }
+
+    // The sync offers a deferred entry again without its successors, for which the first part of a transaction would wait in vain.
+    private bool NeedsSuccessors(Entry entry) => TransactionPart.In(entry.Payload) is { IsLast: false } && replica.Object?.Scope.PartialData is null;
 
     /// <summary>Validates imported entries, and stops at the first that is refused or needs another object.</summary>
     /// <remarks>An entry that waits for another entry of the same object is retried after the others, for a limited number of rounds.</remarks>

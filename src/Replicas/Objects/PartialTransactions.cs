@@ -18,9 +18,9 @@ internal sealed class PartialTransactions(Func<TimeSpan> now, Action<ObjectEffec
 {
     private readonly Dictionary<ContentHash, Held> _byPart = [];
     private readonly HashSet<Held> _held = [];
-    private readonly GateTimer _timer = new(ObjectTimer.Parts, TimerInterval, carryOut);
     private object? _sync;
     private long _bytes;
+    private bool _isTimerArmed;
 
     /// <summary>The longest wait for the next part.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -42,15 +42,15 @@ internal sealed class PartialTransactions(Func<TimeSpan> now, Action<ObjectEffec
         foreach (var entry in offered) Add(entry, ready);
         // The sync limits its own buffer, but it can drop entries that are held here.
         if (_bytes > TotalBytesMax) GiveBack([.. _held]);
-        if (_held.Count > 0) _timer.Arm();
+        ArmTimer();
         return ready;
     }
 
     public void OnTimer()
     {
-        _timer.OnFired();
+        _isTimerArmed = false;
         GiveBack([.. _held.Where(held => held.Deadline <= now())]);
-        if (_held.Count > 0) _timer.Arm();
+        ArmTimer();
     }
 
     private sealed class Held
@@ -104,6 +104,13 @@ internal sealed class PartialTransactions(Func<TimeSpan> now, Action<ObjectEffec
     {
         ContentHash[] entries = [.. transactions.SelectMany(Remove).Select(part => part.Hash)];
         if (entries.Length > 0) carryOut(new ObjectEffect.Gossip(new([], [], []) { Postponed = entries }, _sync));
+    }
+
+    private void ArmTimer()
+    {
+        if (_isTimerArmed || _held.Count == 0) return;
+        _isTimerArmed = true;
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Parts, TimerInterval));
     }
 
     private static readonly TimeSpan TimerInterval = TimeSpan.FromSeconds(5);

@@ -2,7 +2,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
-using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Peer.Tests.Store;
 using static Hhs.Hosting.Tests.Login.Replay.PartsServer;

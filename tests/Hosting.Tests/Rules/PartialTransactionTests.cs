@@ -1,8 +1,10 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Hosting.Tests.Login.Previews;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -87,6 +89,18 @@ public sealed class PartialTransactionTests
         var queue = new OfferQueue(map.Log);
         foreach (var entry in (Entry[])[first, second]) queue.Add(new(entry, map.Writer.KeyId, null, null, null));
         Assert.Equal(count, OfferedParts.From(queue.At(map.Writer.KeyId, 0)!, queue, map.Record).Count);
+    }
+
+    [Fact]
+    public void A_first_part_that_lacks_its_permissions_is_fetched_again_with_its_successors()
+    {
+        var map = new PreviewedRecord();
+        var (create, start) = (map.Entries[0], map.Log.VersionOf(0));
+        Entry part = map.Sign(Operation("a", 1, 2, ""), start), other = map.Sign(RecordPayloads.Set(("b/", 1)), start);
+        var payloads = new PayloadStore(create.Hash, new MemoryJournal(), 0);
+        var judged = new LocalObject(Replica.Empty(create.Hash, payloads, TypeRegistry.BuiltIn), payloads).Judge([create, part, other]);
+        Assert.Equal([part.Hash], judged.Postponed);
+        Assert.Equal([other.Hash], judged.Deferred);
     }
 
     private IReadOnlyList<Entry> Pass(params Entry[] entries) => _held.Pass(entries, from: this);

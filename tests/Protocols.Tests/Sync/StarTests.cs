@@ -301,6 +301,21 @@ public class StarTests
     }
 
     [Fact]
+    public void A_huge_backlog_goes_on_while_its_last_entries_wait_for_the_rest_of_their_transaction()
+    {
+        var star = new Star(SyncSettings.Default with { PendingPayloadBytesMax = 1 << 20 });
+        var (server, store) = (star.Server, star.Server.Judge!);
+        server.Judge = _ => null;
+        star.Join(Backlog("huge", entries: 2_000, bytes: 1_000));
+        star.Deliver();
+        int offered = server.Offered.Count;
+
+        foreach (var entry in server.Offered[..^100]) store(entry);
+        star.Deliver();
+        Assert.True(server.Offered.Count > offered);
+    }
+
+    [Fact]
     public void A_long_history_passes_in_stages_in_both_directions_without_waiting_for_a_timer()
     {
         var star = new Star(SyncSettings.Default with { NativeStageEntries = 64 });

@@ -1,5 +1,4 @@
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Record;
 

@@ -44,6 +44,11 @@ public sealed class TransactionPreviewTests
     [InlineData("'~hhs-removed':['c']")]
     [InlineData("'~hhs-removed':['a'],'a/hidden':1")]
     [InlineData("'~hhs-transaction':true,'other':1")]
+    [InlineData("'~hhs-transaction':true,'~hhs-steps':'data'")]
+    [InlineData("'~hhs-transaction':true,'~hhs-steps':[[0,{'data':1}]]")]
+    [InlineData("'~hhs-transaction':true,'~hhs-part':[1,1]")]
+    [InlineData("'~hhs-transaction':true,'~hhs-part':[3,2]")]
+    [InlineData("'~hhs-transaction':true,'~hhs-part':[1,2049]")]
     public void An_entry_with_a_malformed_mark_is_refused_whole(string mark) =>
         Assert.Contains("belongs to no item", Assert.Single(_map.Preview(_map.Sign(Set($"{{'c/':1,{mark}}}"))).Refusals).Reason);
 
@@ -53,6 +58,40 @@ public sealed class TransactionPreviewTests
     {
         var operation = ItemTransaction.Operation([], [.. Enumerable.Range(0, count).Select(number => $"{number}")]);
         Assert.Equal(refusals, _map.Preview(_map.Sign(operation)).Refusals.Count);
+    }
+
+    [Theory]
+    [InlineData(2_000, 0), InlineData(2_001, 1)]
+    public void The_parts_of_a_transaction_can_change_2000_rows(int count, int refusals)
+    {
+        var keys = Enumerable.Range(0, count).Select(number => $"{number}").Chunk(60).ToList();
+        var parts = keys.Select((some, i) => ItemTransaction.Operation([(TransactionPart.Mark, new TransactionPart(i + 1, keys.Count).ToLiteral())], some));
+        Assert.Equal(refusals, new CollectionPreview(isList: false).Of(_map.Record, [.. parts.Select(part => _map.Sign(part))]).Refusals.Count);
+    }
+
+    [Theory]
+    [InlineData("-1"), InlineData("2"), InlineData("0.5"), InlineData("1e300"), InlineData("0")]
+    [InlineData("[0,'']"), InlineData("[0,'[1]']"), InlineData("[0,'{']"), InlineData("[0,'{}']"), InlineData("[9,'{\\'n\\':1}']")]
+    [InlineData("[0,'{\\'\\u006eull\\':true}']")]
+    public void A_step_that_makes_no_sense_is_left_out(string step)
+    {
+        var entry = _map.Sign(Set($"{{'c/':1,'d/':1,'~hhs-transaction':true,'~hhs-steps':[{step},1,0]}}"));
+        Assert.Equal([new("d"), new("c")], ((ItemChange)OncePerWrite(entry).Changes[0]).Steps!);
+    }
+
+    [Fact]
+    public void A_stray_field_in_a_later_part_refuses_the_whole_transaction()
+    {
+        string[] parts = ["{'c/':1,'~hhs-part':[1,2],'~hhs-transaction':true}", "{'other':1,'~hhs-part':[2,2],'~hhs-transaction':true}"];
+        var preview = new CollectionPreview(isList: false).Of(_map.Record, [.. parts.Select(fields => _map.Sign(Set(fields)))]);
+        Assert.Equal([new("", "The field 'other' belongs to no item.")], preview.Refusals);
+    }
+
+    [Fact]
+    public void A_forecast_does_not_show_a_part_alone()
+    {
+        var part = _map.Sign(Set("{'c/':{'n':1},'~hhs-transaction':true,'~hhs-part':[1,2]}"));
+        Assert.Null(new CollectionPreview(isList: false).Forecast(_map.Record, part).Preview(part, mayBeUndo: false));
     }
 
     [Fact]

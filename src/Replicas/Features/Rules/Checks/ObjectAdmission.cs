@@ -140,7 +140,8 @@ internal sealed class ObjectAdmission(
         JudgeUnchecked([], from, admit);
     }
 
-    private static bool ContinuesTransaction(IReadOnlyList<Entry> offered, int index) => index > 0 && TransactionPart.Follows(offered[index], offered[index - 1]);
+    private static bool ContinuesTransaction(IReadOnlyList<Entry> offered, int index) =>
+        index > 0 && TransactionPart.Follows(offered[index], offered[index - 1]);
 
     // Returns false if the entry must wait. Its stored size is known only after its admission, so the last entry before the limit may exceed it.
     private bool TryJudge(Entry entry, object from, Func<Entry, Judgement>? admit, KeyId device, IQuotaAccount quota, bool isLaterPart)
