@@ -25,6 +25,7 @@ internal sealed class EditCosts(CompanyServer server, Carers carers, int[] visit
         Row("processor ms", cost => cost.Processor.TotalMilliseconds, PairedRatio.Of(costs[Large], costs[Small]));
         Row("KiB allocated", cost => cost.Work!.AllocatedBytes / 1024.0);
         if (costs[Large].Exists(cost => cost.Database > TimeSpan.Zero)) Row("PostgreSQL's processor ms", cost => cost.Database.TotalMilliseconds, aim: "");
+        report.Work(what, costs[Large], operationsPerTurn: 1);
 
         Task<Cost> MeasureAsync(int carer) => turns.MeasureAsync(server, () => edit(carer, $"{Guid.NewGuid():N}"));
 

@@ -9,10 +9,10 @@ internal sealed class EfCoreScenario(CompanyServer server, Carers carers, int sc
         ArgumentOutOfRangeException.ThrowIfLessThan(scopes, 2);
         if (options.Includes("scopes")) await MeasureScopesAsync(output, scopes, rows, idle, options);
         bool isFullSize = rows >= LargeScopeRows;
-        var turns = isFullSize ? Turns.Warm : Turns.Trial;
+        var (edits, backlogs) = isFullSize ? (Turns.Short, Turns.Long) : (Turns.Trial, Turns.Trial);
         var quiet = (isFullSize ? options.ForWarmServer() : options).With("--Care:CompareEvery=01:00:00");
-        if (options.Includes("edit")) await EditCosts.RunAsync(output, Math.Min(rows, LargeScopeRows), turns, quiet);
-        if (options.Includes("backlog")) await BacklogCosts.RunAsync(output, Math.Min(rows, BacklogWrites), turns, quiet);
+        if (options.Includes("edit")) await EditCosts.RunAsync(output, Math.Min(rows, LargeScopeRows), edits, quiet);
+        if (options.Includes("backlog")) await BacklogCosts.RunAsync(output, Math.Min(rows, BacklogWrites), backlogs, quiet);
     }
 
     private static async Task MeasureScopesAsync(TextWriter output, int scopes, int rows, TimeSpan idle, CompanyOptions options)

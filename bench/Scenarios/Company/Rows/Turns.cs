@@ -6,7 +6,10 @@ namespace Hhs.Bench.Company;
 /// <param name="Quiet">The time for which a server must be idle at the end of a turn.</param>
 internal sealed record Turns(int WarmUps, int Count, TimeSpan Quiet)
 {
-    public static readonly Turns Warm = new(WarmUps: 1, Count: 5, TimeSpan.FromMilliseconds(500));
+    public static readonly Turns Long = new(WarmUps: 1, Count: 5, TimeSpan.FromMilliseconds(500));
+
+    /// <summary>For work of a few milliseconds, in which one garbage collection would dominate five turns.</summary>
+    public static readonly Turns Short = Long with { WarmUps = 3, Count = 15 };
 
     /// <summary>Only shows that a scenario works.</summary>
     public static readonly Turns Trial = new(WarmUps: 0, Count: 1, TimeSpan.FromMilliseconds(20));
