@@ -169,6 +169,23 @@ public sealed class PartialComparisonTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_parent_that_a_trigger_changes_follows_the_write_of_a_device()
+    {
+        using var database = new TestDatabase(Provider.Sqlite);
+        await using var server = await CareDb.StartAsync(database);
+        await RawAsync(database, db => db.Database.ExecuteSqlRawAsync("""
+            create trigger Added after insert on Tasks begin update Visits set Notes = 'More' where Id = new.VisitId; end;
+            create trigger Deleted after delete on Tasks begin update Visits set Notes = 'Fewer' where Id = old.VisitId; end;
+            """));
+        await using var ann = await server.DeviceAsync("1");
+
+        await ann.AddAsync("VisitTask", new() { ["visitId"] = "Visit:1", ["text"] = "Mine" });
+        await ann.SeesAsync("Visit:1", "notes", "More");
+        await ann.Map.RemoveAsync("VisitTask:1");
+        await ann.SeesAsync("Visit:1", "notes", "Fewer");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_deleted_row_leaves_a_mark_and_another_row_with_its_id_gets_a_new_key()
     {
         using var database = new TestDatabase(Provider.Sqlite);

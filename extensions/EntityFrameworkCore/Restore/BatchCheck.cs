@@ -91,9 +91,17 @@ internal sealed class BatchCheck(RowFamily family, string scope, FeedBatch<JsonO
         if (!await _gate.RunAsync(db, scope, () => TryCommitCursorAsync(db, row, highestIds, cancel), cancel).ConfigureAwait(false)) return false;
         // The map commits a write after the tables, so an earlier comparison could not correct its items. They can differ even if no row has changed.
         var writes = batch.Changes.Where(change => change.WriteId is not null);
-        var written = batch.IsReset ? ChangedRows.Whole() : ChangedRows.Of(writes.Select(change => change.Key));
+        var written = batch.IsReset ? ChangedRows.Whole() : ChangedRows.Of(writes.SelectMany(KeysAffectedBy));
         if (batch.To != "" && !written.IsEmpty) family.Comparer.Request(scope, written);
         return true;
+    }
+
+    // A trigger often keeps a total in a row's parent, such as an order's sum or a product's stock.
+    private IEnumerable<string> KeysAffectedBy(Change<JsonObject> write)
+    {
+        var references = family.TableOf(write.Key)?.Columns.Where(column => column.Target is not null) ?? [];
+        var parents = references.SelectMany(column => new[] { write.Before?[column.JsonName], write.After?[column.JsonName] });
+        return parents.Select(key => key?.ToString()).OfType<string>().Append(write.Key);
     }
 
     private Task<bool> StoreFindingsAsync(DbContext db, HhsScope row, List<HhsWrite> findings, long version, CancellationToken cancel) =>
