@@ -111,8 +111,8 @@ internal sealed class WriteOrder
         bool isAnyKnown = false;
         foreach (var property in unique)
         {
-            if (!taker.Written.TryGetValue(property.Name, out object? value) && taker.IsAddition) continue;
-            if (!AreEqual(taker.Written.ContainsKey(property.Name) ? value : StoredIn(taker, property), StoredIn(giver, property))) return false;
+            if (taker.IsAddition && !taker.Written.ContainsKey(property.Name)) continue;
+            if (!AreEqual(taker.Written.GetValueOrDefault(property.Name, StoredIn(taker, property)), StoredIn(giver, property))) return false;
             isAnyKnown = true;
         }
         return isAnyKnown;
