@@ -35,7 +35,8 @@ internal sealed class Cascade(DeviceWrite write, DbContext db, EntityEntry delet
                     _outside.Add((foreignKey, key, [.. whole.FindAll(isOutside).Select(child => child.Identity)]));
                 }
                 var inside = children.Where(child => !isOutside(child));
-                if (foreignKey.DeleteBehavior is not (DeleteBehavior.Cascade or DeleteBehavior.ClientCascade)) Unlinked.AddRange(inside.Select(child => child.Key));
+                bool deletesChildren = foreignKey.DeleteBehavior is DeleteBehavior.Cascade or DeleteBehavior.ClientCascade;
+                if (!deletesChildren) Unlinked.AddRange(inside.Select(child => child.Key));
                 else foreach (var child in inside.Where(child => visited.Add(child.Identity))) pending.Enqueue(child);
             }
         }

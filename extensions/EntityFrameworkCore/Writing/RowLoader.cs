@@ -84,7 +84,8 @@ internal sealed partial class RowLoader(DeviceWrite write, RowTable table, DbCon
         }
     }
 
-    [LoggerMessage(135, LogLevel.Error, "{Table} {Id} cannot be loaded, so a write of user '{User}' is refused. Correct the row. HhsWrite has the write's values")]
+    [LoggerMessage(135, LogLevel.Error, "{Table} {Id} cannot be loaded, so a write of user '{User}' is refused. "
+        + "Correct the row. HhsWrite has the write's values")]
     private static partial void LogUnreadable(ILogger log, Exception error, string table, string id, string? user);
 
     private const int SamplesMax = 50;

@@ -204,7 +204,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(known, refused, deferred) { Postponed = postponed };
     }
 
-    // The sync offers a deferred entry again without its successors, for which the first part of a transaction would wait in vain.
+    // The sync offers a deferred entry again without its successors, so the first part of a transaction would never get the others.
     private bool NeedsSuccessors(Entry entry) => TransactionPart.In(entry.Payload) is { IsLast: false } && replica.Object?.Scope.PartialData is null;
 
     /// <summary>Validates imported entries, and stops at the first that is refused or needs another object.</summary>

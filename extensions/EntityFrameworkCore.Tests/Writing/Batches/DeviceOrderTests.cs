@@ -101,7 +101,8 @@ public sealed class DeviceOrderTests
         foreach (string values in rubbish)
         {
             var entry = new TestEntry().Edit("Address:1", new { street = "outdated" }, new { street = "Elm" }).Add(NewKey("Address"), new { rank = 1 });
-            TransactionStep[] steps = [.. from key in (string[])["Address:2", "Address:1", "", "Address:1"] select new TransactionStep(key, JsonElement.Parse(values))];
+            string[] keys = ["Address:2", "Address:1", "", "Address:1"];
+            TransactionStep[] steps = [.. from key in keys select new TransactionStep(key, JsonElement.Parse(values))];
             Assert.NotNull(await server.WriteAsync(entry.Changes, steps));
         }
 

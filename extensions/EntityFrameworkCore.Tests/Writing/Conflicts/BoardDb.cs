@@ -20,7 +20,8 @@ internal sealed class BoardDb(DbContextOptions<BoardDb> options) : DbContext(opt
             configureCards?.Invoke(cards);
             rows.Links(ForAll<Card>, c => c.Labels).CanAdd().CanDelete();
             rows.Table(db => db.Set<Star>().Select(s => Row.For(s.RepId, s)), s => s.CardId).CanAdd(rep => new Star { RepId = rep }, s => s.CardId).CanDelete();
-            rows.Table(ForAll<Booking>, b => new { b.CardId, b.LaneId, b.Hours }).CanAdd(_ => new Booking(), b => new { b.CardId, b.LaneId, b.Hours }).CanDelete();
+            rows.Table(ForAll<Booking>, b => new { b.CardId, b.LaneId, b.Hours })
+                .CanAdd(_ => new Booking(), b => new { b.CardId, b.LaneId, b.Hours }).CanDelete();
         })) { ReplacesModel = true }.StartAsync();
         for (int id = 1; id <= 2; id++)
         {
@@ -48,7 +49,8 @@ internal sealed class BoardDb(DbContextOptions<BoardDb> options) : DbContext(opt
         modelBuilder.AddRowTables();
     }
 
-    private static IQueryable<Row<int, T>> ForAll<T>(BoardDb db) where T : class => from rep in db.Set<Rep>() from row in db.Set<T>() select Row.For(rep.Id, row);
+    private static IQueryable<Row<int, T>> ForAll<T>(BoardDb db) where T : class =>
+        from rep in db.Set<Rep>() from row in db.Set<T>() select Row.For(rep.Id, row);
 
     internal sealed class Rep
     {

@@ -20,7 +20,8 @@ public sealed class AfterCommitTests
         });
         string order = NewKey("Order"), refused = NewKey("Order"), draft = NewKey("Order");
 
-        var sale = new TestEntry().Add(order, new { street = "Elm" }).Add("Item", new { orderId = order, units = 1 }).Add("Item", new { orderId = order, units = 2 });
+        var sale = new TestEntry().Add(order, new { street = "Elm" })
+            .Add("Item", new { orderId = order, units = 1 }).Add("Item", new { orderId = order, units = 2 });
         Assert.Null(await server.WriteAsync(sale.Changes, sale.Steps));
         Assert.Null(await server.WriteAsync(sale.Changes, sale.Steps));
         Assert.Equal(["1 started: 2 items, 3 units", "1 item: 2 items, 3 units", "1 item: 2 items, 3 units"], sender.Take());

@@ -19,7 +19,8 @@ internal sealed class SalonDb(DbContextOptions<SalonDb> options) : DbContext(opt
 
     public static TableBuilder<SalonDb, int, Item> ItemTable(RowsBuilder<SalonDb, int> rows) =>
         rows.Table(db => from o in db.Orders from i in o.Items select Row.For(o.RepId, i), i => new { OrderId = EF.Property<int>(i, "OrderId"), i.Units })
-            .CanAdd(async add => (await add.Db.Orders.FindAsync(add.Value(i => EF.Property<int>(i, "OrderId"))))!.AddItem(), i => EF.Property<int>(i, "OrderId"))
+            .CanAdd(async add => (await add.Db.Orders.FindAsync(add.Value(i => EF.Property<int>(i, "OrderId"))))!.AddItem(),
+                i => EF.Property<int>(i, "OrderId"))
             .CanEdit(i => i.Units).CanDelete();
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)

@@ -127,7 +127,8 @@ internal sealed class SideEffects(DeviceWrite write, DbContext db)
 
     private static IEnumerable<RowColumn> ColumnsOf(RowTable table) => table.Columns.Where(IsWatched);
 
-    private static IEnumerable<(RowColumn Column, object? Value)> ValuesOf(RowData row) => row.Table.Columns.Zip(row.Values).Where(pair => IsWatched(pair.First));
+    private static IEnumerable<(RowColumn Column, object? Value)> ValuesOf(RowData row) =>
+        row.Table.Columns.Zip(row.Values).Where(pair => IsWatched(pair.First));
 
     private sealed class WatchedRow
     {

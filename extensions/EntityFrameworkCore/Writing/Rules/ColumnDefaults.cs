@@ -12,7 +12,8 @@ internal static class ColumnDefaults
         foreach (var property in ShadowValues.WithOwned(added).SelectMany(entry => entry.Properties).Where(IsLeftToDatabase))
         {
             var column = property.Metadata;
-            if (column.TryGetDefaultValue(out object? value) && column.ClrType.IsInstanceOfType(value)) property.CurrentValue = RowCopy.SnapshotOf(column, value);
+            bool isConstant = column.TryGetDefaultValue(out object? value) && column.ClrType.IsInstanceOfType(value);
+            if (isConstant) property.CurrentValue = RowCopy.SnapshotOf(column, value);
         }
     }
 
