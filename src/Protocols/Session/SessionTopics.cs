@@ -143,8 +143,10 @@ internal sealed class SessionTopics
         // The peer may accept an attachment after this node has already ended the transfer. Ignore such a late acceptance.
         // This node has sent a reject frame, so the peer will stop too.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
-        // A login server can accept a join long after the request, when the device has dropped the object.
-        if (_session.SendsJoins && !_joined.Contains(topic) && !IsOpen(topic) && !_visits.Contains(topic)) _session.Send(new MuxFrame.Reject(topic));
+        // The topic may have closed here since the request. Without a reject frame, the peer would believe that it is being synced.
+        // A device no longer has the request in that case, because a login server can accept a join long after it has rejected it.
+        bool wasRequested = _session.SendsJoins || (_requests.Contains(topic) && !IsQuiet(topic));
+        if (wasRequested && !_joined.Contains(topic) && !IsOpen(topic) && !_visits.Contains(topic)) LeaveAndNotify(topic);
         _requests.OnAnswered(topic);
     }
 
@@ -237,6 +239,8 @@ internal sealed class SessionTopics
         // Ask the peer to sync the topic if this node wants it, or if the peer requested it earlier.
         // In the second case the peer already knows the id, so asking reveals nothing.
         else if (isOpen && (_declinedByUs.Remove(topic) || IsWanted(topic))) Request(topic);
+        // The topic has closed again before the peer's answer. Remember it again, because the peer may not repeat its own request.
+        else if (!isOpen && !IsWanted(topic) && _requests.Contains(topic)) _declinedByUs.Add(topic);
         _visits.RequestIfVisited(topic);
     }
 

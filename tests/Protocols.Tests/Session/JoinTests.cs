@@ -120,6 +120,23 @@ public sealed class JoinTests
     }
 
     [Fact]
+    public void A_topic_that_closes_while_the_server_requests_it_is_left_and_is_joined_when_it_opens_again()
+    {
+        var pair = Connect([A], [A], Heads);
+        Change(pair, pair.Listener, topics => topics.Remove(A));
+
+        // The topic opens and closes again before the device has answered the server's request.
+        pair.Listener.Topics.Add(A);
+        pair.Listener.Session.OnTopicsChanged([A], pair.Now);
+        Change(pair, pair.Listener, topics => topics.Remove(A));
+        Assert.False(pair.Dialler.Session.Topics.IsJoined(A));
+
+        Change(pair, pair.Listener, topics => topics.Add(A));
+        Assert.True(pair.Dialler.Session.Topics.IsJoined(A));
+        Assert.True(pair.Listener.Session.Topics.IsJoined(A));
+    }
+
+    [Fact]
     public void A_server_ignores_a_log_from_a_device()
     {
         var pair = Connect([], [A]);
