@@ -13,6 +13,9 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a peer's key id. The setting holds the peer's addresses, and the objects that the peer syncs.</summary>
     public const string Acquaintance = "acquaintance/";
 
+    /// <summary>Key prefix, followed by the key of a new setting. Nodes use these settings to agree on its value: see <see cref="FirstSetting"/>.</summary>
+    public const string Agreement = "agreement/";
+
     /// <summary>
     /// Key prefix, followed by an attachment's id. The setting holds the data for deciding whether the attachment is still needed: the
     /// objects that refer to it, the scans that found no reference, and the responses of peers.
